@@ -44,7 +44,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The gateway's actor.</summary>
-    public static Props Props(GatewaySetup setup) => Akka.Actor.Props.Create(() => new ClientGateway(setup));
+    public static Props Props(GatewaySetup setup) =>
+        Akka.Actor.Props.Create(() => new ClientGateway(setup)).WithDispatcher(DirectDispatcher.Path);
 
     /// <summary>A request of the process, and the caller that waits for its answer.</summary>
     public sealed record Submit(

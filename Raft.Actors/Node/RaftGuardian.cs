@@ -33,7 +33,7 @@ internal sealed class RaftGuardian : UntypedActor
 
     /// <summary>The guardian's actor.</summary>
     public static Props Props(NodeSetup setup, TaskCompletionSource stopped) =>
-        Akka.Actor.Props.Create(() => new RaftGuardian(setup, stopped));
+        Akka.Actor.Props.Create(() => new RaftGuardian(setup, stopped)).WithDispatcher(DirectDispatcher.Path);
 
     protected override void PreStart()
     {

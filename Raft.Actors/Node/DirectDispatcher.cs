@@ -1,0 +1,90 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Dispatch;
+
+namespace Raft.Actors.Node;
+
+/// <summary>The <c>type</c> of <see cref="DirectDispatcher"/>, in <c>reference.conf</c>.</summary>
+internal sealed class DirectDispatcherConfigurator : MessageDispatcherConfigurator
+{
+    private readonly DirectDispatcher _dispatcher;
+
+    /// <summary>Called by Akka.</summary>
+    public DirectDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+        : base(config, prerequisites) => _dispatcher = new DirectDispatcher(this, config.GetString("id"));
+
+    public override MessageDispatcher Dispatcher() => _dispatcher;
+}
+
+/// <summary>
+/// For actors that only pass messages on, and never wait: an idle one handles a message on the sender's thread. A write
+/// passes a dozen such actors, and to wake a thread costs more than each of them does. The mailbox still lets only one
+/// thread run an actor, in the order of its messages.
+/// </summary>
+/// <remarks>
+/// All other work goes to the default dispatcher: the start and the stop of an actor, and the messages that are left
+/// after <see cref="MessageDispatcher.Throughput"/>. So other senders cannot keep a sender's thread.
+/// </remarks>
+internal sealed class DirectDispatcher : MessageDispatcher
+{
+    /// <summary>The path of its settings.</summary>
+    public const string Path = "raft.direct-dispatcher";
+
+    /// <summary>The most actors that run inside each other on a thread, because its stack is limited.</summary>
+    internal const int MostNested = 8;
+
+    /// <summary>Whether this thread is sending a message, and its receiver has not begun to run.</summary>
+    [ThreadStatic]
+    private static bool _isSending;
+
+    [ThreadStatic]
+    private static int _nested;
+
+    private readonly Lazy<MessageDispatcher> _default;
+
+    public DirectDispatcher(MessageDispatcherConfigurator configurator, string id)
+        : base(configurator)
+    {
+        Id = id;
+        _default = new(() => configurator.Prerequisites.Settings.System.Dispatchers.DefaultGlobalDispatcher);
+    }
+
+    public override void Dispatch(ActorCell cell, Envelope envelope)
+    {
+        _isSending = true;
+        try
+        {
+            base.Dispatch(cell, envelope);
+        }
+        finally
+        {
+            _isSending = false;
+        }
+    }
+
+    protected override void ExecuteTask(IRunnable run)
+    {
+        var isDirect = _isSending && _nested < MostNested;
+        _isSending = false;
+        if (!isDirect)
+        {
+            _default.Value.Schedule(run);
+            return;
+        }
+
+        _nested++;
+        try
+        {
+            run.Run();
+        }
+        finally
+        {
+            _nested--;
+        }
+    }
+
+    /// <summary>Stops nothing, because it has no threads.</summary>
+    protected override void Shutdown()
+    {
+    }
+}
