@@ -7,9 +7,12 @@ namespace Raft.Specs.Verbs;
 /// <summary>The script <c>raft</c> in a small clone, with a <c>dotnet</c> that only notes its arguments.</summary>
 public sealed class BuildScriptSpecs : IDisposable
 {
+    private const string Restore = "restore Raft.Host -p:CompileAhead=true";
+
     private const string Dotnet = """
         #!/bin/sh
         echo "$@" >>"$CALLS"
+        [ "$1" != restore ] || [ ! -e no-compiler ] || exit 1
         [ "$1" != build ] || { mkdir -p "$2/bin/Release/net10.0" && : >"$2/bin/Release/net10.0/$2.dll"; }
 
         """;
@@ -35,12 +38,21 @@ public sealed class BuildScriptSpecs : IDisposable
     public void A_verb_builds_its_program_if_a_source_has_changed_and_starts_it()
     {
         var start = Path.Combine(_clone, "Raft.Host/bin/Release/net10.0/Raft.Host.dll get ana");
+        const string build = "build Raft.Host -c Release -p:RunAnalyzers=false -p:CompileAhead=true --no-restore -v q";
 
-        Assert.Equal(["build Raft.Host -c Release -p:RunAnalyzers=false -v q", start], Calls("get", "ana"));
+        Assert.Equal([Restore, build, start], Calls("get", "ana"));
         Assert.Equal([start], Calls("get", "ana"));
 
         File.SetLastWriteTimeUtc(Path.Combine(_clone, "Raft.Actors/Raft.cs"), DateTime.UtcNow.AddMinutes(1));
-        Assert.Equal(["build Raft.Host -c Release -p:RunAnalyzers=false -v q", start], Calls("get", "ana"));
+        Assert.Equal([Restore, build, start], Calls("get", "ana"));
+    }
+
+    [UnixFact]
+    public void Without_the_compiler_for_machine_code_it_is_a_usual_build()
+    {
+        File.WriteAllText(Path.Combine(_clone, "no-compiler"), "");
+
+        Assert.Equal([Restore, "build Raft.Host -c Release -p:RunAnalyzers=false -v q"], Calls("get", "ana")[..2]);
     }
 
     private string[] Calls(params string[] arguments)
