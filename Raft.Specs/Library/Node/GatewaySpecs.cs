@@ -3,6 +3,7 @@ using Akka.TestKit.Xunit2;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Specs.Library.Node;
 
@@ -113,6 +114,7 @@ public sealed class GatewaySpecs : TestKit
     /// <summary>A client whose requests go to an actor of the spec.</summary>
     internal static RaftClient ClientOf(ActorSystem system, IActorRef node, Func<TimeSpan>? clock = null)
     {
+        SystemDefaults.AddTo(system);
         var setup = new GatewaySetup
         {
             Nodes = [node],

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Node;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.Library;
 
 public sealed class DirectDispatcherSpecs : IDisposable
 {
