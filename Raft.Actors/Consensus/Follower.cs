@@ -13,6 +13,8 @@ internal sealed class Follower : Role
 
     private readonly FollowerReads _reads;
     private TimeSpan _deadline;
+    private long _writesAfter;                  // the batch in the journal follows this durable entry of the leader
+    private long _answeredRound;
 
     /// <summary>Creates a follower.</summary>
     /// <param name="replica">The state that all roles of the node use.</param>
@@ -65,6 +67,25 @@ internal sealed class Follower : Role
             case ReadIndexRequest read: turn.Promise(from, new ReadIndexReply(Ledger.Term, read.Read, 0)); break;
             default: break;                     // answers to requests from its time as candidate or leader
         }
+    }
+
+    /// <summary>
+    /// During a write the state machine can be behind the commit index. So only a stale read without conditions is
+    /// answered. For the others, the request for the read index leaves.
+    /// </summary>
+    public override bool ServesDuringWrite(ClientRead read) =>
+        read.Consistency != ReadConsistency.Stale || read is { MaxStalenessMs: 0, MinIndex: null or 0 };
+
+    protected override bool ConcernsReads(Received received) =>
+        received.Message is AppendEntries append && append.Round > _answeredRound;
+
+    /// <summary>Answers a new round, and acknowledges only the entries before the batch in the journal.</summary>
+    protected override void HandleDuringWrite(NodeId from, PeerMessage message, Turn turn)
+    {
+        var append = (AppendEntries)message;
+        // A leader of an earlier version takes every answer to a round as a promise to keep its lease.
+        (Replica.LeaderContactAt, Replica.LeaseSince, _answeredRound) = (turn.Now, turn.Now, append.Round);
+        turn.Promise(from, new AppendReply(Ledger.Term, true, _writesAfter, 0, 0, append.Round, append.Request));
     }
 
     internal override bool HasOtherLeader(NodeId candidate, TimeSpan now)
@@ -243,6 +264,7 @@ internal sealed class Follower : Role
         if (after < Log.LastIndex)
             turn.Note(new Decision.EntriesDropped(leader, after + 1, Log.LastIndex, fresh[0].Term));
         turn.Record(new EntriesAppended(after, fresh));
+        (_writesAfter, _answeredRound, turn.IsWritingBatch) = (after, append.Round, true);
     }
 
     private bool IsHere(LogEntry entry) => entry.Index <= Log.BaseIndex || Log.TermAt(entry.Index) == entry.Term;

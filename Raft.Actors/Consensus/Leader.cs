@@ -6,7 +6,7 @@ namespace Raft.Actors.Consensus;
 /// The leader of a term: appends proposed commands, replicates them, and commits what a majority has (§5.3, §5.4).
 /// Other objects do parts of this work. The leader calls them, and they never call the leader.
 /// </summary>
-internal sealed class Leader : Role
+internal sealed partial class Leader : Role
 {
     /// <summary>
     /// How long a follower may wait for a new commit index. Under load the next batch has it earlier, which saves a
@@ -83,8 +83,7 @@ internal sealed class Leader : Role
     /// <summary>The cluster's clock, in milliseconds.</summary>
     public long ClockMs(TimeSpan now) => _clock.Ms(now);
 
-    /// <summary>The snapshots that are being sent.</summary>
-    internal IReadOnlyCollection<SnapshotHeader> SentSnapshots => _replication.SentSnapshots;
+    internal override IReadOnlyCollection<SnapshotHeader> SentSnapshots => _replication.SentSnapshots;
 
     /// <summary>
     /// Whether no other node can be the leader now, if the clocks differ by at most
@@ -207,6 +206,7 @@ internal sealed class Leader : Role
             && _proposals.TakeBatch(Log.LastIndex + 1, Ledger.Term, ClockMs(turn.Now), turn.Now) is { } batch)
         {
             Append(batch, turn);
+            turn.IsWritingBatch = true;
             _replication.SendEntries(turn);
         }
 
@@ -260,28 +260,6 @@ internal sealed class Leader : Role
     {
         turn.Record(new EntriesAppended(Log.LastIndex, batch));
         _proposals.Appended(Log.LastIndex);
-    }
-
-    private void OnRead(Read read, Turn turn)
-    {
-        _reads.Add(read, HoldsLease(turn.Now), turn);
-        ConfirmReads(turn);
-    }
-
-    private void OnReadIndexRequest(NodeId from, ReadIndexRequest request, Turn turn)
-    {
-        _reads.Add(from, request, turn);
-        ConfirmReads(turn);
-        _pace.Resume(turn.Now);
-    }
-
-    private void ConfirmReads(Turn turn)
-    {
-        _reads.Release(turn);
-        if (_reads.RoundAt > turn.Now)
-            return;
-        _reads.BeginsRound();
-        BeginRound(turn);
     }
 
     /// <summary>

@@ -23,7 +23,11 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
     /// </summary>
     public TimeSpan RoundAt => NeedsRound ? _pace.BeginAt(_waiting.Count) : TimeSpan.MaxValue;
 
-    private bool NeedsRound => _newest > rounds.Latest && _waiting.TryPeek(out var next)
+    /// <summary>The number of waiting reads.</summary>
+    public int Count => _waiting.Count;
+
+    /// <summary>Whether reads wait for a round that has not begun, and no round for others is in progress.</summary>
+    public bool NeedsRound => _newest > rounds.Latest && _waiting.TryPeek(out var next)
         && (next.Round > rounds.Latest || rounds.Confirmed == rounds.Latest);
 
     private bool IsFull => _waiting.Count >= replica.Settings.MaxPendingReads;

@@ -17,6 +17,9 @@ internal abstract class Role(Replica replica)
     /// <summary>The signal of the role's next timer, and its time.</summary>
     public abstract (Signal Signal, TimeSpan At) Wake { get; }
 
+    /// <summary>The snapshots that a leader is sending to followers. It still needs their images.</summary>
+    internal virtual IReadOnlyCollection<SnapshotHeader> SentSnapshots => [];
+
     /// <summary>
     /// The end of the election timeout; null for a leader. Only a message from a leader or a granted vote restarts the
     /// timer. The election of another node does not: otherwise a node that cannot win could prevent the election of the
@@ -54,6 +57,41 @@ internal abstract class Role(Replica replica)
         else
             Handle(message, turn);
         return turn;
+    }
+
+    /// <summary>Whether a read can be handled while the journal writes a batch.</summary>
+    public virtual bool ServesDuringWrite(ClientRead read) => false;
+
+    /// <summary>Whether a peer's message helps reads while the journal writes a batch.</summary>
+    public bool ServesDuringWrite(Received received) =>
+        received.Message.Term == Ledger.Term && !Ledger.IsOtherEpoch(received.Epoch) && ConcernsReads(received);
+
+    /// <summary>
+    /// Handles a read, or the part of a message that confirms reads, while the journal writes a batch of an earlier
+    /// turn. This is safe because the term is durable, and no client knows of that batch yet. The turn has no events
+    /// and commits nothing. The rest of an AppendEntries or its answer needs <see cref="On"/> after the write.
+    /// </summary>
+    /// <param name="signal">A signal for which <c>ServesDuringWrite</c> is true.</param>
+    /// <param name="now">The time, on the node's monotonic clock.</param>
+    public Turn DuringWrite(Signal signal, TimeSpan now)
+    {
+        var turn = new Turn(this, now) { IsWritingBatch = true };
+        if (signal is Received received)
+            HandleDuringWrite(received.From, received.Message, turn);
+        else
+            Handle(signal, turn);
+        InvariantViolation.Unless(
+            turn is { Events.Count: 0, Committed.Count: 0, ChangesRole: false },
+            $"{signal} has changed the ledger during a write");
+        return turn;
+    }
+
+    /// <summary>Whether a message of the current term is a request for a read, or belongs to a round.</summary>
+    protected virtual bool ConcernsReads(Received received) => false;
+
+    /// <summary>Handles such a message during a write.</summary>
+    protected virtual void HandleDuringWrite(NodeId from, PeerMessage message, Turn turn)
+    {
     }
 
     /// <summary>Handles a signal of this node.</summary>

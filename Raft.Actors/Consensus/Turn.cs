@@ -128,6 +128,12 @@ internal sealed class Turn
     public bool ChangesRole => !ReferenceEquals(Role, _began);
 
     /// <summary>
+    /// Whether the journal writes only a batch of entries now, of this turn or of the one that this turn passes. Reads
+    /// do not depend on these entries: see <see cref="Role.DuringWrite"/>.
+    /// </summary>
+    public bool IsWritingBatch { get; internal set; }
+
+    /// <summary>
     /// The events that are not durable yet. Make them durable in one write, call <see cref="Saved"/>, and repeat until
     /// there are none, because durable events can lead to more events. Then send the promises.
     /// </summary>
@@ -142,7 +148,7 @@ internal sealed class Turn
     /// <summary>All events of the turn are durable. So the leader counts its own entries for the majority.</summary>
     public void Saved()
     {
-        _saved = Events.Count;
+        (_saved, IsWritingBatch) = (Events.Count, false);
         Role.Durable(this);
     }
 

@@ -7,9 +7,10 @@ namespace Raft.Actors.Driver;
 /// The changes in a snapshot of a state on the disk. They become part of that state only when the snapshot is durable:
 /// then a restart after a crash can add them again. Until the end the node takes and installs no other snapshot.
 /// </summary>
-/// <param name="driver">The node.</param>
+/// <param name="node">The node.</param>
+/// <param name="thread">Its thread.</param>
 /// <param name="ended">Called when there are no changes in progress any more.</param>
-internal sealed class ChangeCommitter(NodeDriver driver, Action ended)
+internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Action ended)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
@@ -25,7 +26,7 @@ internal sealed class ChangeCommitter(NodeDriver driver, Action ended)
     /// <param name="since">The position to which the changes belong; null for a whole image.</param>
     public IMachineImage Capture(out long? since)
     {
-        var image = driver.Applier.CaptureForSnapshot(out _changes);
+        var image = node.Applier.CaptureForSnapshot(out _changes);
         since = _changes?.Since;
         return image;
     }
@@ -42,7 +43,7 @@ internal sealed class ChangeCommitter(NodeDriver driver, Action ended)
     {
         DueAt = TimeSpan.MaxValue;
         if (_changes is { } changes)
-            driver.Effects.Background(() => driver.Applier.Disk.Commit(changes), driver.Then(Committed));
+            thread.Background(() => node.Applier.Disk.Commit(changes), Committed);
     }
 
     private Signal? Committed(Exception? failure)
@@ -55,12 +56,12 @@ internal sealed class ChangeCommitter(NodeDriver driver, Action ended)
         else if (failure is IOException or UnauthorizedAccessException)
         {
             // The snapshot has the changes, and the node can serve clients without the next one for a while.
-            driver.Observer.Warns("The state on the disk was not changed. The node tries again", failure);
-            DueAt = driver.Now + RetryDelay;
-            driver.Arm();
+            thread.Warn("The state on the disk was not changed. The node tries again", failure);
+            DueAt = node.Now + RetryDelay;
+            thread.Arm();
         }
         else
-            driver.Stop($"the state machine cannot change its state on the disk: {failure.Message}", failure);
+            thread.Stop($"the state machine cannot change its state on the disk: {failure.Message}", failure);
 
         return null;
     }

@@ -4,7 +4,7 @@ namespace Raft.Actors.Driver;
 /// Deletes the events that a snapshot replaces. It does so in steps, because one large delete would delay the journal's
 /// next write, and so the heartbeats.
 /// </summary>
-internal sealed class EventCleaner(NodeDriver driver)
+internal sealed class EventCleaner(INodeEffects effects)
 {
     private const int EventsPerStep = 1000;
 
@@ -28,7 +28,7 @@ internal sealed class EventCleaner(NodeDriver driver)
             return;
         _isDeleting = true;
         DeletedUpTo = Math.Min(DeletedUpTo + EventsPerStep, _target);
-        driver.Effects.DeleteEvents(DeletedUpTo, () =>
+        effects.DeleteEvents(DeletedUpTo, () =>
         {
             _isDeleting = false;
             Step();

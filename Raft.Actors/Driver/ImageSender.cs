@@ -7,10 +7,11 @@ namespace Raft.Actors.Driver;
 /// Reads the chunks of images for followers. An image stays open until no follower needs it, so the node can delete the
 /// snapshot meanwhile.
 /// </summary>
-/// <param name="driver">The node.</param>
+/// <param name="node">The node.</param>
+/// <param name="thread">Its thread.</param>
 /// <param name="images">The images.</param>
 /// <param name="whole">The snapshots with whole images. Each transfer begins with the latest.</param>
-internal sealed class ImageSender(NodeDriver driver, IImageStore images, WholeImages whole)
+internal sealed class ImageSender(INodeState node, INodeThread thread, IImageStore images, WholeImages whole)
 {
     private readonly Dictionary<SnapshotHeader, SentImage> _sent = [];
 
@@ -31,7 +32,7 @@ internal sealed class ImageSender(NodeDriver driver, IImageStore images, WholeIm
 
         if (_sent.Count == 0)
             return;
-        var needed = driver.SentSnapshots;
+        var needed = node.Role.SentSnapshots;
         foreach (var (header, image) in _sent)
         {
             if (image.IsBusy)
@@ -54,24 +55,24 @@ internal sealed class ImageSender(NodeDriver driver, IImageStore images, WholeIm
     {
         var (wanted, messages) = (image.Wanted, new List<(NodeId To, InstallSnapshot Message)>());
         (image.Wanted, image.IsBusy) = ([], true);
-        driver.Effects.Background(
+        thread.Background(
             () =>
             {
                 image.Data ??= images.Open(image.Snapshot);
                 foreach (var chunk in wanted)
                     messages.Add((chunk.To, Read(image.Data, chunk)));
             },
-            driver.Then(failure =>
+            failure =>
             {
                 image.IsBusy = false;
                 foreach (var (to, message) in messages)
-                    driver.Send(to, message);
+                    thread.Send(to, message);
                 if (failure is not null)
                     Failed(image, failure);
                 else if (image.Wanted.Count > 0)
                     Read(image);
                 return null;
-            }));
+            });
     }
 
     /// <summary>A slow disk can open an image after the node has deleted it. Then the leader sends a newer

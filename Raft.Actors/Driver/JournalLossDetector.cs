@@ -7,7 +7,7 @@ namespace Raft.Actors.Driver;
 /// of its log. A high-water mark in the snapshot store has the journal's last event. No write waits for the mark, so it
 /// does not detect the loss of events that were written just before a crash.
 /// </summary>
-internal sealed class JournalLossDetector(NodeDriver driver, IImageStore images)
+internal sealed class JournalLossDetector(INodeState node, INodeThread thread, IImageStore images)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
@@ -16,11 +16,11 @@ internal sealed class JournalLossDetector(NodeDriver driver, IImageStore images)
     private bool _isSaving;
 
     /// <summary>The time to save the mark, or <see cref="TimeSpan.MaxValue"/> if it is up to date.</summary>
-    public TimeSpan DueAt => _isSaving || driver.IsWriting || IsUpToDate ? TimeSpan.MaxValue : _next;
+    public TimeSpan DueAt => _isSaving || node.IsWriting || IsUpToDate ? TimeSpan.MaxValue : _next;
 
     /// <summary>While the log lacks lost entries, the mark must not change.</summary>
     private bool IsUpToDate =>
-        driver.Role is not { } role || role.Replica.LacksEntries || _latest?.Position == driver.Position;
+        node.Role is not { } role || role.Replica.LacksEntries || _latest?.Position == node.Position;
 
     /// <summary>
     /// Reads the mark, and returns it if the journal has fewer events. The mark then stays the same over restarts until
@@ -28,9 +28,9 @@ internal sealed class JournalLossDetector(NodeDriver driver, IImageStore images)
     /// </summary>
     public HighWaterMark? FindLoss()
     {
-        var ledger = driver.Ledger;
+        var ledger = node.Ledger;
         if (images.LoadMark() is not { } mark || mark.Incarnation != ledger.Bootstrap!.Incarnation
-            || (ledger.Epoch is { } epoch && epoch != mark.ClusterEpoch) || mark.Position <= driver.Position)
+            || (ledger.Epoch is { } epoch && epoch != mark.ClusterEpoch) || mark.Position <= node.Position)
             return null;
         if (mark.Position != long.MaxValue)
             images.SaveMark(mark with { Position = long.MaxValue });
@@ -40,8 +40,8 @@ internal sealed class JournalLossDetector(NodeDriver driver, IImageStore images)
     /// <summary>The events that restore the term and the vote that the journal lost.</summary>
     public IReadOnlyList<RaftEvent> LostTermAndVote(HighWaterMark mark)
     {
-        var ledger = driver.Ledger;
-        driver.Observer.Warns(
+        var ledger = node.Ledger;
+        thread.Warn(
             $"The journal lost its last events: its last entry was {mark.LastLogIndex} in term {mark.Term}, and now it "
             + $"is {ledger.Log.LastIndex} in term {ledger.Term}. A leader sends the lost entries again. "
             + "Until then this node starts no election, and votes only for a node that has them. If no voter has them, "
@@ -64,12 +64,12 @@ internal sealed class JournalLossDetector(NodeDriver driver, IImageStore images)
     // A method of its own: in SaveIfDue each turn would allocate the closure.
     private void Save(TimeSpan now)
     {
-        var ledger = driver.Ledger;
+        var ledger = node.Ledger;
         var mark = new HighWaterMark(
-            ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, driver.Position, ledger.Term, ledger.VotedFor,
+            ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
             ledger.Log.LastTerm, ledger.Log.LastIndex);
-        (_isSaving, _next) = (true, now + driver.Settings.MarkInterval);
-        driver.Effects.Background(() => images.SaveMark(mark), driver.Then(failure =>
+        (_isSaving, _next) = (true, now + node.Settings.MarkInterval);
+        thread.Background(() => images.SaveMark(mark), failure =>
         {
             _isSaving = false;
             if (failure is null)
@@ -77,14 +77,14 @@ internal sealed class JournalLossDetector(NodeDriver driver, IImageStore images)
             else
             {
                 // Not at once: a plug-in with a circuit breaker would then refuse everything, also snapshots.
-                _next = driver.Now + RetryDelay;
-                driver.Observer.Warns(
+                _next = node.Now + RetryDelay;
+                thread.Warn(
                     "The journal's high-water mark was not saved. The node tries again",
                     failure.InnerException ?? failure);
             }
 
-            driver.Arm();
+            thread.Arm();
             return null;
-        }));
+        });
     }
 }

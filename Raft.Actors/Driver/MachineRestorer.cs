@@ -11,7 +11,7 @@ internal sealed record StartingPoint(SnapshotAssembly? Receiving, HighWaterMark?
 /// <summary>
 /// Restores the state machine from images. It does so on another thread, because a large image takes long.
 /// </summary>
-internal sealed class MachineRestorer(NodeDriver driver, IImageStore images)
+internal sealed class MachineRestorer(INodeState node, INodeThread thread, INodeEffects effects, IImageStore images)
 {
     /// <summary>
     /// Whether the state machine is being restored. During this time the node applies no entries and answers no reads.
@@ -24,27 +24,27 @@ internal sealed class MachineRestorer(NodeDriver driver, IImageStore images)
     public void Restore(LedgerSnapshot snapshot, Signal then)
     {
         IsBusy = true;
-        driver.Effects.Background(() => Read(snapshot), driver.Then(failure =>
+        thread.Background(() => Read(snapshot), failure =>
         {
             IsBusy = false;
             if (failure is null)
                 return then;
-            CannotRead(snapshot, failure);
+            CannotRead(thread, snapshot, failure);
             return null;
-        }));
+        });
     }
 
     /// <summary>Opens the state on the disk of a new node, before it writes its first event.</summary>
     public void PrepareNew(Action then)
     {
-        if (!driver.Applier.Disk.IsPossible)
+        if (!node.Applier.Disk.IsPossible)
             then();
         else
-            driver.Effects.Background(
+            effects.Background(
                 () =>
                 {
                     Open();
-                    driver.Applier.Disk.CheckIsEmpty();
+                    node.Applier.Disk.CheckIsEmpty();
                 },
                 failure =>
                 {
@@ -56,28 +56,28 @@ internal sealed class MachineRestorer(NodeDriver driver, IImageStore images)
     }
 
     /// <summary>Restores the state machine from the latest snapshot, before the node handles any message.</summary>
-    /// <param name="snapshots">The node's snapshots.</param>
-    /// <param name="mark">Detects lost events.</param>
-    /// <param name="then">Gets the other data from the disk.</param>
-    public void Prepare(SnapshotManager snapshots, JournalLossDetector mark, Action<StartingPoint> then)
+    /// <param name="latest">The latest snapshot, or null.</param>
+    /// <param name="readRest">Reads the other data from the disk, on the same thread.</param>
+    /// <param name="then">Gets that data.</param>
+    public void Prepare(LedgerSnapshot? latest, Func<StartingPoint> readRest, Action<StartingPoint> then)
     {
         StartingPoint? start = null;
-        driver.Effects.Background(
+        effects.Background(
             () =>
             {
                 Open();
-                if (snapshots.Latest is { } snapshot)
+                if (latest is { } snapshot)
                     Read(snapshot);
                 else
-                    driver.Applier.Disk.CheckIsEmpty();
-                start = new StartingPoint(snapshots.Resume(), mark.FindLoss());
+                    node.Applier.Disk.CheckIsEmpty();
+                start = readRest();
             },
             failure =>
             {
                 if (failure is null)
                     then(start!);
-                else if (snapshots.Latest is { } snapshot)
-                    CannotRead(snapshot, failure);
+                else if (latest is { } snapshot)
+                    CannotRead(thread, snapshot, failure);
                 else
                     CannotOpen(failure);
             });
@@ -87,21 +87,21 @@ internal sealed class MachineRestorer(NodeDriver driver, IImageStore images)
     /// Stops the node: the events before the snapshot are deleted, so without its image the node would lose
     /// acknowledged writes.
     /// </summary>
-    public void CannotRead(LedgerSnapshot snapshot, Exception failure) => driver.Stop(
+    public static void CannotRead(INodeThread thread, LedgerSnapshot snapshot, Exception failure) => thread.Stop(
         failure is TooOldException or StateMismatchException
             ? failure.Message
             : $"the image of snapshot {snapshot.Snapshot.Index} cannot be read: {failure.Message}",
         failure);
 
-    private void Open() => driver.Applier.Disk.Open(images.StateFolder, driver.Settings.StateMemoryBytes);
+    private void Open() => node.Applier.Disk.Open(images.StateFolder, node.Settings.StateMemoryBytes);
 
-    private void CannotOpen(Exception failure) => driver.Stop(
+    private void CannotOpen(Exception failure) => thread.Stop(
         failure is StateMismatchException ? failure.Message : $"the snapshot store cannot be read: {failure.Message}",
         failure);
 
     private void Read(LedgerSnapshot snapshot)
     {
         using var image = images.Open(snapshot);
-        driver.Applier.Restore(image, snapshot.Snapshot.Configuration, snapshot.ChangesSince);
+        node.Applier.Restore(image, snapshot.Snapshot.Configuration, snapshot.ChangesSince);
     }
 }

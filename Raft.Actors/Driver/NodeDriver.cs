@@ -7,15 +7,17 @@ namespace Raft.Actors.Driver;
 /// All decisions of a node, in pure code: the order of messages and writes, the answers to clients, and the time of
 /// snapshots. In a process an actor carries out the effects; in the specs the simulation does.
 /// </summary>
-internal sealed class NodeDriver
+internal sealed partial class NodeDriver : INodeState, INodeThread
 {
+    private readonly INodeEffects _effects;
+    private readonly TurnObserver _observer;
     private readonly Random _random;
     private readonly InputQueue _inputs = new();
     private readonly Requests _requests;
     private readonly RequestServer _server;
     private readonly SnapshotManager _snapshots;
+    private readonly MachineRestorer _restorer;
     private readonly JournalLossDetector _mark;
-    private StartingPoint _start = new(null, null);
     private Turn? _writing;                     // the turn whose events the journal writes now
     private IReadOnlyList<RaftEvent> _unsaved = [];
     private ClusterConfiguration? _members;
@@ -36,105 +38,34 @@ internal sealed class NodeDriver
         NodeSettings settings, INodeEffects effects, Machines.IStateMachine machine, IImageStore images, Random random,
         TurnObserver? observer = null)
     {
-        Settings = settings;
-        Observer = observer ?? TurnObserver.None;
+        (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? TurnObserver.None);
         Applier = new Applier(machine);
-        Effects = effects;
-        _random = random;
-        Restorer = new MachineRestorer(this, images);
-        _requests = new Requests(settings, Observer);
-        _snapshots = new SnapshotManager(this, images);
-        _mark = new JournalLossDetector(this, images);
-        _server = new RequestServer(this, _requests, _snapshots);
+        _restorer = new MachineRestorer(this, this, effects, images);
+        _requests = new Requests(settings, _observer);
+        _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer);
+        _mark = new JournalLossDetector(this, this, images);
+        _server = new RequestServer(this, effects, _requests, _snapshots, _restorer);
     }
 
-    /// <summary>The durable state. Only events change it.</summary>
+    public NodeSettings Settings { get; set; }
+
     public Ledger Ledger { get; } = new();
 
-    /// <summary>The role, or null before the node has started.</summary>
     public Role Role { get; private set; } = null!;
 
-    /// <summary>The number of the last durable event.</summary>
+    public Applier Applier { get; }
+
     public long Position { get; private set; }
 
-    /// <summary>Whether a write is in progress. The node handles nothing else during a write.</summary>
     public bool IsWriting => _writing is not null;
+
+    public TimeSpan Now => _effects.Now;
 
     /// <summary>The number of clients' requests that a role handles.</summary>
     public int WaitingCount => _requests.WaitingCount;
 
     /// <summary>The number of requests that wait because no leader is known.</summary>
     public int ParkedCount => _requests.ParkedCount;
-
-    internal NodeSettings Settings { get; set; }
-
-    internal INodeEffects Effects { get; }
-
-    internal TurnObserver Observer { get; }
-
-    internal Applier Applier { get; }
-
-    internal TimeSpan Now => Effects.Now;
-
-    /// <summary>Restores the state machine from images.</summary>
-    internal MachineRestorer Restorer { get; }
-
-    /// <summary>The snapshots that a leader is sending to followers. It still needs their images.</summary>
-    internal IReadOnlyCollection<SnapshotHeader> SentSnapshots => Role is Leader leader ? leader.SentSnapshots : [];
-
-    // ---- recovery ----
-
-    /// <summary>Recovery: applies the snapshot that replaces the events up to <paramref name="position"/>.</summary>
-    public void Recover(LedgerSnapshot snapshot, long position)
-    {
-        Ledger.Apply(snapshot);
-        _snapshots.Recovered(snapshot, position);
-        Position = position;
-    }
-
-    /// <summary>Recovery: applies the journal's next event. The position is its number.</summary>
-    public void Recover(RaftEvent happened, long position)
-    {
-        Ledger.Apply(happened);
-        Position = position;
-    }
-
-    /// <summary>
-    /// Ends recovery and starts the node. A new disk gets its identity first; a used disk must belong to this cluster.
-    /// </summary>
-    /// <param name="incarnation">A random number, for a new disk.</param>
-    public void Start(long incarnation)
-    {
-        if (Ledger.Bootstrap is not { } bootstrap)
-            Restorer.PrepareNew(() => Write(
-                [new NodeBootstrapped(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration)]));
-        else if (bootstrap.ClusterId != Settings.ClusterId)
-            Stop(
-                $"the data of {Settings.Node} belongs to cluster {bootstrap.ClusterId}, and raft.cluster-id is "
-                + $"{Settings.ClusterId}: use another data folder, or the configuration of that cluster",
-                null);
-        else
-            Restorer.Prepare(_snapshots, _mark, Continue);
-    }
-
-    /// <summary>Continues the start. If the journal lost a term or a vote, this writes them again first.</summary>
-    private void Continue(StartingPoint start)
-    {
-        if (_isSuspended)
-            return;
-        _start = start;
-        if (start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)
-            Write(lost);
-        else
-            BecomeFollower();
-    }
-
-    private void Write(IReadOnlyList<RaftEvent> events)
-    {
-        (_unsaved, _writingSince) = (events, Now);
-        Effects.Write(events);
-        Arm();
-    }
 
     // ---- what comes in ----
 
@@ -198,7 +129,7 @@ internal sealed class NodeDriver
             return;
         }
 
-        Observer.Wrote(_unsaved, took);
+        _observer.Wrote(_unsaved, took);
         _writing = null;
         _isWorking = true;
         turn.Saved();
@@ -227,8 +158,39 @@ internal sealed class NodeDriver
     {
         if (_isStopped)
             return;
-        _inputs.Add(input);
+        if (!LetsReadsPass || !PassWrite(input))
+            _inputs.Add(input);
         Work();
+    }
+
+    /// <summary>
+    /// Reads pass the write of a batch, but not for long: their rounds are heartbeats, and the others must replace a
+    /// leader whose disk hangs.
+    /// </summary>
+    private bool LetsReadsPass => _writing is { IsWritingBatch: true, ChangesRole: false }
+        && !_isWorking && !_isSuspended && Now - _writingSince < Settings.Consensus.HeartbeatInterval;
+
+    /// <summary>Handles what an input means for reads at once. Returns whether that is all of it.</summary>
+    private bool PassWrite(NodeInput input)
+    {
+        Signal? signal = input switch
+        {
+            { Call: { Request: ClientRead read } call } when Role.ServesDuringWrite(read) =>
+                _server.Serve(call, input.Caller!),
+            { Signal: Received received } when Role.ServesDuringWrite(received) => received,
+            _ => null,
+        };
+        if (signal is null)
+            return false;
+        _isWorking = true;
+        var turn = Role.DuringWrite(signal, Now);
+        Send(turn.Requests);
+        Send(turn.Promises);
+        Answer(turn);
+        _snapshots.HandleTurn(turn);
+        _observer.PassedWrite(signal, turn);
+        _isWorking = false;
+        return signal is Read or Received { Message: ReadIndexRequest };
     }
 
     private void Work()
@@ -241,7 +203,7 @@ internal sealed class NodeDriver
             if (_isSuspended)
                 input.Next?.Invoke();           // ends what an effect has begun; the node ignores everything else
             else if (input.Call is { } call)
-                _server.Serve(call, input.Caller!);
+                Serve(call, input.Caller!);
             else if ((input.Signal ?? input.Next!()) is { } signal)
                 TakeTurn(signal);
         }
@@ -249,13 +211,20 @@ internal sealed class NodeDriver
         _isWorking = false;
     }
 
+    private void Serve(ClientCall call, ICaller caller)
+    {
+        if (_server.Serve(call, caller) is { } signal)
+            TakeTurn(signal);
+        Arm();
+    }
+
     /// <summary>
     /// Carries out a turn in the order that Raft's safety needs: sends the requests, makes the events durable, and only
     /// then sends the promises, applies the committed entries and answers clients.
     /// </summary>
-    internal void TakeTurn(Signal signal)
+    private void TakeTurn(Signal signal)
     {
-        Observer.Begins(signal, Role);
+        _observer.Begins(signal, Role);
         var turn = Role.On(signal, Now);
         UpdateMembers();
         Send(turn.Requests);
@@ -272,8 +241,15 @@ internal sealed class NodeDriver
         }
 
         _writing = turn;
-        Observer.Writes(_unsaved, Role);
+        _observer.Writes(_unsaved, Role);
         Write(_unsaved);
+    }
+
+    private void Write(IReadOnlyList<RaftEvent> events)
+    {
+        (_unsaved, _writingSince) = (events, Now);
+        _effects.Write(events);
+        Arm();
     }
 
     private void Finish(Turn turn)
@@ -282,10 +258,7 @@ internal sealed class NodeDriver
         Send(turn.Promises);
         if (!Apply(turn.Committed))
             return;
-        foreach (var (ticket, outcome) in turn.Answers)
-            _requests.Answer(ticket, outcome, Now);
-        foreach (var grant in turn.Reads)
-            _server.AnswerRead(grant.Ticket);
+        Answer(turn);
         _snapshots.HandleTurn(turn);
         if (Role.Replica.Leader is not null && _requests.ParkedCount > 0)
         {
@@ -293,9 +266,17 @@ internal sealed class NodeDriver
                 _inputs.Add(NodeInput.Of(call, caller));
         }
 
-        Observer.Ends(turn);
+        _observer.Ends(turn);
         _mark.SaveIfDue(Now);
         Arm();
+    }
+
+    private void Answer(Turn turn)
+    {
+        foreach (var (ticket, outcome) in turn.Answers)
+            _requests.Answer(ticket, outcome, Now);
+        foreach (var grant in turn.Reads)
+            _server.AnswerRead(grant.Ticket);
     }
 
     /// <summary>Reports new members and their addresses before the node sends them messages.</summary>
@@ -304,7 +285,7 @@ internal sealed class NodeDriver
         if (ReferenceEquals(_members, Ledger.Configuration))
             return;
         _members = Ledger.Configuration;
-        Effects.UpdateMembers(_members);
+        _effects.UpdateMembers(_members);
     }
 
     /// <summary>
@@ -314,7 +295,7 @@ internal sealed class NodeDriver
     {
         foreach (var (entry, ticket) in committed)
         {
-            Observer.Applies(entry, ticket);
+            _observer.Applies(entry, ticket);
             if (Applier.TryApply(entry, out var answer) is { } broken)
             {
                 Stop(
@@ -326,7 +307,7 @@ internal sealed class NodeDriver
                 return false;
             }
 
-            Observer.Applied(entry, answer);
+            _observer.Applied(entry, answer);
             if (ticket != 0)
                 _requests.Answer(ticket, answer, Now);
             _snapshots.Applied(entry);
@@ -338,11 +319,10 @@ internal sealed class NodeDriver
     private void Send(IReadOnlyList<Outbound> messages)
     {
         for (var i = 0; i < messages.Count; i++)
-            Effects.Send(messages[i].To, messages[i].Message);
+            _effects.Send(messages[i].To, messages[i].Message);
     }
 
-    /// <summary>Sets the node's only timer to the next time at which something is due.</summary>
-    internal void Arm()
+    public void Arm()
     {
         var at = _requests.DueAt;
         if (_writingSince is { } since)
@@ -353,47 +333,29 @@ internal sealed class NodeDriver
         if (at >= _wakeAt || _isStopped)
             return;
         _wakeAt = at;
-        Effects.WakeAt(at);
+        _effects.WakeAt(at);
     }
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
-    // ---- for the objects of this driver ----
+    // ---- for the parts of this driver ----
 
-    internal void Send(NodeId to, PeerMessage message)
-    {
-        if (!_isSuspended)
-            Effects.Send(to, message);
-    }
+    public void Background(Action work, Func<Exception?, Signal?> next) => _effects.Background(work, Then(next));
 
-    internal void Stop(string reason, Exception? cause)
-    {
-        _isStopped = true;
-        Effects.Stop(reason, cause);
-    }
-
-    /// <summary>Creates the callback of an effect. The result waits in the queue like all other input.</summary>
-    /// <param name="next">Gets the exception or null. Returns a signal for the role, or null.</param>
-    internal Action<Exception?> Then(Func<Exception?, Signal?> next) =>
+    public Action<Exception?> Then(Func<Exception?, Signal?> next) =>
         failure => Take(NodeInput.Of(() => next(failure)));
 
-    /// <summary>Starts the node as a follower. The role is not durable.</summary>
-    private void BecomeFollower()
+    public void Send(NodeId to, PeerMessage message)
     {
-        if (_isStopped || _isSuspended)
-            return;
-        var now = Now;
-        var replica = new Replica(
-            Settings.Node, Settings.Consensus, Ledger, _random, now, _snapshots.Latest?.Snapshot, _start.Receiving,
-            Applier.MachineLevel)
-        {
-            Image = _snapshots.Whole.Latest?.Snapshot,
-            LostEnd = _start.Lost is { } lost ? (lost.LastLogTerm, lost.LastLogIndex) : default,
-        };
-        Role = new Follower(replica, now);
-        UpdateMembers();
-        Observer.Started(this);
-        Arm();
-        Work();
+        if (!_isSuspended)
+            _effects.Send(to, message);
+    }
+
+    public void Warn(string problem, Exception? cause) => _observer.Warns(problem, cause);
+
+    public void Stop(string reason, Exception? cause)
+    {
+        _isStopped = true;
+        _effects.Stop(reason, cause);
     }
 }

@@ -5,7 +5,7 @@ namespace Raft.Actors.Driver;
 
 /// <summary>
 /// An input of a node: a signal, a client's request, or the result of an effect. The node handles them in the order of
-/// arrival.
+/// arrival; only reads can pass a write.
 /// </summary>
 internal readonly struct NodeInput
 {

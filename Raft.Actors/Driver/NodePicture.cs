@@ -54,24 +54,24 @@ internal sealed record NodePicture
     /// <summary>The messages that the node sent in this turn, without chunks of snapshots.</summary>
     public IReadOnlyList<Outbound> Sent { get; init; } = [];
 
-    internal static NodePicture Of(NodeDriver driver, Turn turn)
+    internal static NodePicture Of(INodeState node, Turn turn)
     {
-        var (role, replica, log) = (driver.Role, driver.Role.Replica, driver.Ledger.Log);
+        var (role, replica, log) = (node.Role, node.Role.Replica, node.Ledger.Log);
         return new NodePicture
         {
             Node = replica.Self,
             At = turn.Now,
             Role = role.Kind,
             IsPreVote = role is Candidate { IsPreVote: true },
-            Term = driver.Ledger.Term,
+            Term = node.Ledger.Term,
             Leader = replica.Leader,
-            VotedFor = driver.Ledger.VotedFor,
-            Voters = driver.Ledger.Configuration.Voters,
+            VotedFor = node.Ledger.VotedFor,
+            Voters = node.Ledger.Configuration.Voters,
             CommitIndex = replica.CommitIndex,
-            AppliedIndex = driver.Applier.AppliedIndex,
+            AppliedIndex = node.Applier.AppliedIndex,
             LastIndex = log.LastIndex,
             SnapshotIndex = replica.Snapshot?.Index ?? 0,
-            WakesIn = role.Wake.At - driver.Now,
+            WakesIn = role.Wake.At - node.Now,
             Tail = log.Slice(
                 Math.Max(log.BaseIndex + 1, log.LastIndex - TailEntries + 1), TailEntries, long.MaxValue),
             Sent = turn.Requests.Count == 0 ? turn.Promises : [.. turn.Requests, .. turn.Promises],

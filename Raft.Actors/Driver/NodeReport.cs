@@ -6,26 +6,26 @@ namespace Raft.Actors.Driver;
 /// <summary>The answers of a node about its state.</summary>
 internal static class NodeReport
 {
-    public static NodeStatus Status(NodeDriver driver)
+    public static NodeStatus Status(INodeState node)
     {
-        var (ledger, replica, leader) = (driver.Ledger, driver.Role.Replica, driver.Role as Leader);
+        var (ledger, replica, leader) = (node.Ledger, node.Role.Replica, node.Role as Leader);
         var configuration = ledger.Configuration;
         return new NodeStatus
         {
-            Node = driver.Settings.Node,
-            Role = driver.Role.Kind,
+            Node = node.Settings.Node,
+            Role = node.Role.Kind,
             Term = ledger.Term,
             Leader = replica.Leader,
             VotedFor = ledger.VotedFor,
             CommitIndex = replica.CommitIndex,
-            AppliedIndex = driver.Applier.AppliedIndex,
+            AppliedIndex = node.Applier.AppliedIndex,
             LastIndex = ledger.Log.LastIndex,
             SnapshotIndex = replica.Snapshot?.Index ?? 0,
             AnnouncedCommit = Math.Max(replica.CommitIndex, replica.AnnouncedCommit),
-            StateBytes = driver.Applier.StateBytes is > 0 and var bytes ? bytes : null,
-            MaxStateBytes = driver.Settings.MaxStateBytes,
+            StateBytes = node.Applier.StateBytes is > 0 and var bytes ? bytes : null,
+            MaxStateBytes = node.Settings.MaxStateBytes,
             Configuration = configuration,
-            Peers = [.. configuration.Members.Values.Where(m => m.Node != driver.Settings.Node).Select(Peer)],
+            Peers = [.. configuration.Members.Values.Where(m => m.Node != node.Settings.Node).Select(Peer)],
         };
 
         PeerStatus Peer(Member member)
@@ -33,22 +33,22 @@ internal static class NodeReport
             var progress = leader?.Peers.GetValueOrDefault(member.Node);
             return new PeerStatus(
                 member.Node, member.Address, configuration.IsVoter(member.Node) ? "voter" : "learner", progress?.Match,
-                (long?)(driver.Now - progress?.AnsweredAt)?.TotalMilliseconds);
+                (long?)(node.Now - progress?.AnsweredAt)?.TotalMilliseconds);
         }
     }
 
-    public static LogPage Page(NodeDriver driver, ReadLog read)
+    public static LogPage Page(INodeState node, ReadLog read)
     {
-        var log = driver.Ledger.Log;
+        var log = node.Ledger.Log;
         var from = Math.Max(read.From, log.BaseIndex + 1);
         var entries = log.Slice(from, Math.Clamp(read.Count, 1, ReadLog.MaxCount), ReadLog.MaxBytes);
-        return new LogPage(log.BaseIndex + 1, log.LastIndex, driver.Role.Replica.CommitIndex, entries);
+        return new LogPage(log.BaseIndex + 1, log.LastIndex, node.Role.Replica.CommitIndex, entries);
     }
 
-    public static StateHash Hash(NodeDriver driver, GetStateHash get)
+    public static StateHash Hash(INodeState node, GetStateHash get, bool isRestoring)
     {
-        var index = get.Index == 0 ? driver.Applier.AppliedIndex : get.Index;
+        var index = get.Index == 0 ? node.Applier.AppliedIndex : get.Index;
         // Another thread changes the hashes while it restores a snapshot.
-        return new StateHash(index, driver.Restorer.IsBusy ? null : driver.Applier.HashAt(index));
+        return new StateHash(index, isRestoring ? null : node.Applier.HashAt(index));
     }
 }

@@ -6,25 +6,27 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// Decides which node answers a client's request: this node or the leader. Without a leader the request waits.
 /// </summary>
-internal sealed class RequestServer(NodeDriver driver, Requests requests, SnapshotManager snapshots)
+internal sealed class RequestServer(
+    INodeState node, INodeEffects effects, Requests requests, SnapshotManager snapshots, MachineRestorer restorer)
 {
-    private Replica Replica => driver.Role.Replica;
+    private Replica Replica => node.Role.Replica;
 
     /// <summary>Handles a request, forwards it to the leader, or keeps it until there is a leader.</summary>
-    public void Serve(ClientCall call, ICaller caller)
+    /// <returns>The signal for the role if the request needs a turn, or null.</returns>
+    public Signal? Serve(ClientCall call, ICaller caller)
     {
-        if (driver.Role is Leader || IsServedByAnyNode(call.Request))
-            ServeHere(call, caller);
-        else if (driver.Role is not Follower || Replica.Leader is not { } leader)
-            requests.Park(call, caller, driver.Now);
+        if (node.Role is Leader || IsServedByAnyNode(call.Request))
+            return ServeHere(call, caller);
+        if (node.Role is not Follower || Replica.Leader is not { } leader)
+            requests.Park(call, caller, node.Now);
         else if (call.IsForwarded)
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} is not the leader"));
         else if (LevelOf(call.Request) is not FeatureLevels.Unreadable and var needed
             && needed > Replica.Levels.Of(leader))
             requests.Answer(caller, CommandAnswer.NeedsUpgrade.Of(leader));     // an old leader does not check it
         else
-            driver.Effects.Forward(leader, call with { IsForwarded = true }, caller);
-        driver.Arm();
+            effects.Forward(leader, call with { IsForwarded = true }, caller);
+        return null;
     }
 
     /// <summary>Answers a confirmed read from the state machine.</summary>
@@ -34,10 +36,10 @@ internal sealed class RequestServer(NodeDriver driver, Requests requests, Snapsh
             return;
         requests.Answer(
             ticket,
-            driver.Restorer.IsBusy
+            restorer.IsBusy
                 ? new ReadAnswer.Unavailable("a snapshot is replacing this node's state")
-                : driver.Applier.Answer(query),
-            driver.Now);
+                : node.Applier.Answer(query),
+            node.Now);
     }
 
     private bool IsServedByAnyNode(IClientRequest request) => request switch
@@ -47,41 +49,39 @@ internal sealed class RequestServer(NodeDriver driver, Requests requests, Snapsh
         _ => false,
     };
 
-    private void ServeHere(ClientCall call, ICaller caller)
+    private Signal? ServeHere(ClientCall call, ICaller caller)
     {
         switch (call.Request)
         {
             case ClientCommand command when IsTooMuch(command):
                 requests.Answer(caller, new CommandAnswer.StateFull(
-                    $"the state has {driver.Applier.StateBytes} bytes; the limit is {driver.Settings.MaxStateBytes}"));
+                    $"the state has {node.Applier.StateBytes} bytes; the limit is {node.Settings.MaxStateBytes}"));
                 break;
             case ClientCommand command:
-                driver.TakeTurn(new Propose(
+                return new Propose(
                     Admit(call, caller), EntryKind.Command, command.Command, command.Session, command.Sequence,
-                    command.Acknowledged, LevelOf(command)));
-                break;
+                    command.Acknowledged, LevelOf(command));
             case OpenSession:
-                var opening = Sessions.OpeningPayload(driver.Settings.SessionIdleLimit);
-                driver.TakeTurn(new Propose(Admit(call, caller), EntryKind.OpenSession, opening));
-                break;
+                var opening = Sessions.OpeningPayload(node.Settings.SessionIdleLimit);
+                return new Propose(Admit(call, caller), EntryKind.OpenSession, opening);
             case ClientRead read:
-                driver.TakeTurn(new Read(
+                return new Read(
                     Admit(call, caller), read.Consistency, TimeSpan.FromMilliseconds(read.MaxStalenessMs),
-                    driver.Applier.IndexOf(read.MinIndex ?? 0)));
-                break;
+                    node.Applier.IndexOf(read.MinIndex ?? 0));
             case ChangeMembership change:
-                driver.TakeTurn(new ChangeMembers(Admit(call, caller), change));
-                break;
-            case TransferLeadership order: driver.TakeTurn(new StartTransfer(Admit(call, caller), order.To)); break;
+                return new ChangeMembers(Admit(call, caller), change);
+            case TransferLeadership order: return new StartTransfer(Admit(call, caller), order.To);
             case TakeSnapshot: snapshots.TakeFor(caller, wantsImage: false); break;
             case GetBackup: snapshots.TakeFor(caller, wantsImage: true); break;
-            case GetStatus: caller.Answer(NodeReport.Status(driver)); break;
-            case ReadLog read: caller.Answer(NodeReport.Page(driver, read)); break;
-            case GetStateHash get: caller.Answer(NodeReport.Hash(driver, get)); break;
+            case GetStatus: caller.Answer(NodeReport.Status(node)); break;
+            case ReadLog read: caller.Answer(NodeReport.Page(node, read)); break;
+            case GetStateHash get: caller.Answer(NodeReport.Hash(node, get, restorer.IsBusy)); break;
             default:
                 caller.Answer(new CommandAnswer.Refused($"a node cannot handle a {call.Request.GetType().Name}"));
                 break;
         }
+
+        return null;
     }
 
     /// <summary>
@@ -89,10 +89,10 @@ internal sealed class RequestServer(NodeDriver driver, Requests requests, Snapsh
     /// every node must apply all entries of the log, whatever its settings are.
     /// </summary>
     private bool IsTooMuch(ClientCommand command) =>
-        driver.Applier.StateBytes >= driver.Settings.MaxStateBytes && driver.Applier.MayGrow(command.Command);
+        node.Applier.StateBytes >= node.Settings.MaxStateBytes && node.Applier.MayGrow(command.Command);
 
     private int LevelOf(IClientRequest request) =>
-        request is ClientCommand command ? driver.Applier.LevelOf(command.Command) : 0;
+        request is ClientCommand command ? node.Applier.LevelOf(command.Command) : 0;
 
-    private long Admit(ClientCall call, ICaller caller) => requests.Admit(call, caller, driver.Now);
+    private long Admit(ClientCall call, ICaller caller) => requests.Admit(call, caller, node.Now);
 }

@@ -8,7 +8,8 @@ namespace Raft.Actors.Driver;
 /// complete. So a power failure during the transfer can damage the image. Its checksum shows that, and the leader sends
 /// it again.
 /// </summary>
-internal sealed class SnapshotInstaller(NodeDriver driver, SnapshotManager snapshots, IImageStore images)
+internal sealed class SnapshotInstaller(
+    INodeThread thread, IImageStore images, ImageNumbers numbers, DiskWarnings warnings)
 {
     private List<ImagePart> _parts = [];
     private Stream? _image;                     // only the thread that writes uses it
@@ -22,11 +23,10 @@ internal sealed class SnapshotInstaller(NodeDriver driver, SnapshotManager snaps
     /// Finds the part of an image that arrived before a restart, so that the transfer can continue. Deletes all other
     /// images. This method blocks.
     /// </summary>
-    /// <param name="kept">The images of the durable snapshots.</param>
     /// <param name="after">An image that ends at this index or before it is not needed.</param>
-    public SnapshotAssembly? Resume(IReadOnlyCollection<long> kept, long after)
+    public SnapshotAssembly? Resume(long after)
     {
-        if (images.Resume(kept) is not var (number, header, written))
+        if (images.Resume(numbers.Used) is not var (number, header, written))
             return null;
         if (header.Index <= after || written.Length > header.SizeBytes)
         {
@@ -36,6 +36,7 @@ internal sealed class SnapshotInstaller(NodeDriver driver, SnapshotManager snaps
         }
 
         (Number, _image) = (number, written);
+        numbers.Found(number);
         written.Position = 0;
         return new SnapshotAssembly(header, written.Length, Crc32C.Of(written));
     }
@@ -65,10 +66,10 @@ internal sealed class SnapshotInstaller(NodeDriver driver, SnapshotManager snaps
     private void Write()
     {
         if (Number == 0)
-            Number = snapshots.NewNumber();
+            Number = numbers.Next();
         var (number, parts, transfer) = (Number, _parts, _transfer);
         (_parts, _isWriting) = ([], true);
-        driver.Effects.Background(() => Write(number, parts), driver.Then(failure =>
+        thread.Background(() => Write(number, parts), failure =>
         {
             _isWriting = false;
             if (transfer == _transfer && failure is not null)
@@ -80,9 +81,9 @@ internal sealed class SnapshotInstaller(NodeDriver driver, SnapshotManager snaps
             var last = parts[^1];
             if (failure is null)
                 return new PartStored(last.Header!, last.End);
-            snapshots.Warn("The leader's snapshot cannot be stored. The leader sends it again", failure);
+            warnings.Warn("The leader's snapshot cannot be stored. The leader sends it again", failure);
             return new PartStored(last.Header!, PartStored.Failed);
-        }));
+        });
     }
 
     private void Write(long number, List<ImagePart> parts)

@@ -17,30 +17,38 @@ internal sealed class SnapshotManager
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
-    private readonly NodeDriver _driver;
+    private readonly INodeState _node;
+    private readonly INodeThread _thread;
+    private readonly INodeEffects _effects;
+    private readonly MachineRestorer _restorer;
+    private readonly TurnObserver _observer;
     private readonly IImageStore _images;
     private readonly SnapshotInstaller _installer;
     private readonly ImageSender _sender;
     private readonly ChangeCommitter _changes;
     private readonly EventCleaner _events;
     private readonly SnapshotPace _pace;
-    private readonly HashSet<long> _numbers = [];       // of the images on the disk
+    private readonly ImageNumbers _numbers;
+    private readonly DiskWarnings _warnings;
     private readonly List<(ICaller Caller, bool WantsImage, long UpTo)> _callers = [];
     private PositionedSnapshot? _latest;
     private (long Image, long Position) _previous;
     private PositionedSnapshot? _saving;
     private Install? _installNext;
     private TimeSpan _savingSince = TimeSpan.MinValue;
-    private TimeSpan _warnedAt = TimeSpan.MinValue;
     private bool _isWritingImage;
 
-    public SnapshotManager(NodeDriver driver, IImageStore images)
+    public SnapshotManager(
+        INodeState node, INodeThread thread, INodeEffects effects, IImageStore images, MachineRestorer restorer,
+        TurnObserver observer)
     {
-        (_driver, _images, _events, _pace) = (driver, images, new EventCleaner(driver), new SnapshotPace(driver));
-        _installer = new SnapshotInstaller(driver, this, images);
-        _changes = new ChangeCommitter(driver, Continue);
-        Whole = new WholeImages(driver, this, _changes, images);
-        _sender = new ImageSender(driver, images, Whole);
+        (_node, _thread, _effects, _images, _restorer, _observer) = (node, thread, effects, images, restorer, observer);
+        (_events, _pace) = (new EventCleaner(effects), new SnapshotPace(node));
+        (_numbers, _warnings) = (new ImageNumbers(thread, images), new DiskWarnings(node, thread));
+        _installer = new SnapshotInstaller(thread, images, _numbers, _warnings);
+        _changes = new ChangeCommitter(node, thread, Continue);
+        Whole = new WholeImages(node, thread, () => Latest, _changes, images, _numbers, _warnings);
+        _sender = new ImageSender(node, thread, images, Whole);
     }
 
     /// <summary>The images for followers and backups.</summary>
@@ -61,13 +69,13 @@ internal sealed class SnapshotManager
 
     /// <summary>The deadline of the present save, or the time to save a leader's snapshot again.</summary>
     private TimeSpan SaveDueAt =>
-        _saving is not null ? _savingSince + _driver.Settings.SnapshotDeadline
+        _saving is not null ? _savingSince + _node.Settings.SnapshotDeadline
         : _installNext is not null && !_changes.IsBusy ? _savingSince + RetryDelay
         : TimeSpan.MaxValue;
 
-    private Ledger Ledger => _driver.Ledger;
+    private Ledger Ledger => _node.Ledger;
 
-    private Replica Replica => _driver.Role.Replica;
+    private Replica Replica => _node.Role.Replica;
 
     /// <summary>Records the snapshot from which the node recovered.</summary>
     public void Recovered(LedgerSnapshot snapshot, long position)
@@ -75,7 +83,7 @@ internal sealed class SnapshotManager
         _latest = new PositionedSnapshot(snapshot, position);
         _previous = (snapshot.PreviousImage, snapshot.PreviousPosition);
         _events.DeletedUpTo = snapshot.PreviousPosition;
-        _numbers.UnionWith([snapshot.ImageNumber, snapshot.PreviousImage]);
+        _numbers.Found(snapshot.ImageNumber, snapshot.PreviousImage);
     }
 
     /// <summary>
@@ -96,18 +104,7 @@ internal sealed class SnapshotManager
                 };
         }
 
-        var found = _installer.Resume(_numbers, Latest?.Snapshot.Index ?? 0);
-        _numbers.Add(_installer.Number);
-        return found;
-    }
-
-    /// <summary>Returns the lowest number that no image on the disk has.</summary>
-    public long NewNumber()
-    {
-        var number = _images.FirstNumber;
-        while (!_numbers.Add(number))
-            number++;
-        return number;
+        return _installer.Resume(Latest?.Snapshot.Index ?? 0);
     }
 
     /// <summary>
@@ -124,13 +121,13 @@ internal sealed class SnapshotManager
     /// <summary>Answers a caller when a durable snapshot covers all entries that are applied now.</summary>
     public void TakeFor(ICaller caller, bool wantsImage)
     {
-        if (_driver.Applier.AppliedIndex <= (Latest?.Snapshot.Index ?? 0))
+        if (_node.Applier.AppliedIndex <= (Latest?.Snapshot.Index ?? 0))
         {
             Report(caller, wantsImage, Latest?.Snapshot.Index ?? 0, null);
             return;
         }
 
-        _callers.Add((caller, wantsImage, _driver.Applier.AppliedIndex));
+        _callers.Add((caller, wantsImage, _node.Applier.AppliedIndex));
         Take();
     }
 
@@ -141,7 +138,7 @@ internal sealed class SnapshotManager
     /// </summary>
     public void Take()
     {
-        var applied = _driver.Applier;
+        var applied = _node.Applier;
         if (_isWritingImage || _saving is not null || _changes.IsBusy || Replica.Installing
             || applied.AppliedIndex <= (Latest?.Snapshot.Index ?? 0))
             return;
@@ -152,10 +149,10 @@ internal sealed class SnapshotManager
             ?? throw new InvariantViolation($"the log does not have entry {index}, which is applied");
         var header = new SnapshotHeader(index, term, applied.ClockMs, Ledger.ConfigurationAt(index), 0, 0);
         var (image, written) = (_changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
-        var taken = Describe(header, Ledger.TailAfter(index), NewNumber(), since);
-        _driver.Effects.Background(
+        var taken = Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);
+        _thread.Background(
             () => written = _images.Write(taken.Snapshot.ImageNumber, image.WriteTo),
-            _driver.Then(failure => Written(taken, written, failure)));
+            failure => Written(taken, written, failure));
     }
 
     /// <summary>
@@ -170,7 +167,7 @@ internal sealed class SnapshotManager
             Begin(install);
         if (turn.WantsImage)
             Whole.Want();
-        if (LacksEpoch && _driver.Now >= _savingSince + RetryDelay)
+        if (LacksEpoch && !_node.IsWriting && _node.Now >= _savingSince + RetryDelay)
             Take();
     }
 
@@ -188,25 +185,16 @@ internal sealed class SnapshotManager
         if (_saving is null)
             BeginNext();
         else
-            _driver.Stop(
-                $"the snapshot store has not answered for {_driver.Settings.SnapshotDeadline.TotalSeconds:0.#} s",
+            _thread.Stop(
+                $"the snapshot store has not answered for {_node.Settings.SnapshotDeadline.TotalSeconds:0.#} s",
                 null);
-    }
-
-    /// <summary>Logs a failure of the snapshot store, at most once in a while.</summary>
-    public void Warn(string problem, Exception failure)
-    {
-        if (_warnedAt != TimeSpan.MinValue && _driver.Now < _warnedAt + RetryDelay)
-            return;
-        _warnedAt = _driver.Now;
-        _driver.Observer.Warns(problem, failure);
     }
 
     /// <summary>
     /// Whether the last snapshot is from before a recovery of the cluster. No new member can join with it.
     /// </summary>
     private bool LacksEpoch =>
-        Ledger.EpochStart > (Latest?.Snapshot.Index ?? 0) && _driver.Applier.AppliedIndex >= Ledger.EpochStart;
+        Ledger.EpochStart > (Latest?.Snapshot.Index ?? 0) && _node.Applier.AppliedIndex >= Ledger.EpochStart;
 
     /// <summary>
     /// Creates the record of a snapshot from the present ledger. Between turns all events of the ledger are durable.
@@ -221,7 +209,7 @@ internal sealed class SnapshotManager
             LeaseMs = Ledger.LeaseMs,
             ChangesSince = changesSince,
         },
-        _driver.Position);
+        _node.Position);
 
     private Signal? Written(
         PositionedSnapshot taken, (long Length, uint Checksum, ReadOnlyMemory<byte> Small) image, Exception? failure)
@@ -230,25 +218,25 @@ internal sealed class SnapshotManager
         var (snapshot, header) = (taken.Snapshot, taken.Snapshot.Snapshot);
         if (failure is IOException or UnauthorizedAccessException)
         {
-            _savingSince = _driver.Now;
+            _savingSince = _node.Now;
             return NotSaved(snapshot, failure);
         }
 
         if (failure is not null)
         {
-            _driver.Stop($"the state machine's image cannot be written: {failure.Message}", failure);
+            _thread.Stop($"the state machine's image cannot be written: {failure.Message}", failure);
             return null;
         }
 
         if (!image.Small.IsEmpty)
         {
-            _numbers.Remove(snapshot.ImageNumber);
+            _numbers.Free(snapshot.ImageNumber);
             snapshot = snapshot with { ImageNumber = 0, Image = image.Small };
         }
 
         if (Replica.Installing || header.Index < Ledger.Log.BaseIndex)
         {
-            Delete(snapshot.ImageNumber);       // the leader's snapshot is newer
+            _numbers.Delete(snapshot.ImageNumber);       // the leader's snapshot is newer
             _changes.Discard();
             Continue();
             return null;
@@ -287,10 +275,10 @@ internal sealed class SnapshotManager
 
     private void Save(PositionedSnapshot snapshot, Install? install)
     {
-        (_saving, _savingSince) = (snapshot, _driver.Now);
-        _driver.Effects.SaveSnapshot(
-            snapshot.Snapshot, snapshot.Position, _driver.Then(failure => Saved(snapshot, install, failure)));
-        _driver.Arm();
+        (_saving, _savingSince) = (snapshot, _node.Now);
+        _effects.SaveSnapshot(
+            snapshot.Snapshot, snapshot.Position, _thread.Then(failure => Saved(snapshot, install, failure)));
+        _thread.Arm();
     }
 
     private Signal? Saved(PositionedSnapshot saved, Install? install, Exception? failure)
@@ -299,8 +287,8 @@ internal sealed class SnapshotManager
         if (failure is not null && install is not null)
         {
             _installNext = install;             // the log waits for this snapshot
-            Warn("The leader's snapshot was not saved. The node tries again", failure);
-            _driver.Arm();
+            _warnings.Warn("The leader's snapshot was not saved. The node tries again", failure);
+            _thread.Arm();
             return null;
         }
 
@@ -308,14 +296,14 @@ internal sealed class SnapshotManager
             return NotSaved(saved.Snapshot, failure);
         _savingSince = TimeSpan.MinValue;       // only a failure delays the next snapshot
         Replace(saved);
-        _driver.Observer.Saved(saved.Snapshot, install is not null);
+        _observer.Saved(saved.Snapshot, install is not null);
         Report(null);
         Whole.Begin();
         if (install is not null)
         {
             _installer.Finish();
             _pace.Begin();
-            _driver.Restorer.Restore(saved.Snapshot, new SnapshotInstalled(install.Header, install.Tail));
+            _restorer.Restore(saved.Snapshot, new SnapshotInstalled(install.Header, install.Tail));
             return null;
         }
 
@@ -334,14 +322,14 @@ internal sealed class SnapshotManager
     {
         if (_latest is { } latest && latest.Position != saved.Position)
         {
-            Delete(_previous.Image);
+            _numbers.Delete(_previous.Image);
             _previous = (latest.Snapshot.ImageNumber, latest.Position);
         }
         else
-            Delete(_latest?.Snapshot.ImageNumber ?? 0);
+            _numbers.Delete(_latest?.Snapshot.ImageNumber ?? 0);
         _latest = saved;
         if (_previous.Position > 1)             // some plug-ins take a limit of 0 or less as no limit
-            _driver.Effects.DeleteSnapshots(_previous.Position - 1);
+            _effects.DeleteSnapshots(_previous.Position - 1);
         _events.DeleteUpTo(_previous.Position);
     }
 
@@ -351,21 +339,11 @@ internal sealed class SnapshotManager
     {
         _changes.Discard();
         Report($"the snapshot was not saved: {failure.Message}");
-        Warn($"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);
-        Delete(snapshot.ImageNumber);
+        _warnings.Warn(
+            $"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);
+        _numbers.Delete(snapshot.ImageNumber);
         BeginNext();
         return null;
-    }
-
-    /// <summary>Deletes an image. Another one can have its number afterwards.</summary>
-    public void Delete(long number)
-    {
-        if (number != 0)
-            _driver.Effects.Background(() => _images.Delete(number), _driver.Then(_ =>
-            {
-                _numbers.Remove(number);
-                return null;
-            }));
     }
 
     /// <summary>Answers the callers whose entries the latest snapshot has. After a failure it answers all.</summary>

@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>Decides after which entries a node takes a snapshot, and which entries stay in memory.</summary>
-internal sealed class SnapshotPace(NodeDriver driver)
+internal sealed class SnapshotPace(INodeState node)
 {
     /// <summary>A node that lacks four times as many entries takes no snapshots.</summary>
     private const long NearEnd = 10_000;
@@ -12,9 +12,9 @@ internal sealed class SnapshotPace(NodeDriver driver)
     private long _entries;
     private long _bytes;
 
-    private EntryLog Log => driver.Ledger.Log;
+    private EntryLog Log => node.Ledger.Log;
 
-    private NodeSettings Settings => driver.Settings;
+    private NodeSettings Settings => node.Settings;
 
     /// <summary>Counts from here to the next snapshot.</summary>
     public void Begin() => (_entries, _bytes) = (0, 0);
@@ -41,7 +41,7 @@ internal sealed class SnapshotPace(NodeDriver driver)
     public long RetainFrom(long index, SnapshotHeader? next)
     {
         var from = Log.StartOfTail(index, Settings.RetainEntries, Settings.RetainBytes);
-        foreach (var sent in next is null ? driver.SentSnapshots : [.. driver.SentSnapshots, next])
+        foreach (var sent in next is null ? node.Role.SentSnapshots : [.. node.Role.SentSnapshots, next])
         {
             if (sent.Index < from && FitsTransfer(sent.Index))
                 from = sent.Index;
@@ -56,7 +56,7 @@ internal sealed class SnapshotPace(NodeDriver driver)
     /// processor to catch up.
     /// </summary>
     private bool IsNearEnd(long index) =>
-        (driver.Role.Replica.AnnouncedCommit - index) / 4 < Math.Max(NearEnd, Settings.SnapshotEveryEntries)
+        (node.Role.Replica.AnnouncedCommit - index) / 4 < Math.Max(NearEnd, Settings.SnapshotEveryEntries)
         && Log.StartOfTail(Log.LastIndex, int.MaxValue, Settings.SnapshotEveryBytes) <= index;
 
     /// <summary>
@@ -65,12 +65,12 @@ internal sealed class SnapshotPace(NodeDriver driver)
     /// small, and frees the memory that has them.
     /// </summary>
     private bool IsTransferWorthMore(LedgerSnapshot? latest) =>
-        latest is not { ChangesSince: not null } && driver.Role is Leader leader
+        latest is not { ChangesSince: not null } && node.Role is Leader leader
         && leader.Peers.Values.Any(IsReceiving) && FitsTransfer(latest?.Snapshot.Index ?? 0);
 
     private bool IsReceiving(Progress follower) =>
         follower.Transfer is { Acknowledged: > 0 }
-        && follower.AnsweredAt >= driver.Now - (Settings.Consensus.ElectionTimeoutMax * 4);
+        && follower.AnsweredAt >= node.Now - (Settings.Consensus.ElectionTimeoutMax * 4);
 
     private bool FitsTransfer(long from) =>
         Log.StartOfTail(Log.LastIndex, int.MaxValue, Settings.TransferLogBytes) <= from;

@@ -49,6 +49,11 @@ internal abstract class TurnObserver
     {
     }
 
+    /// <summary>A turn for reads has begun and ended during the write of another turn.</summary>
+    public virtual void PassedWrite(Signal signal, Turn turn)
+    {
+    }
+
     /// <summary>A request got a ticket.</summary>
     public virtual void Admitted(long ticket, ClientCall call)
     {

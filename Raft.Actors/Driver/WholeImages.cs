@@ -9,12 +9,16 @@ namespace Raft.Actors.Driver;
 /// whole image is written when somebody needs it, from a view of that state at exactly the latest snapshot, while the
 /// node applies more commands.
 /// </summary>
-/// <param name="driver">The node.</param>
-/// <param name="snapshots">The node's snapshots.</param>
+/// <param name="node">The node.</param>
+/// <param name="thread">Its thread.</param>
+/// <param name="latestSnapshot">Returns the latest durable snapshot, or null.</param>
 /// <param name="changes">The changes that are not in the state on the disk yet.</param>
 /// <param name="images">Stores the images.</param>
+/// <param name="numbers">Their numbers.</param>
+/// <param name="warnings">Gets the failures.</param>
 internal sealed class WholeImages(
-    NodeDriver driver, SnapshotManager snapshots, ChangeCommitter changes, IImageStore images)
+    INodeState node, INodeThread thread, Func<LedgerSnapshot?> latestSnapshot, ChangeCommitter changes,
+    IImageStore images, ImageNumbers numbers, DiskWarnings warnings)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
@@ -29,7 +33,7 @@ internal sealed class WholeImages(
     private bool _isWanted;
 
     /// <summary>The latest snapshot that has a whole image on the disk, or null.</summary>
-    public LedgerSnapshot? Latest => snapshots.Latest is { ChangesSince: null } whole ? whole : _written;
+    public LedgerSnapshot? Latest => latestSnapshot() is { ChangesSince: null } whole ? whole : _written;
 
     /// <summary>The snapshot whose whole image is or will be there. A follower needs the log after it.</summary>
     public SnapshotHeader? Kept => (_writing ?? _written)?.Snapshot;
@@ -62,30 +66,30 @@ internal sealed class WholeImages(
     public void Begin()
     {
         AnswerBackups();
-        if (_writing is not null || changes.IsBusy || snapshots.Latest is not { ChangesSince: not null } latest
-            || (_backups.Count == 0 && (!_isWanted || driver.Now < _tryAt)))
+        if (_writing is not null || changes.IsBusy || latestSnapshot() is not { ChangesSince: not null } latest
+            || (_backups.Count == 0 && (!_isWanted || node.Now < _tryAt)))
             return;
         (_isWanted, _writing) = (false, latest);
-        var (number, written) = (snapshots.NewNumber(), default((long, uint, ReadOnlyMemory<byte>)));
+        var (number, written) = (numbers.Next(), default((long, uint, ReadOnlyMemory<byte>)));
         IMachineView? state = null;
         Exception? closed = null;
         try
         {
-            state = driver.Applier.Disk.OpenView();
+            state = node.Applier.Disk.OpenView();
         }
         catch (Exception unreadable)
         {
             closed = unreadable;
         }
 
-        driver.Effects.Background(
+        thread.Background(
             () =>
             {
                 using var view = state ?? throw closed!;
                 using var changed = images.Open(latest);
                 written = images.Write(number, target => Applier.WriteWhole(changed, view, target));
             },
-            driver.Then(failure => Written(latest, number, written, failure)));
+            failure => Written(latest, number, written, failure));
     }
 
     /// <summary>Deletes the image if nobody has read it for a while.</summary>
@@ -94,7 +98,7 @@ internal sealed class WholeImages(
         if (now < DueAt)
             return;
         _usedAt = now;
-        driver.Then(_ => IsSent ? null : Forget())(null);
+        thread.Then(_ => IsSent ? null : Forget())(null);
     }
 
     /// <summary>
@@ -102,23 +106,23 @@ internal sealed class WholeImages(
     /// </summary>
     public void CannotRead(Exception failure)
     {
-        if (Latest is { } own && ReferenceEquals(own, snapshots.Latest))
+        if (Latest is { } own && ReferenceEquals(own, latestSnapshot()))
         {
-            driver.Restorer.CannotRead(own, failure);
+            MachineRestorer.CannotRead(thread, own, failure);
             return;
         }
 
-        snapshots.Warn("The whole image for followers cannot be read. The node writes it again", failure);
-        driver.Then(_ => Forget())(null);
+        warnings.Warn("The whole image for followers cannot be read. The node writes it again", failure);
+        thread.Then(_ => Forget())(null);
     }
 
     /// <summary>Whether a follower that answers is receiving the image.</summary>
-    private bool IsSent => driver.Role is Leader leader && leader.Peers.Values.Any(
-        follower => follower.Transfer?.Snapshot == _written?.Snapshot && driver.Now - follower.AnsweredAt < KeptFor);
+    private bool IsSent => node.Role is Leader leader && leader.Peers.Values.Any(
+        follower => follower.Transfer?.Snapshot == _written?.Snapshot && node.Now - follower.AnsweredAt < KeptFor);
 
     private ImageWritten Forget()
     {
-        snapshots.Delete(_written?.ImageNumber ?? 0);
+        numbers.Delete(_written?.ImageNumber ?? 0);
         _written = null;
         return new ImageWritten(Latest?.Snapshot);
     }
@@ -130,9 +134,9 @@ internal sealed class WholeImages(
         _writing = null;
         if (failure is not null)
         {
-            snapshots.Delete(number);
-            snapshots.Warn("The whole image for followers and backups was not written", failure);
-            _tryAt = driver.Now + RetryDelay;
+            numbers.Delete(number);
+            warnings.Warn("The whole image for followers and backups was not written", failure);
+            _tryAt = node.Now + RetryDelay;
             foreach (var (caller, _) in _backups)
                 caller.Answer(new NoAnswer($"the image of the backup was not written: {failure.Message}"));
             _backups.Clear();
@@ -141,7 +145,7 @@ internal sealed class WholeImages(
 
         Forget();
         if (!image.Small.IsEmpty)
-            snapshots.Delete(number);
+            numbers.Delete(number);
         _written = latest with
         {
             ChangesSince = null,
@@ -149,9 +153,9 @@ internal sealed class WholeImages(
             Image = image.Small,
             Snapshot = latest.Snapshot with { SizeBytes = image.Length, Checksum = image.Checksum },
         };
-        _usedAt = driver.Now;
+        _usedAt = node.Now;
         Begin();
-        driver.Arm();
+        thread.Arm();
         return new ImageWritten(Latest!.Snapshot);
     }
 
@@ -167,12 +171,12 @@ internal sealed class WholeImages(
     private void Answer(ICaller caller, LedgerSnapshot whole)
     {
         var image = Stream.Null;
-        driver.Effects.Background(() => image = images.Open(whole), driver.Then(broken =>
+        thread.Background(() => image = images.Open(whole), broken =>
         {
             caller.Answer(broken is null
                 ? new BackupTaken(whole, image)
                 : new NoAnswer($"the image of the snapshot cannot be read: {broken.Message}"));
             return null;
-        }));
+        });
     }
 }

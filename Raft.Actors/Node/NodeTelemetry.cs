@@ -117,9 +117,10 @@ internal sealed class NodeTelemetry : TurnObserver
         _traces.TurnEnded();
         Publish();
         _metrics.Show(_driver);
-        if (_setup.Observer is { IsWatched: true } observer)
-            observer.TurnEnded(NodePicture.Of(_driver, turn));
+        Draw(turn);
     }
+
+    public override void PassedWrite(Signal signal, Turn turn) => Draw(turn);
 
     public override void Admitted(long ticket, ClientCall call) => _traces.Admitted(ticket, call);
 
@@ -139,6 +140,12 @@ internal sealed class NodeTelemetry : TurnObserver
 
     public override void Warns(string what, Exception? cause) =>
         _log.Warning("{0}", cause is null ? what : $"{what}: {cause.Message}");
+
+    private void Draw(Turn turn)
+    {
+        if (_setup.Observer is { IsWatched: true } observer)
+            observer.TurnEnded(NodePicture.Of(_driver, turn));
+    }
 
     /// <summary>Warns before the state machine is so slow that the others elect another leader.</summary>
     private void ReportApplied(TimeSpan took, long slowestIndex, TimeSpan slowest)

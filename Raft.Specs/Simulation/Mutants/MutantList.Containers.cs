@@ -158,7 +158,7 @@ internal static partial class MutantList
             "if (ReferenceEquals(whole.Latest, image.Snapshot))", "if (whole.Latest is not null)"),
         new("sends a later state than that of the snapshot", nameof(WholeImages),
             "using var view = state ?? throw closed!;",
-            "using var view = driver.Applier.Disk.OpenView();"),
+            "using var view = node.Applier.Disk.OpenView();"),
         new("an unknown outcome is forgotten at the next try", nameof(ClientCalls),
             "if (answer is CommandAnswer.Unknown)", "if (answer is CommandAnswer.NotCommitted)"),
         new("offers leadership to an unreachable voter without a longer pause", nameof(PriorityOffers),

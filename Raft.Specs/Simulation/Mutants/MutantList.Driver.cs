@@ -45,6 +45,26 @@ internal static partial class MutantList
             "if (Role.Replica.Leader is not null && _requests.ParkedCount > 0)",
             "if (Role.Replica.Leader is null && _requests.ParkedCount > 0)") { Seed = 11 },
 
+        // ---- reads during a write ----
+        new("acknowledges the batch that it still writes", nameof(Follower),
+            "true, _writesAfter, 0, 0,", "true, Log.LastIndex, 0, 0,"),
+        new("answers a round in a term that it still writes", nameof(NodeDriver),
+            "{ IsWritingBatch: true, ChangesRole: false }", "{ IsWritingBatch: true }") { IsForSpecs = true },
+        new("takes every write for that of a batch", nameof(Turn),
+            "(_saved, IsWritingBatch) = (Events.Count, false);", "_saved = Events.Count;"),
+        new("counts a round of another term during a write", nameof(Role),
+            "received.Message.Term == Ledger.Term && !Ledger.IsOtherEpoch", "!Ledger.IsOtherEpoch")
+        {
+            IsForSpecs = true,
+        },
+        new("keeps its leadership by reads while its disk hangs", nameof(NodeDriver),
+            " && Now - _writingSince < Settings.Consensus.HeartbeatInterval;", ";") { IsForSpecs = true },
+        new("answers a read with a condition before it has applied", nameof(Follower),
+            "read is { MaxStalenessMs: 0, MinIndex: null or 0 };", "read is { MaxStalenessMs: 0 };")
+        {
+            IsForSpecs = true,
+        },
+
         // ---- clients at a node ----
         new("answers a request twice", nameof(Requests),
             "if (!_waiting.Remove(ticket, out var waiter))",
@@ -56,27 +76,27 @@ internal static partial class MutantList
             "        if (now < DueAt)\n            return;",
             "        if (now < DueAt || DueAt > TimeSpan.Zero)\n            return;"),
         new("serves commands that only a leader may take", nameof(RequestServer),
-            "        if (driver.Role is Leader || IsServedByAnyNode(call.Request))",
-            "        if (driver.Role is Leader || call.IsForwarded || IsServedByAnyNode(call.Request))"),
+            "        if (node.Role is Leader || IsServedByAnyNode(call.Request))",
+            "        if (node.Role is Leader || call.IsForwarded || IsServedByAnyNode(call.Request))"),
 
         new("forwards a request that was forwarded", nameof(RequestServer),
             "else if (call.IsForwarded)", "else if (call.Call < 0)"),
 
         // ---- snapshots ----
         new("a snapshot stands for events that came after it", nameof(SnapshotManager),
-            "        _driver.Position);\n",
-            "        _driver.Position + 2);\n", "openraft#2116") { Seed = 10 },
+            "        _node.Position);\n",
+            "        _node.Position + 2);\n", "openraft#2116") { Seed = 10 },
         new("a snapshot forgets the entries behind its image", nameof(SnapshotManager),
-            "Describe(header, Ledger.TailAfter(index), NewNumber(), since)",
-            "Describe(header, [], NewNumber(), since)") { Seed = 10 },
+            "Describe(header, Ledger.TailAfter(index), _numbers.Next(), since)",
+            "Describe(header, [], _numbers.Next(), since)") { Seed = 10 },
         new("deletes the events behind the latest snapshot", nameof(SnapshotManager),
             "_events.DeleteUpTo(_previous.Position);",
             "_events.DeleteUpTo(saved.Position + 3);") { Seed = 10 },
         new("deletes the latest snapshot with the old ones", nameof(SnapshotManager),
-            "_driver.Effects.DeleteSnapshots(_previous.Position - 1);",
-            "_driver.Effects.DeleteSnapshots(saved.Position);") { Seed = 11 },
+            "_effects.DeleteSnapshots(_previous.Position - 1);",
+            "_effects.DeleteSnapshots(saved.Position);") { Seed = 11 },
         new("believes the leader's image before the machine has it", nameof(SnapshotManager),
-            "            _driver.Restorer.Restore("
+            "            _restorer.Restore("
                 + "saved.Snapshot, new SnapshotInstalled(install.Header, install.Tail));\n            return null;",
             "            return new SnapshotInstalled(install.Header, install.Tail);"),
         new("sends another part of the image than it was asked for", nameof(ImageSender),
@@ -89,8 +109,8 @@ internal static partial class MutantList
             "        _parts.Add(part);\n",
             "        _parts.Add(part with { Data = part.Data[..(part.Data.Length / 2)] });\n"),
         new("a restart forgets the state behind the log", nameof(MachineRestorer),
-            "                if (snapshots.Latest is { } snapshot)\n                    Read(snapshot);\n",
-            "                if (snapshots.Latest is { } snapshot)\n                    _ = snapshot;\n") { Seed = 10 },
+            "                if (latest is { } snapshot)\n                    Read(snapshot);\n",
+            "                if (latest is { } snapshot)\n                    _ = snapshot;\n") { Seed = 10 },
         new("writes a part of the leader's image at a wrong place", nameof(SnapshotInstaller),
             "            _image.Position = part.Offset;\n",
             "            _image.Position = part.Offset / 2;\n") { Seed = 11 },
@@ -110,12 +130,12 @@ internal static partial class MutantList
             "_isWritingImage || _saving is not null || _changes.IsBusy || Replica.Installing",
             "_isWritingImage || _saving is not null || Replica.Installing") { Seed = 124 },
         new("sends the state before the last snapshot", nameof(WholeImages),
-            "if (_writing is not null || changes.IsBusy || snapshots",
-            "if (_writing is not null || snapshots") { Seed = 105 },
+            "if (_writing is not null || changes.IsBusy || latestSnapshot",
+            "if (_writing is not null || latestSnapshot") { Seed = 105 },
 
         new("a restart deletes the leader's image that is in force", nameof(SnapshotManager),
-            "_numbers.UnionWith([snapshot.ImageNumber, snapshot.PreviousImage]);",
-            "_numbers.Add(snapshot.PreviousImage);") { Seed = 581 },
+            "_numbers.Found(snapshot.ImageNumber, snapshot.PreviousImage);",
+            "_numbers.Found(snapshot.PreviousImage);") { Seed = 581 },
         new("deletes more events than its snapshots stand for", nameof(EventCleaner),
             "Math.Min(DeletedUpTo + EventsPerStep, _target)",
             "DeletedUpTo + EventsPerStep") { Seed = 11 },
@@ -128,7 +148,7 @@ internal static partial class MutantList
 
         // ---- a journal that lost its last events ----
         new("does not notice what its journal lost", nameof(JournalLossDetector),
-            "mark.Position <= driver.Position)",
+            "mark.Position <= node.Position)",
             "mark.Position > 0)"),
         new("gives again the vote that its journal lost", nameof(JournalLossDetector),
             "            lost.Add(new VoteCast(mark.Term, vote));\n",

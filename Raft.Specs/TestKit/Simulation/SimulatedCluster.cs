@@ -242,6 +242,13 @@ internal sealed partial class SimulatedCluster
         Current = null;
     }
 
+    /// <summary>The messages and the answers of such a turn have their checks, and it changes nothing else.</summary>
+    internal void PassedWrite(Step step)
+    {
+        OnLine?.Invoke(Trace.Line(Now, step));
+        OnStep?.Invoke(step);
+    }
+
     internal void Began(SimulatedNode node)
     {
         OnLine?.Invoke(Trace.Began(Now, node));

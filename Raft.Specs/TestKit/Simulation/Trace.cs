@@ -16,7 +16,8 @@ internal static class Trace
     {
         var node = step.Node;
         var head = Head(now, node);
-        var message = Describe(step.Message).PadRight(MessageWidth);
+        var message = (Describe(step.Message) + (step.Turn.IsWritingBatch ? ", during a write" : ""))
+            .PadRight(MessageWidth);
         var effects = string.Join(" · ", Effects(step));
         return effects.Length == 0 ? (head + message).TrimEnd() : $"{head}{message} => {effects}";
     }

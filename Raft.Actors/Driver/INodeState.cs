@@ -1,0 +1,28 @@
+using Raft.Actors.Consensus;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>What the parts of a <see cref="NodeDriver"/> and its observers read. Only on the node's thread.</summary>
+internal interface INodeState
+{
+    /// <summary>The node's settings.</summary>
+    NodeSettings Settings { get; }
+
+    /// <summary>The durable state. Only events change it.</summary>
+    Ledger Ledger { get; }
+
+    /// <summary>The role, or null before the node has started.</summary>
+    Role Role { get; }
+
+    /// <summary>The state machine with its sessions.</summary>
+    Applier Applier { get; }
+
+    /// <summary>The number of the last durable event.</summary>
+    long Position { get; }
+
+    /// <summary>Whether a write is in progress. Then the ledger has events that are not durable.</summary>
+    bool IsWriting { get; }
+
+    /// <summary>The time, on the node's monotonic clock.</summary>
+    TimeSpan Now { get; }
+}

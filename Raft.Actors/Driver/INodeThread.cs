@@ -1,0 +1,28 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>What the parts of a <see cref="NodeDriver"/> ask of it. Their results come between two turns.</summary>
+internal interface INodeThread
+{
+    /// <summary>Runs long work on another thread. Its result waits in the queue like all other input.</summary>
+    /// <param name="work">The work. It must not use the node.</param>
+    /// <param name="next">Gets the exception or null. Returns a signal for the role, or null.</param>
+    void Background(Action work, Func<Exception?, Signal?> next);
+
+    /// <summary>Creates the callback of an effect, whose result waits in the same way.</summary>
+    Action<Exception?> Then(Func<Exception?, Signal?> next);
+
+    /// <summary>Sets the node's only timer to the next time at which something is due.</summary>
+    void Arm();
+
+    /// <summary>Sends a message outside of a turn.</summary>
+    void Send(NodeId to, PeerMessage message);
+
+    /// <summary>Logs a problem with which the node continues.</summary>
+    void Warn(string problem, Exception? cause);
+
+    /// <summary>Stops the node. See <see cref="INodeEffects.Stop"/>.</summary>
+    void Stop(string reason, Exception? cause);
+}

@@ -1,0 +1,76 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>The start of a node: from the records of its disk to its first role.</summary>
+internal sealed partial class NodeDriver
+{
+    private StartingPoint _start = new(null, null);
+
+    /// <summary>Recovery: applies the snapshot that replaces the events up to <paramref name="position"/>.</summary>
+    public void Recover(LedgerSnapshot snapshot, long position)
+    {
+        Ledger.Apply(snapshot);
+        _snapshots.Recovered(snapshot, position);
+        Position = position;
+    }
+
+    /// <summary>Recovery: applies the journal's next event. The position is its number.</summary>
+    public void Recover(RaftEvent happened, long position)
+    {
+        Ledger.Apply(happened);
+        Position = position;
+    }
+
+    /// <summary>
+    /// Ends recovery and starts the node. A new disk gets its identity first; a used disk must belong to this cluster.
+    /// </summary>
+    /// <param name="incarnation">A random number, for a new disk.</param>
+    public void Start(long incarnation)
+    {
+        if (Ledger.Bootstrap is not { } bootstrap)
+            _restorer.PrepareNew(() => Write(
+                [new NodeBootstrapped(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration)]));
+        else if (bootstrap.ClusterId != Settings.ClusterId)
+            Stop(
+                $"the data of {Settings.Node} belongs to cluster {bootstrap.ClusterId}, and raft.cluster-id is "
+                + $"{Settings.ClusterId}: use another data folder, or the configuration of that cluster",
+                null);
+        else
+            _restorer.Prepare(
+                _snapshots.Latest, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss()), Continue);
+    }
+
+    /// <summary>Continues the start. If the journal lost a term or a vote, this writes them again first.</summary>
+    private void Continue(StartingPoint start)
+    {
+        if (_isSuspended)
+            return;
+        _start = start;
+        if (start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)
+            Write(lost);
+        else
+            BecomeFollower();
+    }
+
+    /// <summary>Starts the node as a follower. The role is not durable.</summary>
+    private void BecomeFollower()
+    {
+        if (_isStopped || _isSuspended)
+            return;
+        var now = Now;
+        var replica = new Replica(
+            Settings.Node, Settings.Consensus, Ledger, _random, now, _snapshots.Latest?.Snapshot, _start.Receiving,
+            Applier.MachineLevel)
+        {
+            Image = _snapshots.Whole.Latest?.Snapshot,
+            LostEnd = _start.Lost is { } lost ? (lost.LastLogTerm, lost.LastLogIndex) : default,
+        };
+        Role = new Follower(replica, now);
+        UpdateMembers();
+        _observer.Started(this);
+        Arm();
+        Work();
+    }
+}
