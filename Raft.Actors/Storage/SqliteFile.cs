@@ -16,8 +16,12 @@ internal static class SqliteFile
         "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; "
         + "PRAGMA wal_checkpoint(TRUNCATE);";
 
+    // The log starts again after this number of pages. Only a larger transaction makes its file longer, and without a
+    // limit the file would stay so. A commit is faster if it does not make the file longer.
+    private const int LogPages = 1000, LogBytesOfPage = 4400;
+
     private const int CannotOpen = 14;          // SQLITE_CANTOPEN
-    private const int LeastPages = 4096;        // 16 MiB
+    private const int LeastPages = 512;         // 2 MiB
     private const int PagesPerStep = 2048;
 
     /// <summary>The connection string of a file. Its path may have any characters.</summary>
@@ -39,12 +43,13 @@ internal static class SqliteFile
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
     /// <param name="section">The default path of these settings, for error messages.</param>
     /// <param name="tables">SQL that creates missing tables.</param>
+    /// <param name="logPages">The usual size of the write-ahead log.</param>
     /// <exception cref="ConfigurationException">
     /// The connection string is missing or not valid, or its file cannot be opened.
     /// </exception>
     /// <exception cref="SqliteException">The file is not a database.</exception>
     /// <exception cref="InvalidDataException">The write-ahead log of the file is damaged.</exception>
-    public static SqliteConnection Open(Config config, string section, string tables)
+    public static SqliteConnection Open(Config config, string section, string tables, int logPages = LogPages)
     {
         var settings = Read(config, section);
         WriteAheadLog.Check(settings.DataSource);
@@ -56,6 +61,8 @@ internal static class SqliteFile
             // Only a new file takes this setting at once. Then Shrink can return single pages.
             connection.Run("PRAGMA auto_vacuum = INCREMENTAL");
             connection.Run(Settings);
+            connection.Run(
+                $"PRAGMA wal_autocheckpoint = {logPages}; PRAGMA journal_size_limit = {logPages * LogBytesOfPage}");
             connection.Run(tables);
             connection.Rebuild();
             return connection;

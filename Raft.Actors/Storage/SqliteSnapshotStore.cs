@@ -13,6 +13,9 @@ public sealed class SqliteSnapshotStore : ActorBase
 {
     private const string Section = "raft.snapshots";
 
+    // Less than the journal has: no client waits for these writes.
+    private const int LogPages = 100;
+
     private const string Create = """
         CREATE TABLE IF NOT EXISTS snapshot (
             persistence_id VARCHAR(255) NOT NULL,
@@ -33,7 +36,7 @@ public sealed class SqliteSnapshotStore : ActorBase
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
     public SqliteSnapshotStore(Config config) => _config = config;
 
-    private SqliteConnection OpenFile => _file ??= SqliteFile.Open(_config, Section, Names.In(Create));
+    private SqliteConnection OpenFile => _file ??= SqliteFile.Open(_config, Section, Names.In(Create), LogPages);
 
     private TableNames Names => _names ??= new TableNames(_config, Section, ("table-name", "snapshot"));
 

@@ -13,14 +13,11 @@ internal sealed record DataFolders(long StateBytes, IReadOnlyList<long> Folders)
     // Two snapshots, and the log after the older one.
     private const int MostTimes = 3;
 
-    // A database keeps up to so many unused pages for new data.
-    private const long UnusedBytes = 16 << 20;
-
     private const int LargeKeys = 64;
     private const int LargeValueBytes = 128 << 10;
 
-    /// <summary>Whether each folder has at most three times the state, and unused pages.</summary>
-    public bool AreSmall => Folders.All(size => size <= (MostTimes * StateBytes) + UnusedBytes);
+    /// <summary>Whether each folder has at most three times the state.</summary>
+    public bool AreSmall => Folders.All(size => size <= MostTimes * StateBytes);
 
     /// <summary>
     /// Writes 8 MiB that stay until the end. So a copy of the state that a node forgets to delete is large.

@@ -25,7 +25,18 @@ public sealed class FileSizeSpecs : IDisposable
                 file.Shrink();
         }
 
-        Assert.InRange(new FileInfo(Place).Length, 5 * MiB, 30 * MiB);
+        Assert.InRange(new FileInfo(Place).Length, 5 * MiB, 11 * MiB);
+    }
+
+    [Fact]
+    public void The_write_ahead_log_has_its_usual_size_again_after_a_large_transaction()
+    {
+        using var file = Open();
+        Fill(file, 60);
+
+        Fill(file, 1);
+
+        Assert.InRange(new FileInfo(Place + "-wal").Length, 1 * MiB, 5 * MiB);
     }
 
     [Fact]
