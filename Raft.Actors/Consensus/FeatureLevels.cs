@@ -69,6 +69,9 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
         return CommandAnswer.NeedsUpgrade.Of(behind);
     }
 
+    /// <summary>Returns a level if the log lacks it and all members know it; otherwise 0.</summary>
+    public int IfKnown(int level) => MustRaise(level) && Refuse(level, isNewLeader: false) is null ? level : 0;
+
     /// <summary>Whether the log needs a higher level before it gets a command.</summary>
     public bool MustRaise(int needed) => needed > OfLog;
 

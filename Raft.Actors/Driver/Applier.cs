@@ -39,6 +39,9 @@ internal sealed class Applier(IStateMachine machine)
     /// <summary>The highest feature level that the state machine knows.</summary>
     public int MachineLevel => machine.Level;
 
+    /// <summary>The feature level that the state should have although no command needs it, or 0.</summary>
+    public int WantedLevel => (machine as IDurableStateMachine)?.WantedLevel ?? 0;
+
     /// <summary>The feature level that a command needs.</summary>
     public int LevelOf(ReadOnlyMemory<byte> command) => machine.LevelOf(command);
 

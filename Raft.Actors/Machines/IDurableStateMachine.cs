@@ -11,6 +11,12 @@ namespace Raft.Actors.Machines;
 /// </remarks>
 public interface IDurableStateMachine : IStateMachine, IDisposable
 {
+    /// <summary>
+    /// A feature level that the present state should have although no command needs it, or 0. The leader raises the log
+    /// to it as soon as all members know it.
+    /// </summary>
+    internal int WantedLevel => 0;
+
     /// <summary>Opens the state on the disk. The node calls this once, before all other methods.</summary>
     /// <param name="folder">A folder that only this state machine uses. It may not exist.</param>
     /// <param name="memoryBytes">

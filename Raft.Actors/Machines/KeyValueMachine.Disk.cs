@@ -10,6 +10,11 @@ public sealed partial class KeyValueMachine
     private long _memoryBytes = long.MaxValue;
     private IStoreDisk? _found;                 // what is on the disk, until the node restores the state
 
+    int IStateMachine.Level => StoreLimits.SinceLevel;
+
+    /// <summary>With the earlier limits the history of a store on the disk keeps all new items in memory.</summary>
+    int IDurableStateMachine.WantedLevel => _store is { IsOnDisk: true, HasHistory: true } ? StoreLimits.SinceLevel : 0;
+
     /// <inheritdoc/>
     /// <exception cref="InvalidDataException">A file of the state is damaged.</exception>
     public long Open(string folder, long memoryBytes)

@@ -77,6 +77,8 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     public int Level => new[] { UserCommand.LevelOfRoles, ((IStateMachine)keys).Level, ((IStateMachine)_locks).Level }
         .Max();
 
+    int IDurableStateMachine.WantedLevel => ((IDurableStateMachine)keys).WantedLevel;
+
     /// <summary>The first version had neither users and quotas nor locks.</summary>
     public int LevelOf(ReadOnlyMemory<byte> command)
     {

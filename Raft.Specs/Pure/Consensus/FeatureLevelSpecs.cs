@@ -25,6 +25,19 @@ public sealed class FeatureLevelSpecs
     }
 
     [Fact]
+    public void A_level_that_no_command_needs_waits_until_all_members_know_it()
+    {
+        var leader = LeaderOf(New);
+        Tell(leader, Other, New);
+        Tell(leader, Third, null);
+        Assert.Equal(0, leader.Replica.Levels.IfKnown(New));
+
+        Tell(leader, Third, New);
+
+        Assert.Equal(New, leader.Replica.Levels.IfKnown(New));
+    }
+
+    [Fact]
     public void The_first_command_of_a_level_follows_an_entry_that_older_versions_cannot_read()
     {
         var leader = LeaderOf(New);
