@@ -7,8 +7,13 @@ namespace Raft.Actors.Store;
 /// </summary>
 internal sealed class KeyCounts
 {
-    /// <summary>The most keys of a part. A count reads at most two parts.</summary>
-    private const int MostKeys = 512;
+    /// <summary>
+    /// A count reads at most two parts, with their values. So a part has at most 512 small items, or one of 1 MiB.
+    /// </summary>
+    private const long MostWeight = 1 << 20, WeightOfKey = MostWeight / 512;
+
+    /// <summary>A new part has room to grow.</summary>
+    private const long NewWeight = MostWeight * 3 / 4;
 
     private readonly List<Part> _parts;
 
@@ -40,7 +45,16 @@ internal sealed class KeyCounts
     {
         var counts = new KeyCounts();
         foreach (var (first, keys, bytes) in items.Sizes)
-            counts.AddLast(first, keys, bytes);
+        {
+            if (WeightOf(keys, bytes) <= NewWeight)
+                counts.AddLast(first, keys, bytes);
+            else
+            {
+                foreach (var item in items.From(first.Key).Take(keys))
+                    counts.AddLast(item);
+            }
+        }
+
         return counts;
     }
 
@@ -59,7 +73,7 @@ internal sealed class KeyCounts
     {
         var at = PartOf(key);
         Add(at, keys, bytes);
-        if (_parts[at].Keys > MostKeys)
+        if (_parts[at] is { Keys: > 1, Weight: > MostWeight })
             Split(at, items);
         else if (keys < 0)
             Join(Math.Max(0, Math.Min(at, _parts.Count - 2)));
@@ -110,9 +124,11 @@ internal sealed class KeyCounts
         return counts._parts.Count > 0 ? counts : throw new FormatException("no parts");
     }
 
+    private static long WeightOf(long keys, long bytes) => (keys * WeightOfKey) + bytes;
+
     private void AddLast(StoredItem first, long keys, long bytes)
     {
-        if (_parts[^1].Keys + keys > MostKeys * 3 / 4)
+        if (_parts[^1].Keys > 0 && _parts[^1].Weight + WeightOf(keys, bytes) > NewWeight)
             _parts.Add(new Part(first.Key.ToArray(), 0, 0));
         Add(_parts.Count - 1, keys, bytes);
     }
@@ -142,24 +158,16 @@ internal sealed class KeyCounts
 
     private void Split(int at, IItems items)
     {
-        var (all, first) = (_parts[at], new Part(_parts[at].Start, 0, 0));
-        foreach (var item in items.From(all.Start))
-        {
-            if (first.Keys == all.Keys / 2)
-            {
-                _parts[at] = first;
-                _parts.Insert(at + 1, new Part(item.Key.ToArray(), all.Keys - first.Keys, all.Bytes - first.Bytes));
-                return;
-            }
-
-            first = first with { Keys = first.Keys + 1, Bytes = first.Bytes + item.DataBytes };
-        }
+        var all = _parts[at];
+        var pieces = Of(items.From(all.Start).Take((int)all.Keys))._parts;
+        _parts[at] = pieces[0] with { Start = all.Start };
+        _parts.InsertRange(at + 1, pieces[1..]);
     }
 
     /// <summary>Joins a part with the next one if both are small.</summary>
     private void Join(int at)
     {
-        if (at + 1 >= _parts.Count || _parts[at].Keys + _parts[at + 1].Keys > MostKeys / 2)
+        if (at + 1 >= _parts.Count || _parts[at].Weight + _parts[at + 1].Weight > MostWeight / 2)
             return;
         var (one, next) = (_parts[at], _parts[at + 1]);
         _parts[at] = one with { Keys = one.Keys + next.Keys, Bytes = one.Bytes + next.Bytes };
@@ -169,5 +177,8 @@ internal sealed class KeyCounts
     /// <param name="Start">The first key that belongs to the part, whether it exists or not.</param>
     /// <param name="Keys">The number of its keys.</param>
     /// <param name="Bytes">The bytes of their keys and values.</param>
-    private readonly record struct Part(byte[] Start, long Keys, long Bytes);
+    private readonly record struct Part(byte[] Start, long Keys, long Bytes)
+    {
+        public long Weight => WeightOf(Keys, Bytes);
+    }
 }

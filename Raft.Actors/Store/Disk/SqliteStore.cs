@@ -14,12 +14,13 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
     private const string Format =
         "PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;";
 
+    // The keys have an index of their own. In a table WITHOUT ROWID, as files of ca01e88 have, a search reads the whole
+    // value of each item that it compares. All statements work with both.
     private const string Tables =
         """
         CREATE TABLE IF NOT EXISTS item (
           key BLOB PRIMARY KEY, value BLOB NOT NULL, position INTEGER NOT NULL, term INTEGER NOT NULL,
-          created INTEGER NOT NULL, version INTEGER NOT NULL, lease INTEGER, checksum INTEGER NOT NULL
-        ) WITHOUT ROWID;
+          created INTEGER NOT NULL, version INTEGER NOT NULL, lease INTEGER, checksum INTEGER NOT NULL);
         CREATE INDEX IF NOT EXISTS item_lease ON item (lease) WHERE lease IS NOT NULL;
         CREATE TABLE IF NOT EXISTS history (
           id INTEGER PRIMARY KEY, position INTEGER NOT NULL, change BLOB NOT NULL, checksum INTEGER NOT NULL);
@@ -39,7 +40,11 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
         : base(file, cacheBytes)
     {
         _writer = writer;
-        _put = writer.Prepare("INSERT OR REPLACE INTO item VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
+        _put = writer.Prepare(
+            """
+            INSERT INTO item VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) ON CONFLICT (key)
+            DO UPDATE SET (value, position, term, created, version, lease, checksum) = (?2, ?3, ?4, ?5, ?6, ?7, ?8)
+            """);
         _delete = writer.Prepare("DELETE FROM item WHERE key = ?");
         _position = Head?.Position ?? 0;
     }

@@ -32,6 +32,28 @@ public sealed class KeyCountsSpecs
         Check(KeyCounts.Of(items), items, Key(random));
     }
 
+    [Fact]
+    public void A_count_reads_few_items_if_they_are_large()
+    {
+        var (random, items, counts) = (new Random(1), new ItemPages(), new KeyCounts());
+        for (var step = 0; step < 400; step++)
+        {
+            var item = StoredItem.Copy(Key(random), new byte[100_000], step + 1, 1);
+            if (items.Set(item) is null)
+                counts.Add(item.Key, 1, item.DataBytes, items);
+        }
+
+        foreach (var one in new[] { counts, KeyCounts.Of(items), KeyCounts.Of(items.From([])) })
+        {
+            for (var i = 0; i < 50; i++)
+            {
+                var (key, read) = (Key(random), new CountedItems(items));
+                Assert.Equal(items.Before(key), one.Before(key, read));
+                Assert.InRange(read.Count, 0, 11);
+            }
+        }
+    }
+
     private static void Check(KeyCounts counts, ItemPages items, byte[] key)
     {
         var before = items.From([]).TakeWhile(item => item.Key.SequenceCompareTo(key) < 0).ToList();
@@ -54,5 +76,16 @@ public sealed class KeyCountsSpecs
         random.NextBytes(key);
         key[1] &= 0x7F;
         return key;
+    }
+
+    private sealed class CountedItems(ItemPages items) : IItems
+    {
+        public int Count { get; private set; }
+
+        public StoredItem? Find(ReadOnlySpan<byte> key) => items.Find(key);
+
+        public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) => items.From(key).Where(_ => ++Count > 0);
+
+        public IEnumerable<StoredItem> WithLease(long lease) => items.WithLease(lease);
     }
 }
