@@ -27,7 +27,10 @@ public static class CommandLine
             return ExitCode.Done;
         }
 
-        var root = Root();
+        // To create all verbs takes longer than a request. Scripts run these two most often.
+        var root = arguments is ["get", ..] ? Root([("", [new GetVerb()])])
+            : arguments is ["set", ..] ? Root([("", [new SetVerb()])])
+            : Root();
         if (arguments is [] or ["help", ..])
             arguments = [.. arguments.Skip(1), "--help"];
         // A value such as @home is a value. By default the library reads a file of that name for more arguments.
@@ -42,13 +45,15 @@ public static class CommandLine
         return ExitCode.Usage;
     }
 
-    internal static RootCommand Root()
+    internal static RootCommand Root() => Root(Groups());
+
+    private static RootCommand Root(IEnumerable<(string Group, Verb[] Verbs)> groups)
     {
         var root = new RootCommand("Raft: a replicated key-value store, and the tools around it.")
         {
             HelpName = ProgramName,
         };
-        foreach (var (group, verbs) in Groups())
+        foreach (var (group, verbs) in groups)
         {
             foreach (var verb in verbs)
             {
