@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
@@ -13,6 +12,9 @@ namespace Raft.Host.Etcd;
 /// <param name="after">The last revision that its client has or does not want.</param>
 internal sealed class OneWatch(WatchCreateRequest request, long id, KeyRange keys, long after)
 {
+    private readonly bool _wantsPuts = !request.Filters.Contains(Filter.Noput);
+    private readonly bool _wantsDeletes = !request.Filters.Contains(Filter.Nodelete);
+
     public long Id => id;
 
     public KeyRange Keys => keys;
@@ -27,25 +29,17 @@ internal sealed class OneWatch(WatchCreateRequest request, long id, KeyRange key
     public bool MayFragment => request.Fragment;
 
     /// <summary>Adds its events of a page of changes.</summary>
-    public void AddEvents(ChangePage page, RepeatedField<Event> events)
+    public void AddEvents(PageEvents all, RepeatedField<Event> events)
     {
-        foreach (var change in page.Changes)
+        var changes = all.Page.Changes;
+        for (var i = 0; i < changes.Count; i++)
         {
-            if (change.At.Index > After && IsWanted(change))
-                events.Add(EventOf(change));
+            if (IsWanted(changes[i]))
+                events.Add(all.Of(i, request.PrevKv));
         }
     }
 
     private bool IsWanted(ItemChange change) =>
-        !request.Filters.Contains(change.After is null ? Filter.Nodelete : Filter.Noput)
+        change.At.Index > After && (change.After is null ? _wantsDeletes : _wantsPuts)
             && keys.Contains(change.Either.Key);
-
-    private Event EventOf(ItemChange change) => new()
-    {
-        Type = change.After is null ? Event.Types.EventType.Delete : Event.Types.EventType.Put,
-        Kv = change.After is { } stored
-            ? StoreMapping.Pair(stored)
-            : new KeyValue { Key = ByteString.CopyFrom(change.Either.Key), ModRevision = change.At.Index },
-        PrevKv = request.PrevKv && change.Before is { } before ? StoreMapping.Pair(before) : null,
-    };
 }

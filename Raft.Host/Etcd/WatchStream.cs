@@ -149,21 +149,22 @@ internal sealed class WatchStream(
                 await EndCompacted(page.Compacted);
                 continue;
             }
+            var events = new PageEvents(page);
             foreach (var watch in _watches.Values.Where(watch => watch.After < page.UpTo))
             {
                 if (!access.May(Right.Read, watch.Keys))
                     throw EtcdError.Forbidden;
-                await Send(watch, page);
+                await Send(watch, events);
             }
             cancel.ThrowIfCancellationRequested();
         }
     }
 
-    private async Task Send(OneWatch watch, ChangePage page)
+    private async Task Send(OneWatch watch, PageEvents events)
     {
-        var response = new WatchResponse { Header = calls.Header(page.UpTo), WatchId = watch.Id };
-        watch.AddEvents(page, response.Events);
-        watch.After = page.UpTo;
+        var response = new WatchResponse { Header = calls.Header(events.Page.UpTo), WatchId = watch.Id };
+        watch.AddEvents(events, response.Events);
+        watch.After = events.Page.UpTo;
         if (response.Events.Count == 0)
             return;
         if (watch.MayFragment && response.CalculateSize() > MaxFragmentBytes)
