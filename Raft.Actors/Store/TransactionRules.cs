@@ -21,18 +21,19 @@ internal static class TransactionRules
         var size = Math.Max(transaction.If.Count, Math.Max(transaction.Then.Count, transaction.Else.Count));
         if (size > most)
             return StoreProblem.TooManyOperations;
-        if (transaction.If.Any(condition => IsEmpty(condition.Keys)))
+        if (transaction.If.Count > 0 && transaction.If.Any(condition => IsEmpty(condition.Keys)))
             return StoreProblem.InvalidRequest;
-        foreach (var operation in transaction.Then.Concat(transaction.Else))
-        {
-            var problem = operation is Operation.Nested nested
-                ? SizeProblem(nested.Inner, most - size)
-                : ProblemOf(operation);
-            if (problem is not null)
-                return problem;
-        }
+        return SizeProblem(transaction.Then, most - size) ?? SizeProblem(transaction.Else, most - size);
+    }
 
-        return null;
+    private static StoreProblem? SizeProblem(IReadOnlyList<Operation> operations, int left)
+    {
+        StoreProblem? problem = null;
+        for (var i = 0; problem is null && i < operations.Count; i++)
+            problem = operations[i] is Operation.Nested nested
+                ? SizeProblem(nested.Inner, left)
+                : ProblemOf(operations[i]);
+        return problem;
     }
 
     private static StoreProblem? ProblemOf(Operation operation)

@@ -40,13 +40,17 @@ internal sealed class TransactionRun(VersionedStore store, Moment at, long maxRe
             _ => [],
         });
 
+    // Every write of a client of etcd passes these methods on each node, so they have loops and no queries.
     private Branch Choose(Transaction transaction)
     {
-        var succeeds = transaction.If.All(Holds);
+        var succeeds = true;
+        for (var i = 0; succeeds && i < transaction.If.Count; i++)
+            succeeds = Holds(transaction.If[i]);
         var operations = succeeds ? transaction.Then : transaction.Else;
-        return new Branch(
-            succeeds, operations,
-            [.. operations.Select(operation => operation is Operation.Nested nested ? Choose(nested.Inner) : null)]);
+        var inner = new Branch?[operations.Count];
+        for (var i = 0; i < inner.Length; i++)
+            inner[i] = operations[i] is Operation.Nested nested ? Choose(nested.Inner) : null;
+        return new Branch(succeeds, operations, inner);
     }
 
     private bool Holds(Condition condition)
@@ -62,25 +66,36 @@ internal sealed class TransactionRun(VersionedStore store, Moment at, long maxRe
         return !isEmpty || condition.Holds(null);
     }
 
-    private StoreProblem? ProblemOf(Branch branch) => branch.Operations
-        .Select((operation, number) => operation switch
-        {
-            Operation.Put put => ProblemOf(put),
-            Operation.Read read => store.ProblemOf(read.Range.Revision, store.Compacted),
-            Operation.Delete { Keys: { End: not null } keys }
-                when (_deletedBytes += store.MemoryOf(keys)) > limits.DeletedBytes => StoreProblem.TooManyOperations,
-            Operation.Nested => ProblemOf(branch.Nested[number]!),
-            _ => null,
-        })
-        .FirstOrDefault(problem => problem is not null);
+    private StoreProblem? ProblemOf(Branch branch)
+    {
+        StoreProblem? problem = null;
+        for (var i = 0; problem is null && i < branch.Operations.Count; i++)
+            problem = ProblemOf(branch.Operations[i], branch.Nested[i]);
+        return problem;
+    }
+
+    private StoreProblem? ProblemOf(Operation operation, Branch? nested) => operation switch
+    {
+        Operation.Put put => ProblemOf(put),
+        Operation.Read read => store.ProblemOf(read.Range.Revision, store.Compacted),
+        Operation.Delete { Keys: { End: not null } keys }
+            when (_deletedBytes += store.MemoryOf(keys)) > limits.DeletedBytes => StoreProblem.TooManyOperations,
+        Operation.Nested => ProblemOf(nested!),
+        _ => null,
+    };
 
     private StoreProblem? ProblemOf(Operation.Put put) =>
         (put.KeepValue || put.KeepLease) && store.Find(put.Key.Span) is null ? StoreProblem.NoSuchKey
         : put.Lease != 0 && store.Leases.Find(put.Lease) is null ? StoreProblem.NoSuchLease
         : null;
 
-    private OperationResult[] Run(Branch branch) =>
-        [.. branch.Operations.Select((operation, number) => Run(operation, branch.Nested[number]))];
+    private OperationResult[] Run(Branch branch)
+    {
+        var results = new OperationResult[branch.Operations.Count];
+        for (var i = 0; i < results.Length; i++)
+            results[i] = Run(branch.Operations[i], branch.Nested[i]);
+        return results;
+    }
 
     private OperationResult Run(Operation operation, Branch? nested) => operation switch
     {

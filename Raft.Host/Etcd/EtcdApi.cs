@@ -71,7 +71,7 @@ internal sealed class EtcdApi : IMoreRoutes
         });
         services.AddSingleton(_keys).AddSingleton(_watches).AddSingleton(_leases).AddSingleton(_cluster)
             .AddSingleton(_maintenance).AddSingleton(_locks).AddSingleton(_elections)
-            .AddSingleton(_health).AddSingleton(_auth);
+            .AddSingleton(_health).AddSingleton(_auth).AddSingleton(new Failures());
     }
 
     /// <summary>Adds the paths.</summary>

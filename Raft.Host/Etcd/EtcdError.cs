@@ -97,7 +97,7 @@ internal static class EtcdError
     public static RpcException Of(KeyValueReply reply) => reply switch
     {
         KeyValueReply.Rejected rejected => Of(rejected.Problem),
-        KeyValueReply.Unavailable or KeyValueReply.NotCommitted => NoLeader,
+        KeyValueReply.Unavailable or KeyValueReply.NotCommitted or KeyValueReply.NoSession => NoLeader,
         KeyValueReply.Unknown => TimedOut,
         KeyValueReply.Busy => Busy,
         KeyValueReply.Full or KeyValueReply.OverQuota => NoSpace,
@@ -110,10 +110,9 @@ internal static class EtcdError
     public static RpcException Of(CommandAnswer answer) => answer switch
     {
         CommandAnswer.NotCommitted not => new RpcException(new Status(StatusCode.Unavailable, not.Reason)),
-        CommandAnswer.Unknown => TimedOut,
-        CommandAnswer.Busy => Busy,
         CommandAnswer.Refused refused => Refused(refused.Reason),
-        _ => Refused($"The cluster answered: {answer}"),
+        CommandAnswer.MembersChanged => Refused("Another membership change was committed first. Try again."),
+        _ => Of(KeyValueStore.Failure(answer)),
     };
 
     /// <summary>The error for a change of users that the cluster refused.</summary>

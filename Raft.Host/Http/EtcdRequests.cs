@@ -41,9 +41,11 @@ internal static class EtcdRequests
     /// Whether a request is such a call. Only its path decides: a client chooses its headers, and the paths of the HTTP
     /// API must never skip the check of the token.
     /// </summary>
-    public static bool Has(HttpRequest request) =>
-        request.Path.StartsWithSegments(JsonPrefix)
-            || Array.Exists(GrpcPaths, path => request.Path.Value!.StartsWith(path, StringComparison.Ordinal));
+    public static bool Has(HttpRequest request) => IsGrpc(request.Path) || request.Path.StartsWithSegments(JsonPrefix);
+
+    /// <summary>Whether a request is such a call over gRPC, which no page of a browser can send.</summary>
+    public static bool IsGrpc(HttpRequest request) =>
+        IsGrpc(request.Path) && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
 
     /// <summary>Whether a route serves such calls.</summary>
     public static bool Has(RouteEndpoint route) =>
@@ -69,7 +71,28 @@ internal static class EtcdRequests
     /// <summary>Whether the answer to a call may last for days.</summary>
     public static bool IsStream(HttpRequest request) => Has(request) && IsOneOf(Streams, request.Path);
 
+    // Each request asks these two several times, so they allocate nothing.
+    private static bool IsGrpc(PathString path)
+    {
+        foreach (var service in GrpcPaths)
+        {
+            if (path.Value.AsSpan().StartsWith(service))
+                return true;
+        }
+
+        return false;
+    }
+
     // "/etcdserverpb.KV/Range" or "/v3/kv/range"
-    private static bool IsOneOf(string[] methods, PathString path) => Array.Exists(
-        methods, method => path.Value!.EndsWith("/" + method, StringComparison.OrdinalIgnoreCase));
+    private static bool IsOneOf(string[] methods, PathString path)
+    {
+        var text = path.Value.AsSpan();
+        foreach (var method in methods)
+        {
+            if (text.EndsWith(method, StringComparison.OrdinalIgnoreCase) && text[..^method.Length].EndsWith('/'))
+                return true;
+        }
+
+        return false;
+    }
 }

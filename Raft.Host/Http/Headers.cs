@@ -4,7 +4,7 @@ namespace Raft.Host.Http;
 
 /// <summary>
 /// The headers of every answer. Caches must not keep it: they would choose its lifetime themselves. Browsers must not
-/// guess its type, run anything in it, or frame it.
+/// guess its type, run anything in it, or frame it. Neither sees a call of gRPC.
 /// </summary>
 internal static class Headers
 {
@@ -12,6 +12,8 @@ internal static class Headers
 
     public static Task Harden(HttpContext context, RequestDelegate next)
     {
+        if (EtcdRequests.IsGrpc(context.Request))
+            return next(context);
         var headers = context.Response.Headers;
         headers.CacheControl = "no-store";
         // Of a cache that keeps answers nevertheless.
