@@ -40,11 +40,14 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
 
     private ActorSystem Create(RaftGroupOptions options)
     {
-        var silent = Akka.Configuration.ConfigurationFactory.ParseString(
-            "akka { loggers = [], stdout-loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }");
+        // The host logs and stops it. Its serializers are those of this library, which never wait.
+        var own = Akka.Configuration.ConfigurationFactory.ParseString($$"""
+            akka { loggers = [], stdout-loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
+            akka.remote.use-dispatcher = {{Node.DirectDispatcher.Path}}
+            """);
         var system = ActorSystem.Create(
             "raft",
-            options.ToConfig().WithFallback(options.ToRemoteConfig()).WithFallback(silent)
+            options.ToConfig().WithFallback(options.ToRemoteConfig()).WithFallback(own)
                 .WithFallback(RaftSettings.DefaultConfig()));
         system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log");
         return system;
