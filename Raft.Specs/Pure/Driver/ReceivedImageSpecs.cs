@@ -34,6 +34,28 @@ public sealed class ReceivedImageSpecs
         Assert.Equal(one.Snapshot.Index, behind.AppliedIndex);
     }
 
+    [Fact]
+    public void An_installed_image_stays_over_restarts()
+    {
+        var cluster = new SimulatedCluster(3);
+        var leader = cluster.Elect();
+        var behind = cluster.All.First(n => n != leader);
+        behind.Crash();
+        var image = Backup(cluster, leader);
+        cluster.Isolate(behind);
+        cluster.Restart(behind);
+        behind.Tell(new Received(leader.Id, image));
+
+        for (var restart = 0; restart < 2; restart++)
+        {
+            cluster.Run(TimeSpan.FromMilliseconds(200));
+            behind.Crash();
+            cluster.Restart(behind);
+        }
+
+        Assert.Equal(image.Snapshot.Index, behind.AppliedIndex);
+    }
+
     private const long Term = 9;
 
     private static InstallSnapshot Backup(SimulatedCluster cluster, SimulatedNode leader)
@@ -47,7 +69,6 @@ public sealed class ReceivedImageSpecs
         taken.Image.CopyTo(image);
         return new InstallSnapshot(Term, taken.Snapshot.Snapshot, 0, image.ToArray(), Crc32C.Of(image.ToArray()), 1);
     }
-
 }
 
 /// <summary>Each number is half of the one before. So what a disk begins first ends last.</summary>

@@ -31,7 +31,7 @@ internal static partial class MutantList
             "        if (!Apply(turn.Committed))\n",
             "        foreach (var early in turn.Reads)\n            _server.AnswerRead(early.Ticket);\n"
                 + "        if (!Apply(turn.Committed))\n",
-            "etcd#7331") { Seed = 11 },
+            "etcd#7331") { Seed = 15 },
         new("forgets who waits for a refusal", nameof(NodeDriver),
             "            _requests.Answer(ticket, outcome, Now);\n",
             "            _ = outcome;\n"),
@@ -128,14 +128,14 @@ internal static partial class MutantList
             "                _ = image;\n") { Seed = 10 },
         new("takes the next snapshot before the disk has the changes of the last one", nameof(SnapshotManager),
             "_isWritingImage || _saving is not null || _changes.IsBusy || Replica.Installing",
-            "_isWritingImage || _saving is not null || Replica.Installing") { Seed = 124 },
+            "_isWritingImage || _saving is not null || Replica.Installing") { Seed = 106 },
         new("sends the state before the last snapshot", nameof(WholeImages),
             "if (_writing is not null || changes.IsBusy || latestSnapshot",
-            "if (_writing is not null || latestSnapshot") { Seed = 105 },
+            "if (_writing is not null || latestSnapshot") { Seed = 197 },
 
         new("a restart deletes the leader's image that is in force", nameof(SnapshotManager),
             "_numbers.Found(snapshot.ImageNumber, snapshot.PreviousImage);",
-            "_numbers.Found(snapshot.PreviousImage);") { Seed = 581 },
+            "_numbers.Found(snapshot.PreviousImage);") { IsForSpecs = true },
         new("deletes more events than its snapshots stand for", nameof(EventCleaner),
             "Math.Min(DeletedUpTo + EventsPerStep, _target)",
             "DeletedUpTo + EventsPerStep") { Seed = 11 },
@@ -170,12 +170,12 @@ internal static partial class MutantList
 
         new("answers the retry of a command that failed as if it were done", nameof(Sessions),
             "public CommandAnswer ToAnswer() => IsFailure",
-            "public CommandAnswer ToAnswer() => IsFailure && Index < 0") { Seed = 113 },
+            "public CommandAnswer ToAnswer() => IsFailure && Index < 0") { Seed = 173 },
 
         // ---- a client's calls ----
         new("a lost session makes a command in doubt a new one", nameof(ClientCalls),
             "        _session.Lost(command.Session);\n        if (call.IsInDoubt)",
-            "        _session.Lost(command.Session);\n        if (call.Number < 0)"),
+            "        _session.Lost(command.Session);\n        if (call.Number < 0)") { Seed = 280 },
         new("forgets that an earlier try may be applied", nameof(PendingCall),
             "public bool IsInDoubt => _mayBeApplied || Unanswered > 0;",
             "public bool IsInDoubt => Unanswered > 0;") { Seed = 32 },
