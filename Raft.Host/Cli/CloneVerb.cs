@@ -47,12 +47,12 @@ internal sealed class CloneVerb : Verb
         new CloneVerb("check-history", "Check a recorded history for linearizability.",
             [("--html", "OUT", "Draw the place where it is not linearizable")],
             ["raft check-history chaos.jsonl --html chaos.html"]).With("FILE"),
-        new CloneVerb("measure", "Measure a restart, a long absence, many groups, or writes without HTTP.",
+        new CloneVerb("measure", "Measure a restart, a large state, many groups, or nodes beside etcd.",
             [
                 ("--entries", "N", "How many log entries"), ("--value-bytes", "B", "The size of each value"),
-                ("--groups", "N", "How many groups"), ("--memory", "MIB", "The memory of the store"),
+                ("--groups", "N", "How many groups"), ("--memory", "MIB", "The memory of the store, or of a node"),
             ],
-            ["raft measure start-up", "raft measure catch-up --entries 200000", "raft measure embedded"]).With("WHAT"),
+            ["raft measure start-up", "raft measure catch-up --entries 200000", "raft measure etcd"]).With("WHAT"),
         new CloneVerb("trace", "Run a scenario in virtual time and print the hash of its trace.", [],
             ["raft trace faults 7"]).With("SCENARIO", "SEED"),
     ];

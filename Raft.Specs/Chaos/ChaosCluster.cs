@@ -178,8 +178,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
     }
 
     /// <summary>The size of a node's files.</summary>
-    public long DataBytesOf(int node) => new DirectoryInfo(Path.Combine(Data, NameOf(node)))
-        .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0);
+    public long DataBytesOf(int node) => Folders.BytesIn(Path.Combine(Data, NameOf(node)));
 
     /// <summary>Writes the output of each node to its own file.</summary>
     public void WriteLogs(string folder)

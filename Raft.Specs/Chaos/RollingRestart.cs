@@ -13,10 +13,6 @@ internal sealed class RollingRestart(int rounds, Action<string> say)
 {
     private const int Nodes = 3;
 
-    // The settings of a user, instead of those for specs on a busy machine.
-    private const string Elections =
-        "raft { heartbeat-interval = 100ms, election-timeout { min = 500ms, max = 1000ms } }\n";
-
     // New processes compile their code first.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(8);
 
@@ -29,7 +25,7 @@ internal sealed class RollingRestart(int rounds, Action<string> say)
         await using var cluster = ProcessCluster.Prepare(Nodes);
         for (var node = 1; node <= Nodes; node++)
         {
-            File.AppendAllText(cluster.ConfigOf(node), Elections + Settings);
+            File.AppendAllText(cluster.ConfigOf(node), ProcessCluster.UsualElections + Settings);
             cluster.Start(node);
         }
 

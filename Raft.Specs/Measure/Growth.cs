@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Host.Bench;
 using Raft.Specs.Processes;
 
@@ -30,7 +29,7 @@ internal sealed record Growth(int Nodes, int ValueBytes)
         var before = Processors(cluster);
         var seen = await Write(leader, Duration);
         var spent = Processors(cluster) - before;
-        var memory = Ask(cluster, node => node.WorkingSet64).Max();
+        var memory = cluster.Running.Max(node => cluster[node].Memory.Now);
         return new GrowthReport(seen.PerSecond, spent / seen.Writes.Count, memory);
     }
 
@@ -52,14 +51,7 @@ internal sealed record Growth(int Nodes, int ValueBytes)
     }
 
     private static TimeSpan Processors(ProcessCluster cluster) =>
-        Ask(cluster, node => node.TotalProcessorTime).Aggregate(TimeSpan.Zero, (sum, one) => sum + one);
-
-    private static List<T> Ask<T>(ProcessCluster cluster, Func<Process, T> question) =>
-        [.. cluster.Running.Select(node =>
-        {
-            using var process = Process.GetProcessById(cluster[node].Id);
-            return question(process);
-        })];
+        cluster.Running.Aggregate(TimeSpan.Zero, (sum, node) => sum + cluster[node].Cpu);
 }
 
 /// <summary>The result of a load on a cluster.</summary>

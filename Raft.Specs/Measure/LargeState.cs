@@ -1,92 +1,89 @@
 using System.Diagnostics;
+using Raft.Host.Bench;
 using Raft.Specs.Host;
 using Raft.Specs.Processes;
+using static Raft.Specs.Measure.MeasureVerb;
 
 namespace Raft.Specs.Measure;
 
 /// <summary>
-/// Measures two nodes with a large state. The first node starts with it, takes a snapshot and stores it. The second
-/// node is empty, gets the snapshot and restores it.
+/// Measures a state that is larger than the memory of its nodes. A client of etcd writes it, so it has a history too.
+/// The node then serves reads and a list of everything, is killed, starts again, and sends the state to an empty node.
 /// </summary>
 /// <param name="Entries">The number of keys.</param>
 /// <param name="ValueBytes">The size of each value.</param>
-internal sealed record LargeState(int Entries, int ValueBytes)
+/// <param name="MemoryBytes">The most resident memory of a node.</param>
+internal sealed record LargeState(int Entries, int ValueBytes, long MemoryBytes)
 {
-    /// <summary>Runs it on two real processes.</summary>
-    public async Task<LargeStateReport> Run(Action<string, double> progress)
-    {
-        await using var cluster = await ProcessCluster.Start(1, spare: 1);
-        var written = 0;
-        await Load.Write([cluster.AddressOf(1)], 0, Entries, ValueBytes, () =>
-        {
-            if (Interlocked.Increment(ref written) % 100 == 0)
-                progress("writing", (double)written / Entries);
-        });
-        var peakOfWrites = PeakOf(cluster[1]);
+    private static readonly TimeSpan MostRestart = TimeSpan.FromSeconds(10);
 
-        // A new process, because the writes need other memory than a snapshot does.
-        progress("starting again", 0);
-        cluster[1].Signal("TERM");
-        await cluster[1].Exit(ProcessCluster.MaxWait);
+    private long _peak;
+
+    /// <summary>Runs it on two real processes. Returns whether all of it stays within the limits.</summary>
+    public async Task<bool> Run(Action<string> say)
+    {
+        await using var cluster = await Start();
+        say($"{Entries:N0} keys, {MiB((long)Entries * ValueBytes)} of values, nodes with {MiB(MemoryBytes)}");
+        async Task<TimeSpan> Step(string what, Func<Task> work)
+        {
+            var clock = Stopwatch.StartNew();
+            await work();
+            var peaks = cluster.Running.Select(node => cluster[node].Memory.Peak).ToList();
+            _peak = Math.Max(_peak, peaks.Max());
+            say($"{what}: {clock.Elapsed.TotalSeconds:F1} s; most memory {string.Join(" and ", peaks.Select(MiB))}");
+            return clock.Elapsed;
+        }
+
+        await Step("write all keys", () => Write(cluster));
+        await Step("read 10,000 keys at random", () => Read(cluster, 1, 10_000));
+        await Step("list everything", () => List(cluster));
+        await cluster[1].Kill();
+        var restart = await Step("start after kill -9, until the first read", async () =>
+        {
+            cluster.Start(1);
+            await cluster.Leader();
+            await Read(cluster, 1, 1);
+        });
+        await Step("send a snapshot to an empty node", () => AddSecond(cluster));
+        await Step("read 10,000 keys there", () => Read(cluster, 2, 10_000));
+        return _peak <= MemoryBytes && restart <= MostRestart;
+    }
+
+    private async Task<ProcessCluster> Start()
+    {
+        var cluster = ProcessCluster.Prepare(1, spare: 1);
+        // What .NET does in a container with this limit.
+        cluster.Variables["DOTNET_GCHeapHardLimit"] = $"0x{MemoryBytes * 3 / 4:X}";
+        cluster.Patience = TimeSpan.FromHours(1);
         cluster.Start(1);
         await cluster.Leader();
+        return cluster;
+    }
 
-        progress("taking a snapshot", 0);
-        var clock = Stopwatch.StartNew();
+    private async Task Write(ProcessCluster cluster)
+    {
+        await using var target = new EtcdTarget(cluster.AddressOf(1), Load.Writers, ProcessCluster.MaxWait);
+        await Load.Write(target, 0, Entries, ValueBytes, () => { });
+    }
+
+    private Task Read(ProcessCluster cluster, int node, int count) =>
+        Parallel.ForAsync(0, count, async (_, _) => Assert.Equal(
+            ValueBytes, (await cluster.Get(node, $"key-{Random.Shared.Next(Entries)}"))?.Length));
+
+    private async Task List(ProcessCluster cluster)
+    {
+        using var pages = new Pages(cluster.AddressOf(1));
+        Assert.Equal(Entries, await pages.Count("key-", limit: 100));
+    }
+
+    private static async Task AddSecond(ProcessCluster cluster)
+    {
         var last = (await cluster.Status(1))!.LastIndex;
-        await cluster.Until("the snapshot is stored", async () =>
-            (await cluster.Send(1, HttpMethod.Post, "/v1/snapshot")).Status == 200
-            && (await cluster.Status(1))?.SnapshotIndex >= last);
-        var stored = clock.Elapsed;
-
-        clock.Restart();
         cluster.Start(2);
         await cluster.Until("the second node runs", async () => await cluster.Status(2) is not null);
         var added = await Cli.Run("add", "node-2", cluster.PeerAddressOf(2), "--learner", "--nodes", cluster.Nodes);
-        if (added.Code != 0)
-            throw new InvalidOperationException($"node-2 cannot be added: {added.Error}");
+        Assert.True(added.Code == 0, added.Error);
         await cluster.Until("the second node has the whole state", async () =>
-        {
-            var status = await cluster.Status(2);
-            progress("sending", (status?.AppliedIndex ?? 0) >= last ? 1 : 0);
-            return status?.AppliedIndex >= last;
-        });
-        return new LargeStateReport
-        {
-            Stored = stored,
-            Sent = clock.Elapsed,
-            PeakOfWrites = peakOfWrites,
-            PeakOfSender = PeakOf(cluster[1]),
-            PeakOfReceiver = PeakOf(cluster[2]),
-            Alike = await cluster.Get(2, $"key-{Entries - 1}", "?consistency=stale") is not null,
-        };
+            (await cluster.Status(2))?.AppliedIndex >= last);
     }
-
-    private static long PeakOf(HostProcess node)
-    {
-        using var process = Process.GetProcessById(node.Id);
-        return process.PeakWorkingSet64;
-    }
-}
-
-/// <summary>The result of a run with a large state.</summary>
-internal sealed record LargeStateReport
-{
-    /// <summary>The time from the request for the last snapshot until it was durable.</summary>
-    public required TimeSpan Stored { get; init; }
-
-    /// <summary>The time from the start of the second process until it had the whole state.</summary>
-    public required TimeSpan Sent { get; init; }
-
-    /// <summary>The maximum memory of the first node after all writes, in bytes.</summary>
-    public required long PeakOfWrites { get; init; }
-
-    /// <summary>The maximum memory of the first node since its second start, in bytes.</summary>
-    public required long PeakOfSender { get; init; }
-
-    /// <summary>The maximum memory of the second node, in bytes.</summary>
-    public required long PeakOfReceiver { get; init; }
-
-    /// <summary>Whether the second node has the last key.</summary>
-    public required bool Alike { get; init; }
 }

@@ -7,6 +7,9 @@ namespace Raft.Specs.Measure;
 /// <summary>Writes keys over the HTTP API of a cluster.</summary>
 internal static class Load
 {
+    /// <summary>The number of clients that <c>Write</c> uses.</summary>
+    public const int Writers = 256;
+
     /// <summary>
     /// Writes <c>key-from</c> to <c>key-(from + count - 1)</c>. It sends each write until it is acknowledged.
     /// </summary>
@@ -18,10 +21,16 @@ internal static class Load
     public static async Task Write(IReadOnlyList<Uri> nodes, int from, int count, int valueBytes, Action progress)
     {
         await using var target = new HttpTarget(nodes, ProcessCluster.MaxWait);
+        await Write(target, from, count, valueBytes, progress);
+    }
+
+    /// <summary>The same with another client.</summary>
+    public static async Task Write(IBenchTarget target, int from, int count, int valueBytes, Action progress)
+    {
         var next = from - 1;
         var value = new byte[valueBytes];
         Random.Shared.GetItems("0123456789abcdefghijklmnopqrstuvwxyz"u8, value);
-        await Task.WhenAll(Enumerable.Range(0, 256).Select(async client =>
+        await Task.WhenAll(Enumerable.Range(0, Writers).Select(async client =>
         {
             for (int key; (key = Interlocked.Increment(ref next)) < from + count;)
             {

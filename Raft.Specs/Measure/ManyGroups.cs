@@ -44,11 +44,7 @@ internal sealed record ManyGroups(int Groups)
             (now.Time - then.Time) / clock.Elapsed, now.Memory))];
     }
 
-    private static (TimeSpan Time, long Memory) Needs(HostProcess process)
-    {
-        using var seen = Process.GetProcessById(process.Id);
-        return (seen.TotalProcessorTime, seen.WorkingSet64);
-    }
+    private static (TimeSpan Time, long Memory) Needs(HostProcess process) => (process.Cpu, process.Memory.Now);
 }
 
 /// <summary>The resources of an idle process.</summary>

@@ -5,18 +5,18 @@ using Spectre.Console;
 
 namespace Raft.Specs.Measure;
 
-/// <summary><c>./raft measure</c>: measures the numbers in DESIGN.md on this machine.</summary>
+/// <summary><c>./raft measure</c>: measures the figures of Raft.Host/Bench/README.md on this machine.</summary>
 internal static class MeasureVerb
 {
     public const string Usage =
-        "start-up|catch-up|far-behind|large-state|groups|store [--entries N] [--value-bytes B] [--groups N] "
-        + "[--memory MIB]: what a restart, a long absence, a large state and many groups cost, and the key-value store "
-        + "alone; growth: writes to larger clusters and of larger values; embedded: writes without HTTP; "
-        + ReleasedVerb.Usage + "; steps [NAME…]: time and garbage of each step of a write";
+        "start-up|catch-up|far-behind|large-state|compaction|groups|store [--entries N] [--value-bytes B] [--groups N] "
+        + "[--memory MIB]: what a restart, a long absence, a large state, a long history and many groups cost, and the "
+        + "key-value store alone; growth: writes to larger clusters and of larger values; embedded: writes without "
+        + "HTTP; " + BesideEtcd.Usage + "; " + ReleasedVerb.Usage
+        + "; steps [NAME…]: time and garbage of each step of a write";
 
     private const int FullLoad = 64;
     private const double MostTimesAsLong = 2;
-    private const double MostMemory = 1.5;
 
     private static readonly TimeSpan MostTimeUntilLevel = TimeSpan.FromSeconds(30);
 
@@ -35,12 +35,15 @@ internal static class MeasureVerb
             using var rates = new StoreRates(keys ?? 100_000, bytes ?? 128, (memory ?? 256L) << 20);
             return Show(rates);
         }
+        if (arguments is ["etcd", .. var parts])
+            return BesideEtcd.Run(parts).GetAwaiter().GetResult();
         if (arguments is ["embedded"])
             return ShowEmbedded().GetAwaiter().GetResult();
         if (arguments is ["growth"])
             return ShowGrowth().GetAwaiter().GetResult();
-        if (arguments is not ["start-up" or "catch-up" or "far-behind" or "large-state" or "groups", .. var options]
-            || !TryRead(options, out var entries, out var valueBytes, out var groups, out _))
+        if (arguments is not [
+                "start-up" or "catch-up" or "far-behind" or "large-state" or "compaction" or "groups", .. var options]
+            || !TryRead(options, out var entries, out var valueBytes, out var groups, out var limit))
         {
             Console.Error.WriteLine($"raft: measure {Usage}");
             return 2;
@@ -52,7 +55,8 @@ internal static class MeasureVerb
             "catch-up" => Show(new CatchUp(entries ?? 200_000, valueBytes ?? 512)),
             "far-behind" => ShowFarBehind(new CatchUp(entries ?? 260_000, valueBytes ?? 512)),
             "groups" => Show(new ManyGroups(groups ?? 500)),
-            _ => Show(new LargeState(entries ?? 131_072, valueBytes ?? 16_384)),
+            "compaction" => Judge(new Compaction(entries ?? 10_000_000, valueBytes ?? 128).Run),
+            _ => Judge(new LargeState(entries ?? 131_072, valueBytes ?? 16_384, (limit ?? 1024L) << 20).Run),
         };
         return shown.GetAwaiter().GetResult();
     }
@@ -117,19 +121,9 @@ internal static class MeasureVerb
     private static bool IsWell(CatchUpReport seen) =>
         seen is { Elections: 0, Alike: true } && seen.TermBefore == seen.TermAfter;
 
-    private static async Task<int> Show(LargeState plan)
-    {
-        var seen = await WithProgress(plan.Run);
-        var state = (double)plan.Entries * plan.ValueBytes;
-        var most = Math.Max(seen.PeakOfSender, seen.PeakOfReceiver) / state;
-        Terminal.Out.WriteLine($"{plan.Entries:N0} keys, {MiB((long)state)} of values");
-        Terminal.Out.WriteLine($"a snapshot is taken and stored in {seen.Stored.TotalSeconds:F1} s, and an empty node "
-            + $"has it {seen.Sent.TotalSeconds:F1} s after its start");
-        Terminal.Out.WriteLine($"memory, at most: {MiB(seen.PeakOfWrites)} while the keys were written, "
-            + $"{MiB(seen.PeakOfSender)} on the sender, {MiB(seen.PeakOfReceiver)} on the receiver");
-        Terminal.Out.WriteLine($"that is {most:F2} times the state; at most {MostMemory} is well");
-        return seen.Alike && most <= MostMemory ? 0 : 1;
-    }
+    /// <summary>Runs a measurement that prints a line for each of its steps, and returns whether all is well.</summary>
+    private static async Task<int> Judge(Func<Action<string>, Task<bool>> run) =>
+        await run(Console.WriteLine) ? 0 : 1;
 
     private static async Task<int> Show(ManyGroups plan)
     {
@@ -202,5 +196,5 @@ internal static class MeasureVerb
         return true;
     }
 
-    private static string MiB(long bytes) => $"{bytes / 1048576.0:F0} MiB";
+    public static string MiB(long bytes) => $"{bytes / 1048576.0:F0} MiB";
 }

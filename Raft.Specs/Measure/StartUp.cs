@@ -58,8 +58,7 @@ internal sealed record StartUp(int Entries, int ValueBytes)
         cluster.Start(1);
         await cluster.Until("the node has its whole state again", async () =>
             (await cluster.Status(1))?.AppliedIndex > Entries);
-        using var process = Process.GetProcessById(cluster[1].Id);
-        return (clock.Elapsed, process.WorkingSet64, process.PeakWorkingSet64);
+        return (clock.Elapsed, cluster[1].Memory.Now, cluster[1].Memory.Peak);
     }
 
     private static long SizeOf(string folder, string files) =>

@@ -71,6 +71,21 @@ internal sealed class HostProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
+    /// <summary>The CPU time so far.</summary>
+    public TimeSpan Cpu => Now.TotalProcessorTime;
+
+    /// <summary>The resident memory now, and the most so far, in bytes.</summary>
+    public (long Now, long Peak) Memory => (Now.WorkingSet64, Now.PeakWorkingSet64);
+
+    private Process Now
+    {
+        get
+        {
+            _process.Refresh();
+            return _process;
+        }
+    }
+
     public bool HasExited => _process.HasExited;
 
     /// <summary>Whether the specs ended the process or waited for its end.</summary>

@@ -21,6 +21,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public const string PatientElections =
         "raft { heartbeat-interval = 200ms, election-timeout { min = 1500ms, max = 3000ms } }\n";
 
+    // The settings of a user, instead of those for specs on a busy machine.
+    public const string UsualElections =
+        "raft { heartbeat-interval = 100ms, election-timeout { min = 500ms, max = 1000ms } }\n";
+
     private readonly HttpClient _http = new() { Timeout = MaxWait };
     private readonly int[] _httpPorts;
     private readonly int[] _peerPorts;
@@ -73,13 +77,16 @@ internal sealed class ProcessCluster : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>The limit of <c>Until</c>.</summary>
+    public TimeSpan Patience { get; set; } = MaxWait;
+
     /// <summary>Environment variables of the nodes that start after this.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
     /// <summary>Sets the token for all later requests.</summary>
     public void Show(string token) => _http.DefaultRequestHeaders.Add("Authorization", $"Bearer {token}");
 
-    public static ProcessCluster Prepare(int size) => new(size, 0);
+    public static ProcessCluster Prepare(int size, int spare = 0) => new(size, spare);
 
     /// <summary>Prepares nodes that know their own address and that of node 1. Starts none.</summary>
     /// <param name="size">The number of nodes.</param>
@@ -115,6 +122,9 @@ internal sealed class ProcessCluster : IAsyncDisposable
     }
 
     public string ConfigOf(int node) => Path.Combine(Folder, $"node-{node}.conf");
+
+    /// <summary>The size of all files of a node.</summary>
+    public long DataBytesOf(int node) => Folders.BytesIn(Path.Combine(Data, $"node-{node}"));
 
     public string JournalOf(int node) => Path.Combine(Data, $"node-{node}", "journal.db");
 
@@ -200,7 +210,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public async Task<T> Until<T>(string what, Func<Task<T?>> look)
         where T : struct
     {
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < MaxWait && _processes.Any(IsRunning);
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < Patience && _processes.Any(IsRunning);
             await Task.Delay(20))
         {
             CheckNoNodeEnded();
@@ -209,7 +219,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
         }
         var logs = Enumerable.Range(1, Size).Where(n => _processes[n - 1] is not null)
             .Select(n => $"node-{n}, {(IsRunning(this[n]) ? "running" : "ended")}:\n{this[n].Output}{this[n].Error}");
-        throw new TimeoutException($"After {MaxWait} it is not true that {what}.\n{string.Join('\n', logs)}");
+        throw new TimeoutException($"After {Patience} it is not true that {what}.\n{string.Join('\n', logs)}");
     }
 
     /// <summary>Waits up to a limit until a condition holds.</summary>

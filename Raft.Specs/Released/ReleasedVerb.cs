@@ -17,10 +17,6 @@ internal static class ReleasedVerb
     private const int Turns = 5;
     private const double LeastRate = 0.9;
 
-    // The settings of a user, instead of those for specs on a busy machine.
-    private const string Elections =
-        "raft { heartbeat-interval = 100ms, election-timeout { min = 500ms, max = 1000ms } }\n";
-
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns 0 if all promises are kept, 1 if not, and 2 for an unknown version.</summary>
@@ -40,7 +36,7 @@ internal static class ReleasedVerb
 
     private static async Task<bool> ShowUpgrade(Release release)
     {
-        var seen = await new RollingUpgrade(release, Terminal.Out.WriteLine).Run(Elections);
+        var seen = await new RollingUpgrade(release, Terminal.Out.WriteLine).Run(ProcessCluster.UsualElections);
         var isGood = seen.Failures.Count == 0 && seen.LongestPause <= MaxPause;
         Terminal.Out.WriteLine(
             $"upgrade from {release.Commit} and back: {seen}; at most {MaxPause.TotalSeconds} s is well",

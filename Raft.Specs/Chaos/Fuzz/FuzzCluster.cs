@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Raft.Specs.Host;
 using Raft.Specs.Processes;
@@ -119,13 +118,7 @@ internal sealed partial class FuzzCluster : IAsyncDisposable
         await _open.DisposeAsync();
     }
 
-    private long Memory(int node)
-    {
-        if (_cluster[node].HasExited)
-            return 0;
-        using var process = Process.GetProcessById(_cluster[node].Id);
-        return process.WorkingSet64 >> 20;
-    }
+    private long Memory(int node) => _cluster[node].HasExited ? 0 : _cluster[node].Memory.Now >> 20;
 
     [GeneratedRegex(@"^\S+\s+(R007|R1\d\d)\s")]
     private static partial Regex Obeys();

@@ -1,0 +1,141 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Raft.Host.Bench;
+using Raft.Specs.Processes;
+
+namespace Raft.Specs.Measure;
+
+/// <summary>
+/// <c>./raft measure etcd</c>: three nodes and three members of etcd get the same loads by turns. It needs the programs
+/// <c>etcd</c> and <c>h2load</c>, and a machine that does nothing else.
+/// </summary>
+internal static class BesideEtcd
+{
+    public const string Usage = "etcd [start|rates|pages|watchers|memory…]: three nodes beside three members of etcd";
+
+    private const int Rounds = 5;
+    private const int Keys = 100_000;
+
+    private static readonly Dictionary<string, Func<Task>> Parts = new()
+    {
+        ["start"] = ShowStart,
+        ["rates"] = ShowRates,
+        ["pages"] = () => ForEach(ShowPages),
+        ["watchers"] = () => ForEach(ShowWatchers),
+        ["memory"] = () => ForEach(ShowMemory),
+    };
+
+    /// <summary>Measures some parts, or all. Returns the exit code.</summary>
+    public static async Task<int> Run(string[] parts)
+    {
+        if (parts.Except(Parts.Keys).Any())
+        {
+            Console.Error.WriteLine($"raft: measure {Usage}");
+            return 2;
+        }
+
+        try
+        {
+            foreach (var part in parts.Length > 0 ? parts : [.. Parts.Keys])
+                await Parts[part]();
+            return 0;
+        }
+        catch (Win32Exception missing)
+        {
+            Console.Error.WriteLine($"raft: measure etcd needs the programs etcd and h2load: {missing.Message}");
+            return 3;
+        }
+    }
+
+    private static async Task ForEach(Func<Contender, Task> measure)
+    {
+        foreach (var start in new[] { Contender.StartEtcd, Contender.StartRaft })
+        {
+            await using var target = await start();
+            await measure(target);
+        }
+    }
+
+    private static async Task ShowStart()
+    {
+        var rates = new List<Rate>();
+        for (var round = 0; round < 3; round++)
+            await ForEach(async target => rates.Add(await H2Load.Put.Run(target, 64, seconds: 6)));
+        Show("64 clients, puts, the first 6 s", [.. rates.Chunk(2).Select(pair => (pair[0], pair[1]))]);
+    }
+
+    private static async Task ShowRates()
+    {
+        await using var etcd = await Contender.StartEtcd();
+        await using var raft = await Contender.StartRaft();
+        await H2Load.Put.Run(raft, 64, seconds: 8);
+        foreach (var (name, theirs, ours, sizes) in new (string, H2Load, H2Load, int[])[]
+        {
+            ("puts", H2Load.Put, H2Load.Put, [1, 64, 256]),
+            ("linearizable ranges", H2Load.Range, H2Load.Range, [64, 256]),
+            ("writes by HTTP/2", H2Load.Put, H2Load.Http2, [1, 64, 256]),
+            ("writes by HTTP/1.1", H2Load.Put, H2Load.Http1, [64, 256]),
+        })
+        {
+            await ours.Run(raft, 64, seconds: 2);
+            foreach (var clients in sizes)
+            {
+                var pairs = new List<(Rate, Rate)>();
+                for (var round = 0; round < Rounds; round++)
+                    pairs.Add((await theirs.Run(etcd, clients, 2), await ours.Run(raft, clients, 2)));
+                Show($"{clients} {(clients == 1 ? "client" : "clients")}, {name}", pairs);
+            }
+        }
+    }
+
+    /// <summary>Each ratio is of two loads in a row, because the speed of the machine changes.</summary>
+    private static void Show(string load, List<(Rate Etcd, Rate Raft)> pairs)
+    {
+        var ratios = pairs.ConvertAll(pair => pair.Raft.PerSecond / pair.Etcd.PerSecond);
+        Console.WriteLine($"{load} | etcd {Rate.Median(pairs.ConvertAll(pair => pair.Etcd))} | raft "
+            + $"{Rate.Median(pairs.ConvertAll(pair => pair.Raft))} | {Rate.Median(ratios):F2} times "
+            + $"({ratios.Min():F2} to {ratios.Max():F2})");
+    }
+
+    private static async Task ShowPages(Contender target)
+    {
+        await using var writer = new EtcdTarget(target.Leader, Load.Writers, ProcessCluster.MaxWait);
+        await Load.Write(writer, 0, Keys, 128, () => { });
+        using var stop = new CancellationTokenSource();
+        var writes = Task.WhenAll(Enumerable.Range(0, 16).Select(async client =>
+        {
+            while (!stop.IsCancellationRequested)
+                await writer.Put(client, $"key-{Random.Shared.Next(Keys)}", new byte[128], CancellationToken.None);
+        }));
+        using var pages = new Pages(target.Leader);
+        var seconds = new List<double>();
+        for (var round = 0; round < 3; round++)
+        {
+            var clock = Stopwatch.StartNew();
+            Assert.Equal(Keys, await pages.Count("key-", limit: 500));
+            seconds.Add(clock.Elapsed.TotalSeconds);
+        }
+
+        await stop.CancelAsync();
+        await writes;
+        Console.WriteLine(
+            $"{target.Name}: {Keys:N0} keys in pages of 500 while 16 clients write: {Rate.Median(seconds):F1} s");
+    }
+
+    private static async Task ShowWatchers(Contender target)
+    {
+        await H2Load.Put.Run(target, 64, seconds: 6);
+        var nodes = await new Watchers().Run(target);
+        Console.WriteLine($"{target.Name}: {Watchers.Count:N0} watchers, {Watchers.PutsPerSecond:N0} puts/s: p99 "
+            + string.Join(", ", nodes.Select(times => $"{times.Percentile(99).TotalMilliseconds:N0}")) + " ms");
+    }
+
+    private static async Task ShowMemory(Contender target)
+    {
+        await using var writer = new EtcdTarget(target.Leader, Load.Writers, ProcessCluster.MaxWait);
+        for (var round = 0; round < 5; round++)
+            await Load.Write(writer, 0, Keys, 128, () => { });
+        Console.WriteLine($"{target.Name}: after {5 * Keys:N0} puts of {Keys:N0} keys: "
+            + string.Join(", ", target.Processes.Select(process => MeasureVerb.MiB(process.Memory.Now))));
+    }
+}

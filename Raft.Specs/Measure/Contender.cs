@@ -1,0 +1,80 @@
+using System.Diagnostics;
+using Raft.Specs.Host;
+using Raft.Specs.Processes;
+
+namespace Raft.Specs.Measure;
+
+/// <summary>Three processes of this store or of etcd, with the settings of a user.</summary>
+/// <param name="Name">What runs.</param>
+/// <param name="Processes">The processes.</param>
+/// <param name="Nodes">Their addresses for clients.</param>
+/// <param name="Leader">The address of the leader.</param>
+/// <param name="End">Ends the processes and deletes their files.</param>
+internal sealed record Contender(
+    string Name, IReadOnlyList<HostProcess> Processes, IReadOnlyList<Uri> Nodes, Uri Leader, Func<ValueTask> End)
+    : IAsyncDisposable
+{
+    private static readonly int[] Three = [1, 2, 3];
+
+    /// <summary>The CPU time of all processes so far.</summary>
+    public TimeSpan Cpu => Processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.Cpu);
+
+    public static async Task<Contender> StartRaft()
+    {
+        var cluster = ProcessCluster.Prepare(3);
+        foreach (var node in Three)
+        {
+            await File.AppendAllTextAsync(cluster.ConfigOf(node), ProcessCluster.UsualElections);
+            cluster.Start(node);
+        }
+
+        var leader = cluster.AddressOf(await cluster.Leader());
+        return new Contender(
+            "raft", [.. Three.Select(node => cluster[node])], [.. Three.Select(cluster.AddressOf)], leader,
+            cluster.DisposeAsync);
+    }
+
+    public static async Task<Contender> StartEtcd()
+    {
+        var folder = Directory.CreateTempSubdirectory("raft-etcd-").FullName;
+        var (nodes, peers) = (Addresses(), Addresses());
+        var all = string.Join(',', peers.Select((peer, i) => $"e{i}={peer}"));
+        var processes = nodes.Select((node, i) => HostProcess.StartFile(
+            "etcd", "--name", $"e{i}", "--data-dir", Path.Combine(folder, $"e{i}"), "--listen-client-urls", node,
+            "--advertise-client-urls", node, "--listen-peer-urls", peers[i], "--initial-advertise-peer-urls", peers[i],
+            "--initial-cluster", all)).ToList();
+        Uri[] addresses = [.. nodes.Select(node => new Uri(node))];
+        return new Contender("etcd", processes, addresses, await LeaderOf(addresses), async () =>
+        {
+            foreach (var process in processes)
+                await process.DisposeAsync();
+            Directory.Delete(folder, recursive: true);
+        });
+    }
+
+    public ValueTask DisposeAsync() => End();
+
+    private static string[] Addresses() => [.. Three.Select(_ => $"http://127.0.0.1:{FreePort.Next()}")];
+
+    private static async Task<Uri> LeaderOf(Uri[] members)
+    {
+        using var http = new HttpClient();
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(50))
+        {
+            foreach (var member in members)
+            {
+                try
+                {
+                    if ((await http.GetStringAsync(new Uri(member, "/metrics"))).Contains("\netcd_server_is_leader 1"))
+                        return member;
+                }
+                catch (HttpRequestException)
+                {
+                    // It does not listen yet.
+                }
+            }
+        }
+
+        throw new TimeoutException("etcd has elected no leader");
+    }
+}

@@ -1,0 +1,94 @@
+using System.Buffers.Binary;
+using System.Diagnostics;
+using Google.Protobuf;
+using Grpc.Core;
+using Raft.Host.Bench;
+using Raft.Host.Etcd.Protocol;
+
+namespace Raft.Specs.Measure;
+
+/// <summary>
+/// Many watchers of one prefix, on all nodes, while a client writes at a fixed rate. Each value has the time at which
+/// its write was due, so a write that is late counts too.
+/// </summary>
+internal sealed class Watchers
+{
+    public const int Count = 1000;
+    public const int PutsPerSecond = 1000;
+
+    private const string Prefix = "watched/";
+    private const int StreamsPerNode = 4;
+    private const int WarmUpSeconds = 4, Seconds = 4;
+
+    private readonly Stopwatch _clock = new();
+
+    /// <summary>Returns the times from a write to its events, for each node.</summary>
+    public async Task<IReadOnlyList<LatencyHistogram>> Run(Contender target)
+    {
+        var streams = target.Nodes.Count * StreamsPerNode;
+        var created = new CountdownEvent(Count);
+        var watching = Enumerable.Range(0, streams).Select(stream => Task.Run(() => Watch(
+            target.Nodes[stream / StreamsPerNode], (Count + stream) / streams, created))).ToList();
+        using (created)
+        {
+            Assert.True(created.Wait(Processes.ProcessCluster.MaxWait), "not all watches were created");
+            await Write(target.Leader);
+            var times = await Task.WhenAll(watching).WaitAsync(Processes.ProcessCluster.MaxWait);
+            return [.. times.Chunk(StreamsPerNode).Select(Sum)];
+        }
+    }
+
+    private static LatencyHistogram Sum(LatencyHistogram[] parts)
+    {
+        var all = new LatencyHistogram();
+        foreach (var part in parts)
+            all.Add(part);
+        return all;
+    }
+
+    private async Task Write(Uri leader)
+    {
+        await using var target = new EtcdTarget(leader, clients: 1, Processes.ProcessCluster.MaxWait);
+        var puts = new List<Task<BenchResult>>();
+        _clock.Start();
+        for (var number = 0; number < (WarmUpSeconds + Seconds) * PutsPerSecond; number++)
+        {
+            var due = TimeSpan.FromSeconds((double)number / PutsPerSecond);
+            if (due > _clock.Elapsed)
+                await Task.Delay(1);
+            var value = new byte[128];
+            BinaryPrimitives.WriteInt64LittleEndian(value, Math.Min(due.Ticks, _clock.Elapsed.Ticks));
+            puts.Add(target.Put(0, $"{Prefix}{number % 100}", value, CancellationToken.None));
+        }
+
+        Assert.All(await Task.WhenAll(puts), put => Assert.True(put.Ok, put.Error));
+    }
+
+    /// <summary>Reads the events of some watches on one stream, until each of them has all writes.</summary>
+    private async Task<LatencyHistogram> Watch(Uri node, int watches, CountdownEvent created)
+    {
+        using var channel = Pages.Channel(node);
+        using var call = new Watch.WatchClient(channel).Watch();
+        var create = new WatchCreateRequest { Key = ByteString.CopyFromUtf8(Prefix), RangeEnd = Pages.EndOf(Prefix) };
+        for (var i = 0; i < watches; i++)
+            await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create });
+        var times = new LatencyHistogram();
+        for (var left = watches * (WarmUpSeconds + Seconds) * PutsPerSecond; left > 0;)
+        {
+            Assert.True(await call.ResponseStream.MoveNext(), "the stream has ended");
+            var (response, now) = (call.ResponseStream.Current, _clock.Elapsed);
+            Assert.False(response.Canceled, response.CancelReason);
+            if (response.Created)
+                created.Signal();
+            left -= response.Events.Count;
+            foreach (var change in response.Events)
+            {
+                var due = TimeSpan.FromTicks(BinaryPrimitives.ReadInt64LittleEndian(change.Kv.Value.Span));
+                if (due.TotalSeconds >= WarmUpSeconds)
+                    times.Add(now - due);
+            }
+        }
+
+        return times;
+    }
+}
