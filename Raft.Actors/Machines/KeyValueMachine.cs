@@ -110,6 +110,9 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         _observer?.Restored(index, this);
     }
 
+    /// <summary>The highest revision up to which a client has ordered a compaction. Any thread may read it.</summary>
+    internal long OrderedCompaction => _store.Ordered;
+
     /// <summary>The changes after a position. Any thread may call this.</summary>
     internal ChangePage ReadChanges(long after, int most)
     {

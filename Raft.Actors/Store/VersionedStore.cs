@@ -43,7 +43,7 @@ internal sealed partial class VersionedStore
         (_local, _items, _revision, Oldest) = (local, items, index, index + 1);
         if (history is null)
             return;
-        (HasHistory, Compacted, Oldest) = (true, history.Compacted, history.Compacted);
+        (HasHistory, Compacted, Ordered, Oldest) = (true, history.Compacted, history.Compacted, history.Compacted);
         _leases = LeaseTable.Of(history.Leases);
         foreach (var change in history.Changes)
             Record(change);
@@ -63,6 +63,12 @@ internal sealed partial class VersionedStore
 
     /// <summary>The first revision whose changes all nodes have.</summary>
     public long Compacted { get; private set; }
+
+    /// <summary>
+    /// The highest revision up to which a client has ordered a compaction. Images do not have it, so after a restore it
+    /// is <see cref="Compacted"/>. No command depends on it.
+    /// </summary>
+    public long Ordered { get; private set; }
 
     /// <summary>The first revision whose changes this node has.</summary>
     public long Oldest { get; private set; }
@@ -115,6 +121,7 @@ internal sealed partial class VersionedStore
     {
         if (revision > Revision)
             return StoreProblem.FutureRevision;
+        Ordered = Math.Max(Ordered, revision);
         if (revision <= Compacted)
             return StoreProblem.Compacted;
         (Compacted, Oldest) = (revision, Math.Max(Oldest, revision));

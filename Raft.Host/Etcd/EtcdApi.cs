@@ -49,7 +49,7 @@ internal sealed class EtcdApi : IMoreRoutes
             IsAudited = isAudited,
         };
         var line = new WaitingLine(calls, history);
-        _keys = new KeyValueCalls(calls);
+        _keys = new KeyValueCalls(calls, history);
         _watches = new WatchCalls(calls, history);
         _leases = new LeaseCalls(calls);
         _cluster = new ClusterCalls(calls, operations.Members, monitor.Nodes);

@@ -5,12 +5,13 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Http;
+using Raft.Host.Live;
 using Raft.Host.Security;
 
 namespace Raft.Host.Etcd;
 
 /// <summary>etcd's KV service.</summary>
-internal sealed class KeyValueCalls(EtcdCalls calls) : KV.KVBase
+internal sealed class KeyValueCalls(EtcdCalls calls, ChangeHistory history) : KV.KVBase
 {
     private static readonly Freshness Linearizable = new(ReadConsistency.Linearizable);
     private static readonly Freshness Stale = new(ReadConsistency.Stale);
@@ -49,12 +50,19 @@ internal sealed class KeyValueCalls(EtcdCalls calls) : KV.KVBase
     public override async Task<CompactionResponse> Compact(CompactionRequest request, ServerCallContext context)
     {
         calls.CheckEverywhere(context, Right.Write);
+        await calls.Operations.CatchUp(calls.Timeout(context), context.CancellationToken);
+        var isNew = request.Revision > history.OrderedCompaction;
         var reply = await calls.Store.Compact(request.Revision, calls.Timeout(context), context.CancellationToken);
-        if (reply is not KeyValueReply.Done done)
-            throw EtcdError.Of(reply);
+        var revision = reply switch
+        {
+            KeyValueReply.Done done => done.Revision,
+            // The store compacts by itself too. Clients expect this error only for what they have compacted.
+            KeyValueReply.Rejected { Problem: StoreProblem.Compacted } when isNew => history.Index,
+            _ => throw EtcdError.Of(reply),
+        };
         // The next watch of the client must not begin with a revision that is gone on the other nodes.
         await calls.Operations.CatchUp(calls.Timeout(context), context.CancellationToken);
-        return new CompactionResponse { Header = calls.Header(done.Revision) };
+        return new CompactionResponse { Header = calls.Header(revision) };
     }
 
     private async Task<(TransactionResult Result, ResponseHeader Header)> Execute(

@@ -45,6 +45,9 @@ internal sealed class ChangeHistory : IKeyValueObserver, IDisposable
     /// <summary>The position of the last change.</summary>
     public long Index => Volatile.Read(ref _index);
 
+    /// <summary>The highest revision up to which a client has ordered a compaction.</summary>
+    public long OrderedCompaction => _machine.OrderedCompaction;
+
     /// <summary>Creates the store of the node, which starts or starts again.</summary>
     public KeyValueMachine NewMachine() =>
         _machine = new KeyValueMachine(this, new HistoryLimits(_settings.History, _settings.HistoryBytes));

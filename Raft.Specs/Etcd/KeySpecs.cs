@@ -95,6 +95,20 @@ public sealed class KeySpecs
     }
 
     [Fact]
+    public async Task Only_a_second_compaction_of_a_revision_is_an_error()
+    {
+        await using var node = await Start();
+        // The history begins here, so the store itself has compacted everything before.
+        var compact = new CompactionRequest { Revision = await node.Put("ana", "4") };
+
+        await node.Keys.CompactAsync(compact);
+
+        Assert.Equal(
+            (StatusCode.OutOfRange, "etcdserver: mvcc: required revision has been compacted"),
+            await Refusal(node.Keys.CompactAsync(compact)));
+    }
+
+    [Fact]
     public async Task Errors_have_the_codes_and_texts_of_etcd()
     {
         await using var node = await Start();

@@ -44,8 +44,8 @@ public sealed class WatchSpecs
         Assert.Equal(["2", "3"], past.Events.Select(change => change.Kv.Value.ToStringUtf8()));
 
         await node.Keys.CompactAsync(new CompactionRequest { Revision = last });
-        // The leader compacted, and this node must have done so too when the client gets the answer.
-        Assert.Equal(1, node.Node.Operations.CatchUps);
+        // This node must know of earlier compactions before, and have this one too when the client gets the answer.
+        Assert.Equal(2, node.Node.Operations.CatchUps);
         using var late = await node.Watch(from);
         Assert.True((await Next(late.ResponseStream)).Created);
         var ended = await Next(late.ResponseStream);
