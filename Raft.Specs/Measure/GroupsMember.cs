@@ -19,7 +19,9 @@ internal static class GroupsMember
 
     public static int Run(string[] arguments)
     {
-        var config = ConfigSource.Load(arguments, []).Config.WithFallback(RaftSettings.DefaultConfig());
+        var config = ConfigSource.Load(arguments, []).Config
+            .WithFallback($"akka.remote.use-dispatcher = {DirectDispatcher.Path}")
+            .WithFallback(RaftSettings.DefaultConfig());
         var settings = RaftSettings.Create(config.GetConfig("raft"));
         using var system = ActorSystem.Create("groups", config);
         var counter = system.ActorOf(Props.Create(() => new LeaderCounter()));
