@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Internal;
 using Akka.Configuration;
 using Akka.Dispatch;
 
@@ -23,7 +24,8 @@ internal sealed class DirectDispatcherConfigurator : MessageDispatcherConfigurat
 /// </summary>
 /// <remarks>
 /// All other work goes to the default dispatcher: the start and the stop of an actor, and the messages that are left
-/// after <see cref="MessageDispatcher.Throughput"/>. So other senders cannot keep a sender's thread.
+/// after <see cref="MessageDispatcher.Throughput"/>. So other senders cannot keep a sender's thread. An actor of
+/// another dispatcher keeps its thread too: a node under load must go on with its own messages.
 /// </remarks>
 internal sealed class DirectDispatcher : MessageDispatcher
 {
@@ -51,7 +53,7 @@ internal sealed class DirectDispatcher : MessageDispatcher
 
     public override void Dispatch(ActorCell cell, Envelope envelope)
     {
-        _isSending = true;
+        _isSending = InternalCurrentActorCellKeeper.Current is not { } sender || sender.Dispatcher == this;
         try
         {
             base.Dispatch(cell, envelope);

@@ -25,6 +25,21 @@ public sealed class DirectDispatcherSpecs : IDisposable
     }
 
     [Fact]
+    public async Task An_actor_of_another_dispatcher_does_not_wait_for_its_receiver()
+    {
+        var (actor, other) = (Idle(), _system.ActorOf(Props.Create<Runner>()));
+        var (returned, waited) = (new TaskCompletionSource(), new TaskCompletionSource<bool>());
+
+        other.Tell(() =>
+        {
+            actor.Tell(() => waited.SetResult(returned.Task.Wait(MaxWait)));
+            returned.SetResult();
+        });
+
+        Assert.True(await waited.Task.WaitAsync(MaxWait * 2));
+    }
+
+    [Fact]
     public async Task A_long_chain_of_actors_continues_on_another_thread()
     {
         var chain = Enumerable.Range(0, DirectDispatcher.MostNested * 3).Select(_ => Idle()).ToList();
