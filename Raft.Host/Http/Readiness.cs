@@ -12,7 +12,7 @@ public sealed class Readiness(int maxApplyLag)
     /// <summary>The reason if a node does not report its status.</summary>
     public const string NoStatus = "The node does not report its status: it is busy, or suspended.";
 
-    private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LongestQuiet = TimeSpan.FromMilliseconds(500);
 
     private volatile bool _isStopping;
     private long _requestAt;
@@ -32,13 +32,18 @@ public sealed class Readiness(int maxApplyLag)
         return next(context);
     }
 
-    /// <summary>Waits until the clients of a stopping node use other nodes: until no requests arrive.</summary>
+    /// <summary>
+    /// Waits until the clients of a stopping node use other nodes: until no request arrives for a while.
+    /// This time begins now, because the clients that waited for the next leader have only just got their answers.
+    /// </summary>
     /// <param name="limit">The longest wait.</param>
     internal async Task WaitForClients(TimeSpan limit)
     {
+        var quiet = limit / 5 < LongestQuiet ? limit / 5 : LongestQuiet;
+        Volatile.Write(ref _requestAt, Stopwatch.GetTimestamp());
         for (var clock = Stopwatch.StartNew();
-            clock.Elapsed < limit && Stopwatch.GetElapsedTime(Volatile.Read(ref _requestAt)) < Quiet;)
-            await Task.Delay(Quiet / 5);
+            clock.Elapsed < limit && Stopwatch.GetElapsedTime(Volatile.Read(ref _requestAt)) < quiet;)
+            await Task.Delay(quiet / 5);
     }
 
     /// <summary>Why the node is not ready, in a sentence; null if it is ready.</summary>

@@ -92,6 +92,10 @@ public sealed class StatusApiSpecs : HttpFixture
 
         Assert.Equal((null, true), (before.Headers.ConnectionClose, after.Headers.ConnectionClose));
         await Readiness.WaitForClients(TimeSpan.FromMinutes(1)).WaitAsync(TimeSpan.FromSeconds(30));
+        // The last request is long ago now, as after a slow transfer of leadership.
+        var again = Readiness.WaitForClients(TimeSpan.FromMinutes(1));
+        Assert.False(again.IsCompleted);
+        await again;
     }
 
     [Fact]
