@@ -186,15 +186,16 @@ internal sealed partial class Leader : Role
     /// </summary>
     private void OnPropose(Propose propose, Turn turn)
     {
-        if (Replica.Levels.Refuse(propose.Level, turn.Now - _electedAt < Settings.ElectionTimeoutMax) is { } refusal)
+        var level = Math.Max(propose.Level, Replica.Levels.IfKnown(propose.WantedLevel));
+        if (Replica.Levels.Refuse(level, turn.Now - _electedAt < Settings.ElectionTimeoutMax) is { } refusal)
             turn.Answer(propose.Ticket, refusal);
-        else if (Replica.Levels.MustRaise(propose.Level) && !_change.IsCommitted)
+        else if (Replica.Levels.MustRaise(level) && !_change.IsCommitted)
             turn.Answer(propose.Ticket, new CommandAnswer.NotCommitted("the last configuration is not committed yet"));
-        else if (_proposals.Add(propose, _transfer.IsInProgress, turn) && Replica.Levels.MustRaise(propose.Level))
+        else if (_proposals.Add(propose, _transfer.IsInProgress, turn) && Replica.Levels.MustRaise(level))
         {
-            var raised = Ledger.Configuration.At(propose.Level);
-            Append([_clock.NewEntry(FeatureLevels.KindFor(propose.Level), turn.Now, raised)], turn);
-            turn.Note(new Decision.LevelRaised(Log.LastIndex, propose.Level));
+            var raised = Ledger.Configuration.At(level);
+            Append([_clock.NewEntry(FeatureLevels.KindFor(level), turn.Now, raised)], turn);
+            turn.Note(new Decision.LevelRaised(Log.LastIndex, level));
             _replication.SendEntries(turn);
         }
     }

@@ -59,6 +59,15 @@ internal abstract class Role(Replica replica)
         return turn;
     }
 
+    /// <summary>
+    /// Reads pass the write of a batch, but not for long: their rounds are heartbeats, and the others must replace a
+    /// leader whose disk hangs.
+    /// </summary>
+    /// <param name="writing">The turn whose events the journal writes.</param>
+    /// <param name="took">The time since the write began.</param>
+    public bool LetsReadsPass(Turn writing, TimeSpan took) =>
+        writing is { IsWritingBatch: true, ChangesRole: false } && took < Settings.HeartbeatInterval;
+
     /// <summary>Whether a read can be handled while the journal writes a batch.</summary>
     public virtual bool ServesDuringWrite(ClientRead read) => false;
 

@@ -93,9 +93,10 @@ internal sealed record BootstrapGroup(IReadOnlyList<Member> Members) : Signal;
 /// <param name="Sequence">Its number within the session, or 0.</param>
 /// <param name="Acknowledged">All answers of the session below this number have arrived.</param>
 /// <param name="Level">The feature level that it needs.</param>
+/// <param name="WantedLevel">A level that the log should get as soon as all members know it, or 0.</param>
 internal sealed record Propose(
     long Ticket, EntryKind Kind, ReadOnlyMemory<byte> Payload, long Session = 0, long Sequence = 0,
-    long Acknowledged = 0, int Level = 0) : Signal;
+    long Acknowledged = 0, int Level = 0, int WantedLevel = 0) : Signal;
 
 /// <summary>A client's read. The role only decides when the state machine may answer it.</summary>
 /// <param name="Ticket">Returned with the permission; not 0.</param>

@@ -163,12 +163,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         Work();
     }
 
-    /// <summary>
-    /// Reads pass the write of a batch, but not for long: their rounds are heartbeats, and the others must replace a
-    /// leader whose disk hangs.
-    /// </summary>
-    private bool LetsReadsPass => _writing is { IsWritingBatch: true, ChangesRole: false }
-        && !_isWorking && !_isSuspended && Now - _writingSince < Settings.Consensus.HeartbeatInterval;
+    private bool LetsReadsPass => _writing is { } turn && _writingSince is { } since
+        && !_isWorking && !_isSuspended && Role.LetsReadsPass(turn, Now - since);
 
     /// <summary>Handles what an input means for reads at once. Returns whether that is all of it.</summary>
     private bool PassWrite(NodeInput input)

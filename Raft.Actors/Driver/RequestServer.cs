@@ -60,7 +60,7 @@ internal sealed class RequestServer(
             case ClientCommand command:
                 return new Propose(
                     Admit(call, caller), EntryKind.Command, command.Command, command.Session, command.Sequence,
-                    command.Acknowledged, Math.Max(LevelOf(command), Replica.Levels.IfKnown(node.Applier.WantedLevel)));
+                    command.Acknowledged, LevelOf(command), node.Applier.WantedLevel);
             case OpenSession:
                 var opening = Sessions.OpeningPayload(node.Settings.SessionIdleLimit);
                 return new Propose(Admit(call, caller), EntryKind.OpenSession, opening);

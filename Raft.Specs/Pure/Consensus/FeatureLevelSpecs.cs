@@ -30,11 +30,13 @@ public sealed class FeatureLevelSpecs
         var leader = LeaderOf(New);
         Tell(leader, Other, New);
         Tell(leader, Third, null);
-        Assert.Equal(0, leader.Replica.Levels.IfKnown(New));
+        Assert.Null(Propose(leader, 0, wanted: New));
+        Assert.Equal(0, leader.Replica.Ledger.Configuration.Level);
 
         Tell(leader, Third, New);
 
-        Assert.Equal(New, leader.Replica.Levels.IfKnown(New));
+        Assert.Null(Propose(leader, 0, wanted: New));
+        Assert.Equal(New, leader.Replica.Ledger.Configuration.Level);
     }
 
     [Fact]
@@ -150,10 +152,10 @@ public sealed class FeatureLevelSpecs
         new(leader.Replica.Ledger.Term, true, leader.Replica.Ledger.Log.LastIndex, 0, 0, 1, 1);
 
     /// <summary>Proposes a command. Returns its refusal, or null if the leader accepts it.</summary>
-    private static ClientAnswer? Propose(Leader leader, int level, TimeSpan? at = null)
+    private static ClientAnswer? Propose(Leader leader, int level, TimeSpan? at = null, int wanted = 0)
     {
         var turn = leader.On(
-            new Propose(7, EntryKind.Command, new byte[] { 1 }, Level: level), at ?? Later);
+            new Propose(7, EntryKind.Command, new byte[] { 1 }, Level: level, WantedLevel: wanted), at ?? Later);
         Done(turn);
         return turn.Answers.Count == 0 ? null : Assert.Single(turn.Answers).Outcome;
     }

@@ -48,7 +48,7 @@ internal static partial class MutantList
         // ---- reads during a write ----
         new("acknowledges the batch that it still writes", nameof(Follower),
             "true, _writesAfter, 0, 0,", "true, Log.LastIndex, 0, 0,"),
-        new("answers a round in a term that it still writes", nameof(NodeDriver),
+        new("answers a round in a term that it still writes", nameof(Role),
             "{ IsWritingBatch: true, ChangesRole: false }", "{ IsWritingBatch: true }") { IsForSpecs = true },
         new("takes every write for that of a batch", nameof(Turn),
             "(_saved, IsWritingBatch) = (Events.Count, false);", "_saved = Events.Count;"),
@@ -57,8 +57,8 @@ internal static partial class MutantList
         {
             IsForSpecs = true,
         },
-        new("keeps its leadership by reads while its disk hangs", nameof(NodeDriver),
-            " && Now - _writingSince < Settings.Consensus.HeartbeatInterval;", ";") { IsForSpecs = true },
+        new("keeps its leadership by reads while its disk hangs", nameof(Role),
+            " && took < Settings.HeartbeatInterval;", ";") { IsForSpecs = true },
         new("answers a read with a condition before it has applied", nameof(Follower),
             "read is { MaxStalenessMs: 0, MinIndex: null or 0 };", "read is { MaxStalenessMs: 0 };")
         {
