@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Raft.Host.Http;
 
 namespace Raft.Specs.Host.Security;
@@ -17,24 +18,32 @@ public sealed class ConnectionSpecs
         "PUT /v1/kv/a HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\nExpect: 100-continue\r\n\r\n";
 
     [Fact]
-    public async Task When_all_connections_are_in_use_the_longest_idle_one_is_closed()
+    public async Task When_all_connections_are_in_use_an_idle_one_is_closed()
     {
         await using var server = await SecuredServer.Start(settings => settings with { MaxConnections = 3 });
         using var first = await Opened(server, Read);
         using var second = await Opened(server, Read);
         using var third = await Opened(server, Read);
-        await first.Say(Read);
-        await first.First();
 
-        using var fourth = await server.Connect();
-        await fourth.Say(Read);
+        using var fourth = await Opened(server, Read);
 
-        Assert.StartsWith("HTTP/1.1 200", await fourth.First(), StringComparison.Ordinal);
-        Assert.Equal("", await second.Rest());
-        await first.Say(Read);
-        await third.Say(Read);
-        Assert.StartsWith("HTTP/1.1 200", await first.First(), StringComparison.Ordinal);
-        Assert.StartsWith("HTTP/1.1 200", await third.First(), StringComparison.Ordinal);
+        Assert.Equal("", await await Task.WhenAny(first.Rest(), second.Rest(), third.Rest()));
+    }
+
+    /// <summary>Without sockets, because a client has its answer before its connection counts as idle.</summary>
+    [Fact]
+    public async Task The_connection_that_is_idle_for_the_longest_time_makes_room()
+    {
+        var gate = new ConnectionGate(most: 3);
+        var (first, second, third) = (Open(gate, "10.0.0.1"), Open(gate, "10.0.0.1"), Open(gate, "10.0.0.1"));
+        foreach (var connection in new[] { second, third, first })
+            Assert.True(await IsAnswered(connection));
+
+        var fourth = Open(gate, "10.0.0.1");
+
+        Assert.False(await IsAnswered(second));
+        foreach (var connection in new[] { first, third, fourth })
+            Assert.True(await IsAnswered(connection));
     }
 
     [Fact]
@@ -108,12 +117,27 @@ public sealed class ConnectionSpecs
     /// </summary>
     private static async Task<int> Status(ConnectionGate gate, string address)
     {
-        var connection = new DefaultConnectionContext { RemoteEndPoint = new IPEndPoint(IPAddress.Parse(address), 1) };
-        _ = gate.Count(_ => new TaskCompletionSource().Task)(connection);
         var context = new DefaultHttpContext();
-        context.Features.Set<IConnectionItemsFeature>(connection);
+        context.Features.Set<IConnectionItemsFeature>(Open(gate, address));
         await ConnectionGate.Check(context, _ => Task.CompletedTask);
         return context.Response.StatusCode;
+    }
+
+    /// <summary>Whether a request reaches its handler. The connection is idle again after it.</summary>
+    private static async Task<bool> IsAnswered(DefaultConnectionContext connection)
+    {
+        var (context, isAnswered) = (new DefaultHttpContext(), false);
+        context.Features.Set<IConnectionItemsFeature>(connection);
+        context.Features.Set<IHttpResponseFeature>(new CompletedResponse());
+        await ConnectionGate.Check(context, _ => Task.FromResult(isAnswered = true));
+        return isAnswered;
+    }
+
+    private static DefaultConnectionContext Open(ConnectionGate gate, string address)
+    {
+        var connection = new DefaultConnectionContext { RemoteEndPoint = new IPEndPoint(IPAddress.Parse(address), 1) };
+        _ = gate.Count(_ => new TaskCompletionSource().Task)(connection);
+        return connection;
     }
 
     private static async Task<RawConnection> Opened(SecuredServer server, string request)
@@ -131,5 +155,10 @@ public sealed class ConnectionSpecs
         // The server waits for the body now, so the connection is not idle.
         Assert.StartsWith("HTTP/1.1 100", await connection.First(), StringComparison.Ordinal);
         return connection;
+    }
+
+    private sealed class CompletedResponse : HttpResponseFeature
+    {
+        public override void OnCompleted(Func<object, Task> callback, object state) => callback(state);
     }
 }
