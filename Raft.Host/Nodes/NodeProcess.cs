@@ -58,6 +58,7 @@ internal static class NodeProcess
                     LogEventId.AuditFailed, $"the audit log in {record.Folder} cannot be written: {problem}"))
                 : null;
             var store = new KeyValueStore(group.Client);
+            await WarmUp.Run(system, operations);
             await using var http = await HttpServer.Start(
                 plan.Host.Http, store, operations, monitor, users, audit,
                 rights => new EtcdApi(

@@ -1,0 +1,56 @@
+using Akka.Actor;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Host.Security;
+using Raft.Host.Users;
+
+namespace Raft.Host.Http;
+
+/// <summary>
+/// Serves a write and reads before a node listens, so that its first clients do not wait for the compiler of .NET:
+/// generic code has no machine code. These requests have a store of their own, and reach no log and no socket.
+/// </summary>
+internal static class WarmUp
+{
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>Reads a missing key, writes it, and reads it. Returns the status codes.</summary>
+    public static async Task<int[]> Run(ActorSystem system, INodeOperations operations)
+    {
+        var scratch = system.ActorOf(Props.Create<ScratchStore>());
+        var api = new KeyValueApi(
+            new KeyValueStore(new RaftClient(scratch, new TaskCompletionSource<string>().Task)), operations,
+            new Authorization(AccessTokens.None, new UserView(TimeProvider.System)),
+            new RequestReader(MaxWait, MaxWait, new BodyReader(KeyValueLimits.MaxValueBytes)));
+        int[] answers =
+            [await Serve(api, HttpMethods.Get), await Serve(api, HttpMethods.Put), await Serve(api, HttpMethods.Get)];
+        system.Stop(scratch);
+        return answers;
+    }
+
+    private static async Task<int> Serve(KeyValueApi api, string method)
+    {
+        var context = new DefaultHttpContext { Request = { Method = method, Body = new MemoryStream([1]) } };
+        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = "/v1/kv/key";
+        await RequestReader.Take(context, _ => KeyValueApi.TakeKey(
+            context, _ => api.Serve(context, _ => Problems.NotFound(context, "This is no request for a key."))));
+        return context.Response.StatusCode;
+    }
+
+    /// <summary>Answers in the place of a group.</summary>
+    private sealed class ScratchStore : UntypedActor
+    {
+        private readonly KeyValueMachine _machine = new();
+
+        protected override void OnReceive(object message)
+        {
+            if (message is ClientGateway.Submit { Request: ClientCommand command } write)
+                write.Complete(new CommandAnswer.Committed(1, 1, _machine.Apply(new(1, 1), command.Command)));
+            else if (message is ClientGateway.Submit { Request: ClientRead query } read)
+                read.Complete(new ReadAnswer.Value(_machine.Query(query.Query), 1));
+        }
+    }
+}
