@@ -1,4 +1,4 @@
-# Creates a release from a tag such as v0.1.0: both packages, the program for four systems, and the section of CHANGELOG.md for this version.
+# Creates a release from a tag such as v0.1.0: the packages, the program for four systems, and the section of CHANGELOG.md for this version.
 name: release
 
 on:
@@ -31,7 +31,8 @@ jobs:
       - name: Pack
         run: |
           dotnet pack Raft.Actors -c Release -o packages -p:ContinuousIntegrationBuild=true
-          dotnet pack Raft.Host -c Release -o packages -p:ContinuousIntegrationBuild=true
+          dotnet pack Raft.Specs/TestKit -c Release -o packages -p:ContinuousIntegrationBuild=true
+          dotnet pack Raft.Host -c Release -o packages -p:ContinuousIntegrationBuild=true -p:PackForEachSystem=true
       - name: Publish the program for machines without .NET
         run: |
           for system in linux-x64 linux-arm64 osx-arm64 win-x64; do
