@@ -17,7 +17,7 @@ internal sealed record Contender(
     private static readonly int[] Three = [1, 2, 3];
 
     /// <summary>The CPU time of all processes so far.</summary>
-    public TimeSpan Cpu => Processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.Cpu);
+    public TimeSpan Cpu => HostProcess.CpuOf(Processes);
 
     public static async Task<Contender> StartRaft()
     {

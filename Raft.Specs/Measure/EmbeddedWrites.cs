@@ -1,71 +1,99 @@
 using System.Diagnostics;
 using System.Globalization;
-using Raft.Actors;
-using Raft.Actors.Client;
-using Raft.Host.Bench;
 using Raft.Specs.Processes;
+using Raft.Specs.Tidy;
 
 namespace Raft.Specs.Measure;
 
 /// <summary>
-/// Callers in the leader's own process write to a group of three processes, without HTTP. Each caller waits for one
-/// write at a time.
+/// <c>./raft measure embedded</c>: callers in the leader's own process write to a group of three processes, without
+/// HTTP. Groups of other libraries get the same loads by turns.
 /// </summary>
-/// <param name="Callers">The number of callers.</param>
-internal sealed record EmbeddedWrites(int Callers)
+internal static class EmbeddedWrites
 {
-    /// <summary>The line that starts the callers in a process; their number follows.</summary>
-    public const string Order = "write ";
+    public const string Usage = "embedded [dotnext] [kommander]: writes without HTTP, also beside other libraries";
 
-    private const int Keys = 10_000;
-    private const int ValueBytes = 128;
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(10);
+    private const int Rounds = 3;
+    private const int Seconds = 2;
+    private const int WarmUpSeconds = 8;
 
-    /// <summary>Runs it on three real processes. Returns the rate and the latency as one line.</summary>
-    public async Task<string> Run(Action<string, double> progress)
+    /// <summary>Measures this library, and the named ones. Returns the exit code.</summary>
+    public static async Task<int> Run(string[] libraries)
     {
-        await using var processes = new GroupProcesses(1, "");
-        // The first process is the preferred leader of the first group.
-        while ((await processes.WaitForLeaders(progress))[0] == 0)
-            await Task.Delay(100);
-        var leader = processes.Running[0];
-        leader.Type(Order + Callers.ToString(CultureInfo.InvariantCulture));
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(100))
+        if (libraries.Except(["dotnext", "kommander"]).Any())
         {
-            progress("writing", Math.Min(1, clock.Elapsed / (WarmUp + Duration)));
-            if (leader.Output.Split('\n').FirstOrDefault(line => line.Contains("writes/s")) is { } report)
-                return report;
+            Console.Error.WriteLine($"raft: measure {Usage}");
+            return 2;
+        }
+
+        var program = libraries.Length > 0 ? await BuildOthers() : "";
+        List<(string Name, GroupProcesses Processes)> groups =
+            [("raft", new(1, "")), .. libraries.Select(library => (library, new GroupProcesses(program, library)))];
+        try
+        {
+            foreach (var (_, processes) in groups)
+                await Write(processes, 64, WarmUpSeconds);
+            await Show("", groups);
+            using var quiet = new CancellationTokenSource();
+            for (var core = 0; core < Environment.ProcessorCount; core++)
+                new Thread(() => Spin(quiet)) { IsBackground = true }.Start();
+            await Show(", all cores busy", groups);
+            await quiet.CancelAsync();
+            return 0;
+        }
+        finally
+        {
+            foreach (var (_, processes) in groups)
+                await processes.DisposeAsync();
+        }
+    }
+
+    private static void Spin(CancellationTokenSource until)
+    {
+        while (!until.IsCancellationRequested)
+            Thread.SpinWait(1);
+    }
+
+    private static async Task<string> BuildOthers()
+    {
+        var folder = Path.Combine(Repository.Root, "Raft.Specs", "Measure", "OtherLibraries");
+        await PackedBuild.Dotnet(folder, "build", "--configuration", "Release");
+        return Path.Combine(folder, "bin", "Release", "net10.0", "OtherLibraries.dll");
+    }
+
+    private static async Task Show(string when, List<(string Name, GroupProcesses Processes)> groups)
+    {
+        foreach (var callers in new[] { 1, 64, 256 })
+        {
+            var rates = new List<(string Name, Rate Rate)>();
+            for (var round = 0; round < Rounds; round++)
+            {
+                foreach (var (name, processes) in groups)
+                    rates.Add((name, await Write(processes, callers, Seconds)));
+            }
+
+            Console.WriteLine($"{callers} {(callers == 1 ? "caller" : "callers")}{when} | " + string.Join(
+                " | ", rates.GroupBy(one => one.Name, one => one.Rate)
+                    .Select(library => $"{library.Key} {Rate.Median([.. library])}")));
+        }
+    }
+
+    private static async Task<Rate> Write(GroupProcesses processes, int callers, int seconds)
+    {
+        var leader = processes.Running[Array.IndexOf(await processes.WaitForLeaders((_, _) => { }), 1)];
+        var (known, before) = (leader.Output.Length, HostProcess.CpuOf(processes.Running));
+        leader.Type($"{Callers.Order} {callers} {seconds}");
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(50))
+        {
+            if (leader.Output[known..].Split('\n').FirstOrDefault(line => line.StartsWith(
+                Callers.Report, StringComparison.Ordinal)) is not { } report)
+                continue;
+            var seen = report.Split(' ')[1..].Select(word => double.Parse(word, CultureInfo.InvariantCulture)).ToList();
+            Assert.True(seen[3] == 0, $"{seen[3]} writes were not committed: {leader.Error}");
+            var cpu = (HostProcess.CpuOf(processes.Running) - before) / (seen[0] * seconds);
+            return new Rate(seen[0], seen[1], seen[2], cpu.TotalMicroseconds);
         }
 
         throw new TimeoutException($"the callers did not finish: {leader.Error}");
-    }
-
-    /// <summary>Runs the callers in this process.</summary>
-    public static async Task<string> Write(RaftGroup group, int callers)
-    {
-        var store = new KeyValueStore(group.Client);
-        var total = new LatencyHistogram();
-        var clock = Stopwatch.StartNew();
-        await Task.WhenAll(Enumerable.Range(0, callers).Select(caller => Task.Run(async () =>
-        {
-            var (times, value) = (new LatencyHistogram(), new byte[ValueBytes]);
-            for (var i = caller; clock.Elapsed < WarmUp + Duration; i += callers)
-            {
-                var start = clock.Elapsed;
-                var reply = await store.Put($"key-{i % Keys}", value, null, null, ProcessCluster.MaxWait);
-                if (reply is not KeyValueReply.Written)
-                    throw new InvalidOperationException($"a write was not committed: {reply}");
-                if (start >= WarmUp)
-                    times.Add(clock.Elapsed - start);
-            }
-
-            lock (total)
-                total.Add(times);
-        })));
-        var (middle, slow) = (total.Percentile(50).TotalMilliseconds, total.Percentile(99).TotalMilliseconds);
-        return string.Create(CultureInfo.InvariantCulture,
-            $"{callers} callers: {total.Count / Duration.TotalSeconds:N0} writes/s, "
-                + $"p50 {middle:F2} ms, p99 {slow:F2} ms");
     }
 }

@@ -25,6 +25,17 @@ internal sealed class GroupProcesses : IAsyncDisposable
             _running.Add(HostProcess.StartSpecs(GroupsMember.Verb, Configure(i, settings)));
     }
 
+    /// <summary>Starts one group of another library.</summary>
+    /// <param name="program">The program of <c>OtherLibraries</c>.</param>
+    /// <param name="library">The library's name.</param>
+    public GroupProcesses(string program, string library)
+    {
+        _groups = 1;
+        foreach (var port in _ports)
+            _running.Add(HostProcess.StartVersion(
+                program, library, Path.Combine(_folder, $"{port}"), $"{port}", string.Join(',', _ports)));
+    }
+
     /// <summary>The processes that were not killed.</summary>
     public IReadOnlyList<HostProcess> Running => _running;
 

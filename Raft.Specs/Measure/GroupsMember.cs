@@ -1,16 +1,16 @@
-using System.Globalization;
 using Akka.Actor;
 using Raft.Actors;
+using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Host.Configuration;
+using Raft.Specs.Processes;
 
 namespace Raft.Specs.Measure;
 
 /// <summary>
-/// One of the <see cref="GroupProcesses"/>: a node of each group. For each line that it reads it prints in how many
-/// groups its node leads, or runs callers that write.
+/// One of the <see cref="GroupProcesses"/>: a node of each group, with <see cref="Callers"/>.
 /// </summary>
 internal static class GroupsMember
 {
@@ -27,17 +27,9 @@ internal static class GroupsMember
         var counter = system.ActorOf(Props.Create(() => new LeaderCounter()));
         var groups = RaftGroups.For(system)
             .StartShards("group", config.GetInt("groups"), settings, () => new KeyValueMachine());
-        while (Console.In.ReadLine() is { } line)
-        {
-            if (!line.StartsWith(EmbeddedWrites.Order, StringComparison.Ordinal))
-            {
-                counter.Tell(line);
-                continue;
-            }
-
-            var callers = int.Parse(line.AsSpan(EmbeddedWrites.Order.Length), CultureInfo.InvariantCulture);
-            Console.WriteLine(EmbeddedWrites.Write(groups[0], callers).GetAwaiter().GetResult());
-        }
+        var store = new KeyValueStore(groups[0].Client);
+        Callers.Obey(() => counter.Tell("how many?"), async (key, value) =>
+            await store.Put(key, value, null, null, ProcessCluster.MaxWait) is KeyValueReply.Written);
         // The parent ended, or it has seen enough.
         Environment.Exit(0);
         return 0;

@@ -23,13 +23,14 @@ internal sealed record Growth(int Nodes, int ValueBytes)
         var what = $"{Nodes} nodes, values of {ValueBytes} bytes";
         progress(what, 0);
         await using var cluster = await ProcessCluster.Start(Nodes);
+        var processes = cluster.Running.Select(node => cluster[node]).ToList();
         var leader = cluster.AddressOf(await cluster.Leader());
         await Write(leader, WarmUp);
         progress(what, 0.5);
-        var before = Processors(cluster);
+        var before = HostProcess.CpuOf(processes);
         var seen = await Write(leader, Duration);
-        var spent = Processors(cluster) - before;
-        var memory = cluster.Running.Max(node => cluster[node].Memory.Now);
+        var spent = HostProcess.CpuOf(processes) - before;
+        var memory = processes.Max(process => process.Memory.Now);
         return new GrowthReport(seen.PerSecond, spent / seen.Writes.Count, memory);
     }
 
@@ -49,9 +50,6 @@ internal sealed record Growth(int Nodes, int ValueBytes)
             ? seen
             : throw new InvalidOperationException($"some writes failed: {string.Join(", ", seen.Errors.Keys)}");
     }
-
-    private static TimeSpan Processors(ProcessCluster cluster) =>
-        cluster.Running.Aggregate(TimeSpan.Zero, (sum, node) => sum + cluster[node].Cpu);
 }
 
 /// <summary>The result of a load on a cluster.</summary>

@@ -11,8 +11,8 @@ internal static class MeasureVerb
     public const string Usage =
         "start-up|catch-up|far-behind|large-state|compaction|groups|store [--entries N] [--value-bytes B] [--groups N] "
         + "[--memory MIB]: what a restart, a long absence, a large state, a long history and many groups cost, and the "
-        + "key-value store alone; growth: writes to larger clusters and of larger values; embedded: writes without "
-        + "HTTP; " + BesideEtcd.Usage + "; " + ReleasedVerb.Usage
+        + "key-value store alone; growth: writes to larger clusters and of larger values; "
+        + EmbeddedWrites.Usage + "; " + BesideEtcd.Usage + "; " + ReleasedVerb.Usage
         + "; steps [NAME…]: time and garbage of each step of a write";
 
     private const int FullLoad = 64;
@@ -37,8 +37,8 @@ internal static class MeasureVerb
         }
         if (arguments is ["etcd", .. var parts])
             return BesideEtcd.Run(parts).GetAwaiter().GetResult();
-        if (arguments is ["embedded"])
-            return ShowEmbedded().GetAwaiter().GetResult();
+        if (arguments is ["embedded", .. var libraries])
+            return EmbeddedWrites.Run(libraries).GetAwaiter().GetResult();
         if (arguments is ["growth"])
             return ShowGrowth().GetAwaiter().GetResult();
         if (arguments is not [
@@ -134,13 +134,6 @@ internal static class MeasureVerb
         Terminal.Out.WriteLine($"one process was killed: its {seen.LedByDead} groups had a leader again after "
             + $"{seen.Replaced.TotalSeconds:F1} s");
         Terminal.Out.WriteLine($"the others at rest then: {string.Join("; ", seen.WithoutOne.Select(Text))}");
-        return 0;
-    }
-
-    private static async Task<int> ShowEmbedded()
-    {
-        foreach (var callers in new[] { 1, 64, 256 })
-            Terminal.Out.WriteLine(await WithProgress(new EmbeddedWrites(callers).Run));
         return 0;
     }
 

@@ -74,6 +74,10 @@ internal sealed class HostProcess : IAsyncDisposable
     /// <summary>The CPU time so far.</summary>
     public TimeSpan Cpu => Now.TotalProcessorTime;
 
+    /// <summary>The same for several processes together.</summary>
+    public static TimeSpan CpuOf(IEnumerable<HostProcess> processes) =>
+        processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.Cpu);
+
     /// <summary>The resident memory now, and the most so far, in bytes.</summary>
     public (long Now, long Peak) Memory => (Now.WorkingSet64, Now.PeakWorkingSet64);
 
