@@ -16,14 +16,15 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
 
     /// <summary>Runs all steps. Returns what the clients saw.</summary>
     /// <param name="elections">The nodes' settings for elections.</param>
-    public async Task<RestartResult> Run(string elections)
+    /// <param name="think">The pause between the requests of a client.</param>
+    public async Task<RestartResult> Run(string elections, TimeSpan think)
     {
         await using var cluster = await MixedCluster.Start(release, elections);
         var (_, opened) = await cluster.Nodes.Send(1, HttpMethod.Post, "/v1/sessions");
         var session = opened.GetProperty("session").ToString();
         var first = await Repeat(cluster, 1, session);
         await using var clients = new RestartClients(
-            [.. MixedCluster.Members.Select(cluster.Nodes.AddressOf)], MixedCluster.Token, Patience);
+            [.. MixedCluster.Members.Select(cluster.Nodes.AddressOf)], think, MixedCluster.Token, Patience);
         var step = 0;
         foreach (var isReleased in new[] { false, true })
         {

@@ -9,13 +9,13 @@ public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
 {
     public static TheoryData<string> Commits => Release.Commits;
 
-    /// <summary><c>./raft measure released</c> also checks how long the clients wait.</summary>
+    /// <summary><c>./raft measure released</c> has more load, and checks how long the clients wait.</summary>
     [Theory]
     [MemberData(nameof(Commits))]
     public async Task No_acknowledged_write_is_lost_on_the_way_forward_and_back(string commit)
     {
         var seen = await new RollingUpgrade(Release.Of(commit), output.WriteLine)
-            .Run(ProcessCluster.PatientElections);
+            .Run(ProcessCluster.PatientElections, think: TimeSpan.FromMilliseconds(50));
 
         Assert.True(seen.Failures.Count == 0, $"{seen}");
     }

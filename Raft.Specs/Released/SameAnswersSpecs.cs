@@ -31,6 +31,8 @@ public sealed class SameAnswersSpecs
         "remove node-9", "set", "nope", "--version",
     ];
 
+    private static readonly Lazy<Task<List<(string What, HashSet<string> Fields)>>> Present = new(() => Record(null));
+
     public static TheoryData<string> Commits => Release.Commits;
 
     [Theory]
@@ -38,7 +40,7 @@ public sealed class SameAnswersSpecs
     public async Task Requests_and_commands_have_the_answers_of_the_release(string commit)
     {
         var program = await Release.Of(commit).Program();
-        var (before, now) = (await Record(program), await Record(null));
+        var (before, now) = (await Record(program), await Present.Value);
 
         Assert.Equal(before.Select(answer => answer.What), now.Select(answer => answer.What));
         foreach (var (old, present) in before.Zip(now))
