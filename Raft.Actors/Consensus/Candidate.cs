@@ -56,6 +56,7 @@ internal sealed class Candidate : Role
     internal static void StartElection(Replica replica, string reason, ElectionOrder order, Turn turn)
     {
         replica.Leader = null;
+        replica.Levels.Forget();
         turn.Record(new TermStarted(replica.Ledger.Term + 1));
         turn.Record(new VoteCast(replica.Ledger.Term, replica.Self));
         Ask(replica, replica.Ledger.Term, isPreVote: false, order, reason, turn);

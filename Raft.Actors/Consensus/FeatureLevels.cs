@@ -35,8 +35,11 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
         _heard[received.From] = LevelOf(received);
     }
 
-    /// <summary>Forgets what the peers told. Specs use it.</summary>
-    internal void Forget() => _heard.Clear();
+    /// <summary>
+    /// Forgets what the peers told, before an election. A follower hears only from its leader, so the others may have
+    /// changed their version long ago.
+    /// </summary>
+    public void Forget() => _heard.Clear();
 
     /// <summary>The level of a node: what it told last, or what the configuration has. 0 if it is not known.</summary>
     public int Of(NodeId node)
@@ -52,7 +55,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
     /// <param name="needed">The level that the command needs.</param>
     /// <param name="isNewLeader">
     /// Whether this node has been the leader for a short time only. Members that did not answer yet may still tell
-    /// their level, so the client should try again.
+    /// another level than the configuration has, so the client should try again.
     /// </param>
     public CommandAnswer? Refuse(int needed, bool isNewLeader)
     {
@@ -61,16 +64,18 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
         if (needed == Unreadable)
             return new CommandAnswer.Refused(
                 $"the leader, {self}, cannot read this command: it is damaged, or of a newer version");
-        var behind = ledger.Configuration.Members.Keys.Where(member => Of(member) < needed).ToList();
+        var members = ledger.Configuration.Members.Keys;
+        if (isNewLeader && members.Except([self, .. _heard.Keys]).ToList() is [var silent, ..])
+            return new CommandAnswer.NotCommitted($"{silent} has not told its version yet");
+        var behind = members.Where(member => Of(member) < needed).ToList();
         if (behind.Count == 0)
             return null;
-        if (isNewLeader && behind.Exists(member => member != self && !_heard.ContainsKey(member)))
-            return new CommandAnswer.NotCommitted($"{behind[0]} has not told its version yet");
         return CommandAnswer.NeedsUpgrade.Of(behind);
     }
 
     /// <summary>Returns a level if the log lacks it and all members know it; otherwise 0.</summary>
-    public int IfKnown(int level) => MustRaise(level) && Refuse(level, isNewLeader: false) is null ? level : 0;
+    public int IfKnown(int level, bool isNewLeader) =>
+        MustRaise(level) && Refuse(level, isNewLeader) is null ? level : 0;
 
     /// <summary>Whether the log needs a higher level before it gets a command.</summary>
     public bool MustRaise(int needed) => needed > OfLog;

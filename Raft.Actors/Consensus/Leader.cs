@@ -186,8 +186,9 @@ internal sealed partial class Leader : Role
     /// </summary>
     private void OnPropose(Propose propose, Turn turn)
     {
-        var level = Math.Max(propose.Level, Replica.Levels.IfKnown(propose.WantedLevel));
-        if (Replica.Levels.Refuse(level, turn.Now - _electedAt < Settings.ElectionTimeoutMax) is { } refusal)
+        var isNew = turn.Now - _electedAt < Settings.ElectionTimeoutMax;
+        var level = Math.Max(propose.Level, Replica.Levels.IfKnown(propose.WantedLevel, isNew));
+        if (Replica.Levels.Refuse(level, isNew) is { } refusal)
             turn.Answer(propose.Ticket, refusal);
         else if (Replica.Levels.MustRaise(level) && !_change.IsCommitted)
             turn.Answer(propose.Ticket, new CommandAnswer.NotCommitted("the last configuration is not committed yet"));

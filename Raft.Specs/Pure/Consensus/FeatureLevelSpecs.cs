@@ -93,6 +93,25 @@ public sealed class FeatureLevelSpecs
         Assert.IsType<CommandAnswer.NeedsUpgrade>(Propose(leader, New, Later));
     }
 
+    /// <summary>The configuration has the new level for all, and one member has gone back to the old version.</summary>
+    [Fact]
+    public void A_new_leader_does_not_trust_the_levels_from_before_its_election()
+    {
+        var before = LeaderOf(New);
+        Tell(before, Other, New);
+        Tell(before, Third, New);
+        Done(before.On(HeartbeatDue.Instance, Later));
+        var (leader, soon) = (Elect(before.Replica), Start + TimeSpan.FromSeconds(5));
+        Tell(leader, Other, New);
+
+        Assert.IsType<CommandAnswer.NotCommitted>(Propose(leader, New, soon));
+        Assert.Null(Propose(leader, 0, soon, wanted: New));
+        Tell(leader, Third, null);
+
+        Assert.Equal([Third], Assert.IsType<CommandAnswer.NeedsUpgrade>(Propose(leader, New, soon)).Nodes);
+        Assert.Equal(0, leader.Replica.Ledger.Configuration.Level);
+    }
+
     [Fact]
     public void A_command_that_the_leader_cannot_read_is_refused()
     {

@@ -198,6 +198,12 @@ internal static partial class MutantList
         new("never raises the feature level of the log", nameof(FeatureLevels),
             "public bool MustRaise(int needed) => needed > OfLog;",
             "public bool MustRaise(int needed) => needed > 99;") { Seed = 9 },
+        new("trusts the levels from before its election", nameof(Candidate), "replica.Levels.Forget();", "")
+        {
+            IsForSpecs = true,
+        },
+        new("raises the level before the members have answered a new leader", nameof(FeatureLevels),
+            "if (isNewLeader && members", "if (needed < 0 && members") { IsForSpecs = true },
         new("takes a silent member for a new one", nameof(FeatureLevels),
             "out var member) ? member.Level", "out var member) ? 2") { Seed = 25 },
     ];
