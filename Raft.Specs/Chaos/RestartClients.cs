@@ -16,8 +16,7 @@ internal sealed class RestartClients : IAsyncDisposable
     private const int Count = 16;
     private const int KeysOfEach = 100;
 
-    /// <summary>A pause between the requests of a client with which the nodes have no time left.</summary>
-    public static readonly TimeSpan FullLoad = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan Think = TimeSpan.FromMilliseconds(5);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
     {
@@ -25,7 +24,6 @@ internal sealed class RestartClients : IAsyncDisposable
     };
 
     private readonly IReadOnlyList<Uri> _nodes;
-    private readonly TimeSpan _think;
     private readonly TimeSpan _patience;
     private readonly ConcurrentDictionary<Uri, bool> _stopping = new();
     private readonly ConcurrentDictionary<string, string> _acknowledged = new();
@@ -38,14 +36,13 @@ internal sealed class RestartClients : IAsyncDisposable
     private long _moved;
 
     /// <param name="nodes">The addresses of the nodes.</param>
-    /// <param name="think">The pause between the requests of a client.</param>
     /// <param name="token">The token for the requests, if the nodes need one.</param>
     /// <param name="patience">
     /// How long a client repeats a request after an error of a node. By default an error is a failed request.
     /// </param>
-    public RestartClients(IReadOnlyList<Uri> nodes, TimeSpan think, string? token = null, TimeSpan patience = default)
+    public RestartClients(IReadOnlyList<Uri> nodes, string? token = null, TimeSpan patience = default)
     {
-        (_nodes, _think, _patience) = (nodes, think, patience);
+        (_nodes, _patience) = (nodes, patience);
         if (token is not null)
             _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
         _work = [.. Enumerable.Range(1, Count).Select(Work)];
@@ -53,6 +50,9 @@ internal sealed class RestartClients : IAsyncDisposable
 
     /// <summary>What happens now, for the failures.</summary>
     public string Phase { get; set; } = "";
+
+    /// <summary>How much longer each client pauses between two requests now.</summary>
+    public TimeSpan Rest { get; set; }
 
     /// <summary>The last acknowledged value of each key.</summary>
     public IReadOnlyDictionary<string, string> Acknowledged => _acknowledged;
@@ -117,7 +117,7 @@ internal sealed class RestartClients : IAsyncDisposable
         for (var i = 0; !_end.IsCancellationRequested; i++)
         {
             await Ask($"client-{number}-{i % KeysOfEach}", i % 2 == 0 ? $"{i}" : null, random.Next(_nodes.Count));
-            await Task.Delay(_think, CancellationToken.None);
+            await Task.Delay(Think + Rest, CancellationToken.None);
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed class RestartClients : IAsyncDisposable
         var problem = await Try(key, value, first);
         for (var tries = 1; problem is not null && clock.Elapsed < _patience; tries++)
         {
-            await Task.Delay(_think, CancellationToken.None);
+            await Task.Delay(Think, CancellationToken.None);
             problem = await Try(key, value, first + tries);
         }
 

@@ -30,8 +30,7 @@ internal sealed class RollingRestart(int rounds, Action<string> say)
         }
 
         await cluster.Leader();
-        await using var clients = new RestartClients(
-            [.. Enumerable.Range(1, Nodes).Select(cluster.AddressOf)], RestartClients.FullLoad);
+        await using var clients = new RestartClients([.. Enumerable.Range(1, Nodes).Select(cluster.AddressOf)]);
         await Task.Delay(WarmUp, stop);
         clients.Reset();
         for (var round = 1; round <= rounds; round++)

@@ -38,11 +38,16 @@ internal sealed class MixedCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Stops a node as a service manager does, and starts it with a version.</summary>
-    public async Task Replace(int node, bool isReleased)
+    /// <summary>Stops a node as a service manager does.</summary>
+    public async Task Stop(int node)
     {
         Nodes[node].Signal("TERM");
         Assert.Equal(0, await Nodes[node].Exit(ProcessCluster.MaxWait));
+    }
+
+    /// <summary>Starts a stopped node with a version, and waits until all nodes know the leader.</summary>
+    public async Task Return(int node, bool isReleased)
+    {
         Run(node, isReleased);
         await Nodes.Leader();
     }

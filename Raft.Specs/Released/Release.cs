@@ -96,5 +96,21 @@ internal sealed record Release(string Commit, int Level)
         var output = await build.StandardOutput.ReadToEndAsync(late.Token);
         await build.WaitForExitAsync(late.Token);
         Assert.True(build.ExitCode == 0, $"{Commit} was not built:\n{await error}{output}");
+        UseMachineCode(Path.Combine(folder, "out"));
+    }
+
+    /// <summary>This build has the same Akka.NET and DotNetty with machine code, which start sooner.</summary>
+    private static void UseMachineCode(string folder)
+    {
+        foreach (var theirs in ((string[])["Akka*.dll", "DotNetty*.dll"]).SelectMany(Files))
+        {
+            var ours = Path.Combine(AppContext.BaseDirectory, Path.GetFileName(theirs));
+            if (System.IO.File.Exists(ours) && VersionOf(ours) == VersionOf(theirs))
+                System.IO.File.Copy(ours, theirs, overwrite: true);
+        }
+
+        string[] Files(string pattern) => Directory.GetFiles(folder, pattern);
+
+        static string? VersionOf(string file) => FileVersionInfo.GetVersionInfo(file).ProductVersion;
     }
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using Raft.Host.Output;
-using Raft.Specs.Chaos;
 using Raft.Specs.Processes;
 using Spectre.Console;
 
@@ -37,8 +36,7 @@ internal static class ReleasedVerb
 
     private static async Task<bool> ShowUpgrade(Release release)
     {
-        var seen = await new RollingUpgrade(release, Terminal.Out.WriteLine)
-            .Run(ProcessCluster.UsualElections, RestartClients.FullLoad);
+        var seen = await new RollingUpgrade(release, Terminal.Out.WriteLine).Run(ProcessCluster.UsualElections);
         var isGood = seen.Failures.Count == 0 && seen.LongestPause <= MaxPause;
         Terminal.Out.WriteLine(
             $"upgrade from {release.Commit} and back: {seen}; at most {MaxPause.TotalSeconds} s is well",

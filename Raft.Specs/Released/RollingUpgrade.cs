@@ -16,22 +16,28 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
 
     /// <summary>Runs all steps. Returns what the clients saw.</summary>
     /// <param name="elections">The nodes' settings for elections.</param>
-    /// <param name="think">The pause between the requests of a client.</param>
-    public async Task<RestartResult> Run(string elections, TimeSpan think)
+    /// <param name="rest">
+    /// A longer pause between the requests of a client, which leaves CPU for the starts. A node stops under full load.
+    /// </param>
+    public async Task<RestartResult> Run(string elections, TimeSpan rest = default)
     {
         await using var cluster = await MixedCluster.Start(release, elections);
         var (_, opened) = await cluster.Nodes.Send(1, HttpMethod.Post, "/v1/sessions");
         var session = opened.GetProperty("session").ToString();
         var first = await Repeat(cluster, 1, session);
         await using var clients = new RestartClients(
-            [.. MixedCluster.Members.Select(cluster.Nodes.AddressOf)], think, MixedCluster.Token, Patience);
+            [.. MixedCluster.Members.Select(cluster.Nodes.AddressOf)], MixedCluster.Token, Patience);
         var step = 0;
         foreach (var isReleased in new[] { false, true })
         {
             foreach (var node in MixedCluster.Members)
             {
                 clients.Phase = $"node-{node} {(isReleased ? "back to" : "from")} {release.Commit}";
-                await cluster.Replace(node, isReleased);
+                clients.Rest = default;
+                await Task.Delay(rest);
+                await cluster.Stop(node);
+                clients.Rest = rest;
+                await cluster.Return(node, isReleased);
                 await cluster.Nodes.Until(
                     $"node-{node} is ready", () => clients.IsReady(cluster.Nodes.AddressOf(node)));
                 say($"{clients.Phase}: the longest request took {clients.TakeLongest().TotalMilliseconds:F0} ms");

@@ -15,7 +15,7 @@ public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
     public async Task No_acknowledged_write_is_lost_on_the_way_forward_and_back(string commit)
     {
         var seen = await new RollingUpgrade(Release.Of(commit), output.WriteLine)
-            .Run(ProcessCluster.PatientElections, think: TimeSpan.FromMilliseconds(50));
+            .Run(ProcessCluster.PatientElections, rest: TimeSpan.FromMilliseconds(250));
 
         Assert.True(seen.Failures.Count == 0, $"{seen}");
     }
@@ -26,12 +26,15 @@ public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
     {
         await using var cluster = await MixedCluster.Start(Release.All[0]);
         for (var node = 1; node <= 3; node++)
-            await cluster.Replace(node, isReleased: false);
+        {
+            await cluster.Stop(node);
+            await cluster.Return(node, isReleased: false);
+        }
+
         await cluster.Nodes.Until("all members have told their level", async () => (await cluster.Nodes.Send(
             1, HttpMethod.Put, "/v1/quotas", """{"prefix":"q/","bytes":1000}""")).Status == 200);
 
-        cluster.Nodes[3].Signal("TERM");
-        await cluster.Nodes[3].Exit(ProcessCluster.MaxWait);
+        await cluster.Stop(3);
         (await cluster.Nodes.Put(1, "before", "1")).EnsureSuccessStatusCode();
         cluster.Nodes.StartProgram(3, await Release.All[0].Program());
         await cluster.Nodes.Until("node-3 answers", async () => await cluster.Nodes.Status(3) is not null);

@@ -72,8 +72,7 @@ internal static class TestVerb
         };
         start.Environment.Remove("RAFT_COMMAND");
         start.Environment[SpecRun.Variable] = isWhole ? "1" : "0";
-        start.Environment["DOTNET_TieredPGO"] = "0";            // both as in quick.runsettings
-        start.Environment["DOTNET_TC_CallCountThreshold"] = "3E8";
+        start.Environment["DOTNET_TieredPGO"] = "0";            // as in quick.runsettings
         using var test = Process.Start(start)!;
         try
         {
