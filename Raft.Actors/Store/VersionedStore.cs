@@ -121,10 +121,11 @@ internal sealed partial class VersionedStore
     {
         if (revision > Revision)
             return StoreProblem.FutureRevision;
-        Ordered = Math.Max(Ordered, revision);
+        // This node may have older changes than the replicated history.
+        (Ordered, Oldest) = (Math.Max(Ordered, revision), Math.Max(Oldest, revision));
         if (revision <= Compacted)
             return StoreProblem.Compacted;
-        (Compacted, Oldest) = (revision, Math.Max(Oldest, revision));
+        Compacted = revision;
         return null;
     }
 

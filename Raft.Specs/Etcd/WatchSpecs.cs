@@ -52,6 +52,21 @@ public sealed class WatchSpecs
         Assert.Equal((true, last), (ended.Canceled, ended.CompactRevision));
     }
 
+    /// <summary>A node keeps changes for its own watchers, also from before the replicated history.</summary>
+    [Fact]
+    public async Task A_compaction_also_ends_the_history_that_a_node_keeps_for_itself()
+    {
+        await using var node = await Start();
+        await node.Node.Store.Put("old", new byte[1], null, null, TimeSpan.FromSeconds(5));
+        var first = await node.Put("ana", "4");
+
+        await node.Keys.CompactAsync(new CompactionRequest { Revision = first });
+
+        using var watch = await node.Watch(new WatchCreateRequest { Key = Bytes("ana"), StartRevision = 1 });
+        Assert.True((await Next(watch.ResponseStream)).Created);
+        Assert.Equal(first, (await Next(watch.ResponseStream)).CompactRevision);
+    }
+
     [Fact]
     public async Task Progress_says_up_to_where_the_watches_of_a_stream_have_all_changes()
     {
