@@ -90,7 +90,9 @@ public sealed class Backup : IDisposable
             if (!line.AsSpan().SequenceEqual(FirstLine))
                 throw new InvalidDataException("this is not a backup: its first line is missing");
             var snapshot = (LedgerSnapshot)RaftCodec.Decode(Manifest, ReadRecord(file));
-            var image = new Section(file, file.Position);
+            // More bytes may follow the image: etcdctl saves its snapshots with zeros and a hash at the end.
+            var image = new Section(
+                file, file.Position, Math.Min(snapshot.Snapshot.SizeBytes, file.Length - file.Position));
             if (checksImage)
                 Check(image, snapshot.Snapshot);
             return new Backup(snapshot, image);
@@ -140,8 +142,8 @@ public sealed class Backup : IDisposable
         image.Position = 0;
     }
 
-    /// <summary>The part of a file after a position.</summary>
-    private sealed class Section(Stream file, long start) : Stream
+    /// <summary>A part of a file.</summary>
+    private sealed class Section(Stream file, long start, long length) : Stream
     {
         public override bool CanRead => true;
 
@@ -149,7 +151,7 @@ public sealed class Backup : IDisposable
 
         public override bool CanWrite => false;
 
-        public override long Length => file.Length - start;
+        public override long Length => length;
 
         public override long Position
         {
@@ -157,9 +159,10 @@ public sealed class Backup : IDisposable
             set => file.Position = start + value;
         }
 
-        public override int Read(byte[] buffer, int offset, int count) => file.Read(buffer, offset, count);
+        public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
-        public override int Read(Span<byte> buffer) => file.Read(buffer);
+        public override int Read(Span<byte> buffer) =>
+            file.Read(buffer[..(int)Math.Clamp(length - Position, 0, buffer.Length)]);
 
         public override long Seek(long offset, SeekOrigin origin) => Position = origin switch
         {
