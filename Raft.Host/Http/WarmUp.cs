@@ -20,7 +20,8 @@ internal static class WarmUp
     /// <summary>Reads a missing key, writes it, and reads it. Returns the status codes.</summary>
     public static async Task<int[]> Run(ActorSystem system, INodeOperations operations)
     {
-        var scratch = system.ActorOf(Props.Create<ScratchStore>());
+        using var machine = new KeyValueMachine();
+        var scratch = system.ActorOf(Props.Create(() => new ScratchStore(machine)));
         var api = new KeyValueApi(
             new KeyValueStore(new RaftClient(scratch, new TaskCompletionSource<string>().Task)), operations,
             new Authorization(AccessTokens.None, new UserView(TimeProvider.System)),
@@ -41,16 +42,14 @@ internal static class WarmUp
     }
 
     /// <summary>Answers in the place of a group.</summary>
-    private sealed class ScratchStore : UntypedActor
+    private sealed class ScratchStore(KeyValueMachine machine) : UntypedActor
     {
-        private readonly KeyValueMachine _machine = new();
-
         protected override void OnReceive(object message)
         {
             if (message is ClientGateway.Submit { Request: ClientCommand command } write)
-                write.Complete(new CommandAnswer.Committed(1, 1, _machine.Apply(new(1, 1), command.Command)));
+                write.Complete(new CommandAnswer.Committed(1, 1, machine.Apply(new(1, 1), command.Command)));
             else if (message is ClientGateway.Submit { Request: ClientRead query } read)
-                read.Complete(new ReadAnswer.Value(_machine.Query(query.Query), 1));
+                read.Complete(new ReadAnswer.Value(machine.Query(query.Query), 1));
         }
     }
 }

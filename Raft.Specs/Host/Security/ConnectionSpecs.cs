@@ -129,7 +129,11 @@ public sealed class ConnectionSpecs
         var (context, isAnswered) = (new DefaultHttpContext(), false);
         context.Features.Set<IConnectionItemsFeature>(connection);
         context.Features.Set<IHttpResponseFeature>(new CompletedResponse());
-        await ConnectionGate.Check(context, _ => Task.FromResult(isAnswered = true));
+        await ConnectionGate.Check(context, _ =>
+        {
+            isAnswered = true;
+            return Task.CompletedTask;
+        });
         return isAnswered;
     }
 
