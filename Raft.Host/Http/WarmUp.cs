@@ -22,8 +22,9 @@ internal static class WarmUp
     {
         using var machine = new KeyValueMachine();
         var scratch = system.ActorOf(Props.Create(() => new ScratchStore(machine)));
+        var ended = system.WhenTerminated.ContinueWith(_ => "the node stops", TaskScheduler.Default);
         var api = new KeyValueApi(
-            new KeyValueStore(new RaftClient(scratch, new TaskCompletionSource<string>().Task)), operations,
+            new KeyValueStore(new RaftClient(scratch, ended)), operations,
             new Authorization(AccessTokens.None, new UserView(TimeProvider.System)),
             new RequestReader(MaxWait, MaxWait, new BodyReader(KeyValueLimits.MaxValueBytes)));
         int[] answers =
