@@ -90,6 +90,8 @@ public sealed class MembershipSpecs
         cluster.Start(leader);
         Assert.Equal(0, (await Cli.Run("add", $"node-{leader}", cluster.PeerAddressOf(leader), "--nodes", cluster.Nodes,
             "--timeout", "15s")).Code);
+        // A node answers its peers before it listens for clients.
+        await cluster.Until("it listens", async () => await cluster.Status(leader) is not null);
         Assert.Equal("yes", await cluster.Get(leader, "alone"));
         await cluster[leader].Kill();
         using var refused = await cluster.Put(other, "alone", "no", "?timeout=500ms");

@@ -110,7 +110,8 @@ public sealed class PatroniSpecs(ITestOutputHelper output) : IAsyncLifetime
         // The servers inherit the output. If it were a pipe, the end of Patroni would be visible only after theirs.
         var user = IsRoot ? "setpriv --reuid=postgres --regid=postgres --clear-groups " : "";
         // Patroni waits for ever for its server if its user cannot enter the working directory.
-        return HostProcess.StartFile("sh", "-c", $"cd {_folder} && exec {user}patroni {settings} > {settings}.log 2>&1");
+        return HostProcess.StartFile(
+            "sh", "-c", $"cd {_folder} && exec {user}patroni {settings} > {settings}.log 2>&1");
     }
 
     private Task<string> Run(Server server, string command) => Tool.Run(_folder, "psql", Command(server, command));
