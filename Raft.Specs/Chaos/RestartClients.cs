@@ -54,6 +54,9 @@ internal sealed class RestartClients : IAsyncDisposable
     /// <summary>How much longer each client pauses between two requests now.</summary>
     public TimeSpan Rest { get; set; }
 
+    /// <summary>The number of requests so far.</summary>
+    public long Requests => Interlocked.Read(ref _requests);
+
     /// <summary>The last acknowledged value of each key.</summary>
     public IReadOnlyDictionary<string, string> Acknowledged => _acknowledged;
 

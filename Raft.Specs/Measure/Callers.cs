@@ -19,7 +19,7 @@ internal static class Callers
     /// <summary>Reads lines until the input ends, and runs the callers for each order.</summary>
     /// <param name="printLeads">Answers each other line with the number of groups that this node leads.</param>
     /// <param name="write">Writes a key, and returns whether it is committed.</param>
-    public static void Obey(Action printLeads, Func<string, byte[], Task<bool>> write)
+    public static void ReadCommands(Action printLeads, Func<string, byte[], Task<bool>> write)
     {
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         while (Console.In.ReadLine() is { } line)

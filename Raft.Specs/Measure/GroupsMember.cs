@@ -28,7 +28,7 @@ internal static class GroupsMember
         var groups = RaftGroups.For(system)
             .StartShards("group", config.GetInt("groups"), settings, () => new KeyValueMachine());
         var store = new KeyValueStore(groups[0].Client);
-        Callers.Obey(() => counter.Tell("how many?"), async (key, value) =>
+        Callers.ReadCommands(() => counter.Tell("how many?"), async (key, value) =>
             await store.Put(key, value, null, null, ProcessCluster.MaxWait) is KeyValueReply.Written);
         // The parent ended, or it has seen enough.
         Environment.Exit(0);

@@ -33,8 +33,7 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
             foreach (var node in MixedCluster.Members)
             {
                 clients.Phase = $"node-{node} {(isReleased ? "back to" : "from")} {release.Commit}";
-                clients.Rest = default;
-                await Task.Delay(rest);
+                await BeginFullLoad(cluster.Nodes, clients);
                 await cluster.Stop(node);
                 clients.Rest = rest;
                 await cluster.Return(node, isReleased);
@@ -55,6 +54,13 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
         foreach (var node in MixedCluster.Members)
             await AssertHasAll(cluster.Nodes, node, clients.Acknowledged);
         return seen;
+    }
+
+    private static Task BeginFullLoad(ProcessCluster nodes, RestartClients clients)
+    {
+        clients.Rest = default;
+        var enough = clients.Requests + 100;
+        return nodes.Until("the clients send at full load", () => Task.FromResult(clients.Requests >= enough));
     }
 
     private static async Task AssertHasAll(

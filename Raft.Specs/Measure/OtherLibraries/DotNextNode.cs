@@ -5,7 +5,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Raft.Specs.Measure.OtherLibraries;
 
-/// <summary>A node of dotNext over TCP. It flushes each entry before it answers, and applies nothing.</summary>
+/// <summary>A node of dotNext over TCP. Its log flushes each entry, and it applies nothing.</summary>
 internal static class DotNextNode
 {
     public static async Task Run(string folder, int port, int[] ports)
@@ -27,10 +27,12 @@ internal static class DotNextNode
             new WriteAheadLog.Options { Location = folder }, IStateMachine.CreateNoOp(100_000));
         await using var cluster = new RaftCluster(settings) { AuditTrail = log };
         await cluster.StartAsync();
-        Callers.Obey(() => Console.WriteLine(cluster.Leader is { IsRemote: false } ? 1 : 0), async (_, value) =>
+        Callers.ReadCommands(PrintLeads, async (_, value) =>
         {
             await cluster.ReplicateAsync(new ReadOnlyMemory<byte>(value));
             return true;
         });
+
+        void PrintLeads() => Console.WriteLine(cluster.Leader is { IsRemote: false } ? 1 : 0);
     }
 }

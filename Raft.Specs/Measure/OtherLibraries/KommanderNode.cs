@@ -41,12 +41,14 @@ internal static class KommanderNode
 
         var waiting = Channel.CreateUnbounded<(byte[] Value, TaskCompletionSource<bool> Answer)>();
         _ = Replicate(raft, waiting.Reader);
-        Callers.Obey(() => Console.WriteLine(raft.AmILeaderQuick(Partition).AsTask().Result ? 1 : 0), (_, value) =>
+        Callers.ReadCommands(PrintLeads, (_, value) =>
         {
             var answer = new TaskCompletionSource<bool>();
             waiting.Writer.TryWrite((value, answer));
             return answer.Task;
         });
+
+        void PrintLeads() => Console.WriteLine(raft.AmILeaderQuick(Partition).AsTask().Result ? 1 : 0);
     }
 
     private static async Task<WebApplication> Listen(IRaft raft, int port)
