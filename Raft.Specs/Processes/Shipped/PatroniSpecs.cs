@@ -47,6 +47,9 @@ public sealed class PatroniSpecs(ITestOutputHelper output) : IAsyncLifetime
         await using var two = await Start(second, cluster);
         await cluster.Until("pg-2 is a replica", () => Is(second, "replica"));
         await Run(first, "create table orders (id int); insert into orders values (4)");
+        // PostgreSQL answers before its replica has a write.
+        await cluster.Until("pg-2 has the table", async () =>
+            (await Tool.Try(_folder, "psql", Command(second, "select id from orders"))).Code == 0);
 
         // The store loses its leader at the same time.
         await cluster[leader].Kill();
