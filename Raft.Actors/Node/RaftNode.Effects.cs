@@ -35,8 +35,7 @@ internal sealed partial class RaftNode : INodeEffects
 
     public void Forward(NodeId leader, ClientCall call, ICaller caller)
     {
-        // The first version cannot read several calls in a message.
-        if (_driver.Role.Replica.Levels.Of(leader) == 0)
+        if (!CallerVersion.MayForwardInBatch(call, _driver.Role.Replica.Levels.Of(leader)))
         {
             _setup.Peers.Send(leader, call, ((Caller)caller).Who);
             return;

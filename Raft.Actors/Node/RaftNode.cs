@@ -186,9 +186,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
 
     private void Receive(CallBatch batch)
     {
-        // Who sends several calls in a message can read several answers in one.
         foreach (var call in batch.Calls)
-            Receive(call.Version < CallerVersion.Shared ? call with { Version = CallerVersion.Shared } : call);
+            Receive(CallerVersion.InBatch(call));
     }
 
     private Caller CallerOf(ClientCall call) => new(Sender, call, Self, _answers);

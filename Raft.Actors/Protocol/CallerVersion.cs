@@ -25,6 +25,19 @@ internal static class CallerVersion
     public static int Of(ClientCall call) => Math.Max(
         call.Version, call.Request is ClientCommand { Sequence: > SequenceBase } ? Shared : First);
 
+    /// <summary>
+    /// A call that arrived in a message with others. A client that sends such a message can read one. A node that
+    /// forwards calls tells nothing about their client.
+    /// </summary>
+    public static ClientCall InBatch(ClientCall call) =>
+        call is { IsForwarded: false, Version: < Shared } ? call with { Version = Shared } : call;
+
+    /// <summary>
+    /// Whether a node may forward a call in a message with others. A leader of the first version cannot read it, and
+    /// later ones may answer with a message that a client of the first version cannot read.
+    /// </summary>
+    public static bool MayForwardInBatch(ClientCall call, int levelOfLeader) => levelOfLeader > 0 && Of(call) > First;
+
     /// <summary>The answer in the words that a version knows. It promises no more than the original.</summary>
     public static ClientAnswer Translate(ClientAnswer answer, int version) => (answer, version) switch
     {
