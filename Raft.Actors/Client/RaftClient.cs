@@ -56,14 +56,20 @@ public sealed class RaftClient
     /// <param name="nodes">The addresses of nodes: <c>akka.tcp://system@host:port</c>.</param>
     public static RaftClient Connect(ActorSystem system, string group, params IEnumerable<Address> nodes)
     {
-        SystemDefaults.AddTo(system);
         var provider = ((ExtendedActorSystem)system).Provider;
         var paths = nodes.Select(node => provider.ResolveActorRef(node + RemotePeers.LocalPath(group))).ToList();
-        if (paths.Count == 0)
-            throw new ArgumentException("a client needs the address of a node", nameof(nodes));
+        return paths.Count > 0
+            ? Through(system, paths)
+            : throw new ArgumentException("a client needs the address of a node", nameof(nodes));
+    }
+
+    /// <summary>Creates a client that sends its requests to these actors.</summary>
+    internal static RaftClient Through(ActorSystem system, IReadOnlyList<IActorRef> nodes)
+    {
+        SystemDefaults.AddTo(system);
         var setup = new GatewaySetup
         {
-            Nodes = paths,
+            Nodes = nodes,
             Clock = MachineClock.Of(system),
             Overdue = Overdue,
             SessionIdleLimit = SessionIdleLimit,

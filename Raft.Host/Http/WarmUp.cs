@@ -22,13 +22,14 @@ internal static class WarmUp
     {
         using var machine = new KeyValueMachine();
         var scratch = system.ActorOf(Props.Create(() => new ScratchStore(machine)));
-        var ended = system.WhenTerminated.ContinueWith(_ => "the node stops", TaskScheduler.Default);
+        var client = RaftClient.Through(system, [scratch]);
         var api = new KeyValueApi(
-            new KeyValueStore(new RaftClient(scratch, ended)), operations,
+            new KeyValueStore(client), operations,
             new Authorization(AccessTokens.None, new UserView(TimeProvider.System)),
             new RequestReader(MaxWait, MaxWait, new BodyReader(KeyValueLimits.MaxValueBytes)));
         int[] answers =
             [await Serve(api, HttpMethods.Get), await Serve(api, HttpMethods.Put), await Serve(api, HttpMethods.Get)];
+        system.Stop(client.Gateway);
         system.Stop(scratch);
         return answers;
     }
@@ -42,15 +43,18 @@ internal static class WarmUp
         return context.Response.StatusCode;
     }
 
-    /// <summary>Answers in the place of a group.</summary>
+    /// <summary>Answers in the place of a node.</summary>
     private sealed class ScratchStore(KeyValueMachine machine) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
-            if (message is ClientGateway.Submit { Request: ClientCommand command } write)
-                write.Complete(new CommandAnswer.Committed(1, 1, machine.Apply(new(1, 1), command.Command)));
-            else if (message is ClientGateway.Submit { Request: ClientRead query } read)
-                read.Complete(new ReadAnswer.Value(machine.Query(query.Query), 1));
+            var call = (ClientCall)message;
+            Sender.Tell(new ClientReturn(call.Call, call.Request switch
+            {
+                ClientCommand write => new CommandAnswer.Committed(1, 1, machine.Apply(new(1, 1), write.Command)),
+                ClientRead read => new ReadAnswer.Value(machine.Query(read.Query), 1),
+                _ => new CommandAnswer.Committed(1, 1, default),        // opens the session
+            }));
         }
     }
 }
