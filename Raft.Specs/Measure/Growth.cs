@@ -34,22 +34,14 @@ internal sealed record Growth(int Nodes, int ValueBytes)
         return new GrowthReport(seen.PerSecond, spent / seen.Writes.Count, memory);
     }
 
-    private async Task<BenchReport> Write(Uri leader, TimeSpan duration)
+    private Task<BenchReport> Write(Uri leader, TimeSpan duration) => Load.Run(leader, new BenchPlan
     {
-        await using var target = new HttpTarget([leader], ProcessCluster.MaxWait);
-        var plan = new BenchPlan
-        {
-            Clients = Clients,
-            Keys = Keys,
-            ValueBytes = ValueBytes,
-            ReadPercent = 0,
-            Duration = duration,
-        };
-        var seen = await new BenchRun(target, plan).Run(CancellationToken.None);
-        return seen.Errors.Count == 0
-            ? seen
-            : throw new InvalidOperationException($"some writes failed: {string.Join(", ", seen.Errors.Keys)}");
-    }
+        Clients = Clients,
+        Keys = Keys,
+        ValueBytes = ValueBytes,
+        ReadPercent = 0,
+        Duration = duration,
+    });
 }
 
 /// <summary>The result of a load on a cluster.</summary>

@@ -41,6 +41,16 @@ internal static class Load
         }));
     }
 
+    /// <summary>Puts a load of <c>raft bench</c> on a node. No request may fail.</summary>
+    public static async Task<BenchReport> Run(Uri node, BenchPlan plan)
+    {
+        await using var target = new HttpTarget([node], ProcessCluster.MaxWait);
+        var seen = await new BenchRun(target, plan).Run(CancellationToken.None);
+        return seen.Errors.Count == 0
+            ? seen
+            : throw new InvalidOperationException($"some requests failed: {string.Join(", ", seen.Errors.Keys)}");
+    }
+
     /// <summary>
     /// Clients write until the load stops, one write after the other. Returns the number of answered writes and the
     /// longest time until an answer.

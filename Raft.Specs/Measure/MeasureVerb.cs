@@ -13,7 +13,7 @@ internal static class MeasureVerb
         + "[--memory MIB]: what a restart, a long absence, a large state, a long history and many groups cost, and the "
         + "key-value store alone; growth: writes to larger clusters and of larger values; "
         + EmbeddedWrites.Usage + "; " + BesideEtcd.Usage + "; " + ReleasedVerb.Usage
-        + "; steps [NAME…]: time and garbage of each step of a write";
+        + "; " + KeyRates.Usage + "; steps [NAME…]: time and garbage of each step of a write";
 
     private const int FullLoad = 64;
     private const double MostTimesAsLong = 2;
@@ -30,6 +30,8 @@ internal static class MeasureVerb
             return WriteStepsRun.Run(names);
         if (arguments is ["released", .. var commits])
             return ReleasedVerb.Run(commits).GetAwaiter().GetResult();
+        if (arguments is ["rates"])
+            return Judge(_ => KeyRates.Run()).GetAwaiter().GetResult();
         if (arguments is ["store", .. var size] && TryRead(size, out var keys, out var bytes, out _, out var memory))
         {
             using var rates = new StoreRates(keys ?? 100_000, bytes ?? 128, (memory ?? 256L) << 20);

@@ -35,7 +35,12 @@ internal sealed class HostProcess : IAsyncDisposable
     /// <param name="program">Its Raft.Host.dll.</param>
     /// <param name="arguments">The arguments.</param>
     public static HostProcess StartVersion(string program, params string[] arguments) =>
-        StartProgram(["dotnet", program], [], arguments);
+        StartVersion(program, [], arguments);
+
+    /// <summary>The same with more environment variables.</summary>
+    public static HostProcess StartVersion(
+        string program, Dictionary<string, string> variables, params string[] arguments) =>
+        StartProgram(["dotnet", program], variables, arguments);
 
     /// <summary>Starts the process with more environment variables.</summary>
     public static HostProcess StartWith(Dictionary<string, string> variables, params string[] arguments) =>

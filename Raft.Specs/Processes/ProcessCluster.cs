@@ -118,7 +118,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
             Start(node);
         else
             _processes[node - 1] = HostProcess.StartVersion(
-                program, "node", "--config", ConfigOf(node), "--data", Data);
+                program, Variables, "node", "--config", ConfigOf(node), "--data", Data);
     }
 
     public string ConfigOf(int node) => Path.Combine(Folder, $"node-{node}.conf");

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
 using Raft.Host.Output;
 using Raft.Specs.Processes;
 using Spectre.Console;
@@ -14,7 +12,6 @@ internal static class ReleasedVerb
 {
     public const string Usage = "released [COMMIT…]: clients of released versions";
 
-    private const int Turns = 5;
     private const double LeastRate = 0.9;
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
@@ -30,7 +27,7 @@ internal static class ReleasedVerb
 
         var isGood = true;
         foreach (var release in Release.All.Where(release => commits.Length == 0 || commits.Contains(release.Commit)))
-            isGood = await ShowUpgrade(release) & await ShowRate(release) & isGood;
+            isGood = await ShowUpgrade(release) & await ShowRates(release) & isGood;
         return isGood ? 0 : 1;
     }
 
@@ -45,43 +42,22 @@ internal static class ReleasedVerb
     }
 
     /// <summary>
-    /// A client of the release writes over Akka.Remote by turns to nodes of its own version and to present ones.
+    /// A client of the release writes over Akka.Remote. It uses the same way in both clusters, because the way through
+    /// a follower is slower.
     /// </summary>
-    private static async Task<bool> ShowRate(Release release)
+    private static async Task<bool> ShowRates(Release release)
     {
-        var program = await release.Program();
-        var ratios = new List<double>();
-        await using var old = ProcessCluster.Prepare(3);
-        for (var node = 1; node <= 3; node++)
-            old.StartProgram(node, program);
-        await using var present = await ProcessCluster.Start(3);
-        await old.Leader();
-        await Rate(program, old);
-        await Rate(program, present);
-        for (var turn = 0; turn < Turns; turn++)
+        await using var turns = await ByTurns.Start(release);
+        var isGood = true;
+        foreach (var (way, afterLeader) in new[] { ("the leader", 0), ("a follower", 1) })
         {
-            var (own, now) = (await Rate(program, old), await Rate(program, present));
-            ratios.Add(now / own);
-            Terminal.Out.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                $"a client of {release.Commit}: {own:N0} requests/s with its own nodes, {now:N0} with present ones"));
+            isGood &= await turns.Compare(
+                $"a client of {release.Commit} through {way}", LeastRate,
+                async cluster => await RemoteBench.Run(
+                    release, cluster, ((await cluster.Leader() - 1 + afterLeader) % 3) + 1,
+                    "--duration", "2s", "--warm-up", "2s"));
         }
 
-        var ratio = ratios.Order().ElementAt(Turns / 2);
-        var isGood = ratio >= LeastRate;
-        Terminal.Out.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"that is {ratio:F2} times; at least {LeastRate} is well"),
-            isGood ? Style.Plain : new Style(Color.Red));
         return isGood;
-    }
-
-    private static async Task<double> Rate(string program, ProcessCluster cluster)
-    {
-        var nodes = Enumerable.Range(1, cluster.Size).Select(n => $"akka.tcp://raft@{cluster.PeerAddressOf(n)}");
-        await using var bench = HostProcess.StartVersion(
-            program, "bench", "--transport", "akka", "--clients", "16", "--duration", "4s", "--warm-up", "2s", "--json",
-            "--nodes", string.Join(',', nodes));
-        Assert.True(await bench.Exit(ProcessCluster.MaxWait) == 0, bench.Output + bench.Error);
-        using var reports = JsonDocument.Parse(bench.Output);
-        return reports.RootElement[0].GetProperty("perSecond").GetDouble();
     }
 }

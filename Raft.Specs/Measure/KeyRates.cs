@@ -1,0 +1,41 @@
+using Raft.Host.Bench;
+using Raft.Specs.Processes;
+using Raft.Specs.Released;
+
+namespace Raft.Specs.Measure;
+
+/// <summary>Compares the store with the last version without a history, by HTTP.</summary>
+internal static class KeyRates
+{
+    public const string Usage = $"rates: writes and reads of 100,000 keys, beside {Commit}";
+
+    private const string Commit = "1291f79";
+
+    private static readonly BenchPlan Writes = new()
+    {
+        Clients = 64,
+        Keys = 100_000,
+        ValueBytes = 128,
+        ReadPercent = 0,
+        Duration = TimeSpan.FromSeconds(3),
+    };
+
+    /// <summary>Returns whether no rate is lower than that of the released version.</summary>
+    public static async Task<bool> Run()
+    {
+        await using var turns = await ByTurns.Start(Release.Of(Commit));
+        foreach (var cluster in turns.Clusters)
+            await Rate(cluster, Writes with { Duration = null, Count = 3 * Writes.Keys });
+        var isGood = true;
+        foreach (var (what, plan) in new[]
+        {
+            ("64 writers", Writes), ("64 readers", Writes with { ReadPercent = 100 }),
+            ("1 writer", Writes with { Clients = 1 }),
+        })
+            isGood &= await turns.Compare(what, 1, cluster => Rate(cluster, plan));
+        return isGood;
+    }
+
+    private static async Task<double> Rate(ProcessCluster cluster, BenchPlan plan) =>
+        (await Load.Run(cluster.AddressOf(await cluster.Leader()), plan)).PerSecond;
+}
