@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Actor.Setup;
-using DotNetty.Common;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
@@ -28,8 +27,6 @@ internal static class NodeProcess
     {
         using var folder = DataFolder.Open(plan.Host.DataFolder);
         using var heap = new GarbageCollectionTimer();
-        // Otherwise the threads of Akka.Remote take a stack trace for every 128th buffer.
-        ResourceLeakDetector.Level = ResourceLeakDetector.DetectionLevel.Disabled;
         var system = ActorSystem.Create("raft", Setup(plan, folder));
         var stopping = new Stopwatch();
         try

@@ -91,6 +91,7 @@ internal sealed class ClassicServer : IAsyncDisposable
             {
                 idle.CancelAfter(_settings.IdleTimeout);
                 var received = await client.ReceiveAsync(requests.Room, SocketFlags.None, idle.Token);
+                await Task.Yield();             // see NodeRuntime
                 idle.CancelAfter(Timeout.InfiniteTimeSpan);
                 isOpen = received > 0;
                 foreach (var request in requests.Take(received))

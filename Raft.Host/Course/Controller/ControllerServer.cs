@@ -79,6 +79,7 @@ internal sealed class ControllerServer : IAsyncDisposable
             try
             {
                 var datagram = await _socket.ReceiveFromAsync(buffer, SocketFlags.None, anyone, _ending.Token);
+                await Task.Yield();             // see NodeRuntime
                 if (!_service.Admits(((IPEndPoint)datagram.RemoteEndPoint).Address))
                     continue;
                 // The service sends a value to the group before the call returns, so values keep the order of
