@@ -32,7 +32,7 @@ internal static class KeyRates
             ("64 writers", Writes), ("64 readers", Writes with { ReadPercent = 100 }),
             ("1 writer", Writes with { Clients = 1 }),
         })
-            isGood &= await turns.Compare(what, 1, cluster => Rate(cluster, plan));
+            isGood &= await turns.Compare(what, least: 1, turns: 5, cluster => Rate(cluster, plan));
         return isGood;
     }
 

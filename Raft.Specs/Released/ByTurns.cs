@@ -7,8 +7,6 @@ namespace Raft.Specs.Released;
 /// <summary>Three nodes of a released version and three present ones, which get the same load by turns.</summary>
 internal sealed class ByTurns : IAsyncDisposable
 {
-    private const int Turns = 5;
-
     private ByTurns()
     {
     }
@@ -34,15 +32,16 @@ internal sealed class ByTurns : IAsyncDisposable
     /// <summary>Prints the rates of a load after a first turn. Returns whether their median ratio is enough.</summary>
     /// <param name="what">The name of the load.</param>
     /// <param name="least">The lowest ratio of the present rate to the old one.</param>
+    /// <param name="turns">The number of turns.</param>
     /// <param name="rate">Runs the load, and returns the requests in a second.</param>
-    public async Task<bool> Compare(string what, double least, Func<ProcessCluster, Task<double>> rate)
+    public async Task<bool> Compare(string what, double least, int turns, Func<ProcessCluster, Task<double>> rate)
     {
         var rates = new List<(double Old, double Present)>();
-        for (var turn = 0; turn <= Turns; turn++)
+        for (var turn = 0; turn <= turns; turn++)
             rates.Add((await rate(Clusters[0]), await rate(Clusters[1])));
         var sorted = rates.Skip(1).Select(turn => (turn.Old, turn.Present, Ratio: turn.Present / turn.Old))
             .OrderBy(turn => turn.Ratio).ToList();
-        var (old, present, ratio) = sorted[Turns / 2];
+        var (old, present, ratio) = sorted[turns / 2];
         Terminal.Out.WriteLine(
             $"{what}: {old:N0}/s with the released nodes, {present:N0}/s with present ones, {ratio:F2} times "
                 + $"({sorted[0].Ratio:F2} to {sorted[^1].Ratio:F2}); at least {least} is well",

@@ -12,6 +12,8 @@ internal static class ReleasedVerb
 {
     public const string Usage = "released [COMMIT…]: clients of released versions";
 
+    // Each turn starts a new client, whose compiler works meanwhile. So single turns differ by a fifth.
+    private const int Turns = 11;
     private const double LeastRate = 0.9;
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
@@ -52,7 +54,7 @@ internal static class ReleasedVerb
         foreach (var (way, afterLeader) in new[] { ("the leader", 0), ("a follower", 1) })
         {
             isGood &= await turns.Compare(
-                $"a client of {release.Commit} through {way}", LeastRate,
+                $"a client of {release.Commit} through {way}", LeastRate, Turns,
                 async cluster => await RemoteBench.Run(
                     release, cluster, ((await cluster.Leader() - 1 + afterLeader) % 3) + 1,
                     "--duration", "2s", "--warm-up", "2s"));
