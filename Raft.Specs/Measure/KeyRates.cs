@@ -21,20 +21,13 @@ internal static class KeyRates
     };
 
     /// <summary>Returns whether no rate is lower than that of the released version.</summary>
-    public static async Task<bool> Run()
+    public static Task<bool> Run() => new ByTurns(Release.Of(Commit), Least: 1, Starts: 1, Turns: 5)
     {
-        await using var turns = await ByTurns.Start(Release.Of(Commit));
-        foreach (var cluster in turns.Clusters)
-            await Rate(cluster, Writes with { Duration = null, Count = 3 * Writes.Keys });
-        var isGood = true;
-        foreach (var (what, plan) in new[]
-        {
-            ("64 writers", Writes), ("64 readers", Writes with { ReadPercent = 100 }),
-            ("1 writer", Writes with { Clients = 1 }),
-        })
-            isGood &= await turns.Compare(what, least: 1, turns: 5, cluster => Rate(cluster, plan));
-        return isGood;
-    }
+        Fill = cluster => Rate(cluster, Writes with { Duration = null, Count = 3 * Writes.Keys }),
+    }.Compare(
+        ("64 writers", cluster => Rate(cluster, Writes)),
+        ("64 readers", cluster => Rate(cluster, Writes with { ReadPercent = 100 })),
+        ("1 writer", cluster => Rate(cluster, Writes with { Clients = 1 })));
 
     private static async Task<double> Rate(ProcessCluster cluster, BenchPlan plan) =>
         (await Load.Run(cluster.AddressOf(await cluster.Leader()), plan)).PerSecond;

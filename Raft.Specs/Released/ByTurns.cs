@@ -4,54 +4,61 @@ using Spectre.Console;
 
 namespace Raft.Specs.Released;
 
-/// <summary>Three nodes of a released version and three present ones, which get the same load by turns.</summary>
-internal sealed class ByTurns : IAsyncDisposable
+/// <summary>Three nodes of a released version and three present ones get the same loads by turns.</summary>
+/// <param name="Release">The released version.</param>
+/// <param name="Least">The lowest ratio of a present rate to the released one.</param>
+/// <param name="Starts">The number of new clusters. Two clusters of one version can differ by a tenth.</param>
+/// <param name="Turns">The turns of each load on each cluster, after one that does not count.</param>
+internal sealed record ByTurns(Release Release, double Least, int Starts, int Turns)
 {
-    private ByTurns()
-    {
-    }
+    /// <summary>Runs on each new cluster before the loads.</summary>
+    public Func<ProcessCluster, Task> Fill { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>The released nodes, and the present ones.</summary>
-    public ProcessCluster[] Clusters { get; } = [ProcessCluster.Prepare(3), ProcessCluster.Prepare(3)];
-
-    /// <summary>Starts the nodes. Each version has its own settings of the runtime.</summary>
-    public static async Task<ByTurns> Start(Release release)
+    /// <summary>Prints the rates of the turn with the median ratio. Returns whether each ratio is enough.</summary>
+    /// <param name="loads">Each has a name, and returns the requests in a second.</param>
+    public async Task<bool> Compare(params (string Name, Func<ProcessCluster, Task<double>> Rate)[] loads)
     {
-        var turns = new ByTurns();
-        foreach (var (cluster, program) in turns.Clusters.Zip([await release.Program(), null]))
+        var rates = new List<(string Name, double Old, double Present)>();
+        for (var start = 0; start < Starts; start++)
         {
-            cluster.Variables["DOTNET_TieredPGO"] = Environment.GetEnvironmentVariable("DOTNET_TieredPGO") ?? "";
-            for (var node = 1; node <= cluster.Size; node++)
-                cluster.StartProgram(node, program);
-            await cluster.Leader();
+            await using var old = ProcessCluster.Prepare(3);
+            await using var present = ProcessCluster.Prepare(3);
+            await Start(old, await Release.Program());
+            await Start(present, null);
+            foreach (var (name, rate) in loads)
+            {
+                await rate(old);
+                await rate(present);
+                for (var turn = 0; turn < Turns; turn++)
+                    rates.Add((name, await rate(old), await rate(present)));
+            }
         }
 
-        return turns;
+        var isGood = true;
+        foreach (var load in rates.GroupBy(turn => turn.Name, turn => (turn.Old, turn.Present)))
+            isGood &= Show(load.Key, load);
+        return isGood;
     }
 
-    /// <summary>Prints the rates of a load after a first turn. Returns whether their median ratio is enough.</summary>
-    /// <param name="what">The name of the load.</param>
-    /// <param name="least">The lowest ratio of the present rate to the old one.</param>
-    /// <param name="turns">The number of turns.</param>
-    /// <param name="rate">Runs the load, and returns the requests in a second.</param>
-    public async Task<bool> Compare(string what, double least, int turns, Func<ProcessCluster, Task<double>> rate)
+    /// <summary>Each version has its own settings of the runtime, as its users have them.</summary>
+    private async Task Start(ProcessCluster cluster, string? program)
     {
-        var rates = new List<(double Old, double Present)>();
-        for (var turn = 0; turn <= turns; turn++)
-            rates.Add((await rate(Clusters[0]), await rate(Clusters[1])));
-        var sorted = rates.Skip(1).Select(turn => (turn.Old, turn.Present, Ratio: turn.Present / turn.Old))
+        cluster.Variables["DOTNET_TieredPGO"] = Environment.GetEnvironmentVariable("DOTNET_TieredPGO") ?? "";
+        for (var node = 1; node <= cluster.Size; node++)
+            cluster.StartProgram(node, program);
+        await cluster.Leader();
+        await Fill(cluster);
+    }
+
+    private bool Show(string name, IEnumerable<(double Old, double Present)> turns)
+    {
+        var sorted = turns.Select(turn => (turn.Old, turn.Present, Ratio: turn.Present / turn.Old))
             .OrderBy(turn => turn.Ratio).ToList();
-        var (old, present, ratio) = sorted[turns / 2];
+        var (old, present, ratio) = sorted[sorted.Count / 2];
         Terminal.Out.WriteLine(
-            $"{what}: {old:N0}/s with the released nodes, {present:N0}/s with present ones, {ratio:F2} times "
-                + $"({sorted[0].Ratio:F2} to {sorted[^1].Ratio:F2}); at least {least} is well",
-            ratio >= least ? Style.Plain : new Style(Color.Red));
-        return ratio >= least;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var cluster in Clusters)
-            await cluster.DisposeAsync();
+            $"{name}: {old:N0}/s with the released nodes, {present:N0}/s with present ones, {ratio:F2} times "
+                + $"({sorted[0].Ratio:F2} to {sorted[^1].Ratio:F2}); at least {Least} is well",
+            ratio >= Least ? Style.Plain : new Style(Color.Red));
+        return ratio >= Least;
     }
 }

@@ -12,8 +12,6 @@ internal static class ReleasedVerb
 {
     public const string Usage = "released [COMMIT…]: clients of released versions";
 
-    // Each turn starts a new client, whose compiler works meanwhile. So single turns differ by a fifth.
-    private const int Turns = 11;
     private const double LeastRate = 0.9;
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
@@ -47,19 +45,14 @@ internal static class ReleasedVerb
     /// A client of the release writes over Akka.Remote. It uses the same way in both clusters, because the way through
     /// a follower is slower.
     /// </summary>
-    private static async Task<bool> ShowRates(Release release)
+    private static Task<bool> ShowRates(Release release)
     {
-        await using var turns = await ByTurns.Start(release);
-        var isGood = true;
-        foreach (var (way, afterLeader) in new[] { ("the leader", 0), ("a follower", 1) })
-        {
-            isGood &= await turns.Compare(
-                $"a client of {release.Commit} through {way}", LeastRate, Turns,
-                async cluster => await RemoteBench.Run(
-                    release, cluster, ((await cluster.Leader() - 1 + afterLeader) % 3) + 1,
-                    "--duration", "2s", "--warm-up", "2s"));
-        }
+        return new ByTurns(release, LeastRate, Starts: 3, Turns: 3).Compare(
+            ($"a client of {release.Commit} through the leader", cluster => Rate(cluster, afterLeader: 0)),
+            ($"a client of {release.Commit} through a follower", cluster => Rate(cluster, afterLeader: 1)));
 
-        return isGood;
+        async Task<double> Rate(ProcessCluster cluster, int afterLeader) => await RemoteBench.Run(
+            release, cluster, ((await cluster.Leader() - 1 + afterLeader) % 3) + 1,
+            "--duration", "2s", "--warm-up", "2s");
     }
 }
