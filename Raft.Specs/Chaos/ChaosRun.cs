@@ -95,11 +95,15 @@ internal sealed class ChaosRun(ChaosPlan plan, Action<string> say) : IDisposable
     private static async Task Begin(ChaosCluster cluster, CancellationToken stop)
     {
         cluster.RestartEnded();
-        for (var clock = Stopwatch.StartNew(); await cluster.Leader() is null; await Task.Delay(50, stop))
+        for (var clock = Stopwatch.StartNew(); !await AllKnowLeader(); await Task.Delay(50, stop))
         {
             if (clock.Elapsed > ProcessCluster.MaxWait)
-                throw new TimeoutException($"No leader {ProcessCluster.MaxWait} after the nodes were started.");
+                throw new TimeoutException($"Not all nodes know a leader:\n{await cluster.Describe()}");
         }
+
+        // A majority can elect a leader before the other nodes listen.
+        async Task<bool> AllKnowLeader() => Array.TrueForAll(
+            await Task.WhenAll(cluster.Nodes.Select(cluster.Status)), status => status?.Leader is not null);
     }
 
     /// <summary>Runs clients and faults together. Returns the longest time without an answer to any client.</summary>
