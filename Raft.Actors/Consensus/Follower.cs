@@ -101,6 +101,16 @@ internal sealed class Follower : Role
     /// <summary>Restarts the election timer.</summary>
     internal void RestartElectionTimer(TimeSpan now) => _deadline = now + Replica.DrawElectionTimeout();
 
+    /// <summary>
+    /// The transferee has ended the leader's term, and may lose its election. So this node waits for it only for one
+    /// heartbeat interval.
+    /// </summary>
+    internal void OnTransfereeRefused(TimeSpan now)
+    {
+        if (Replica.Leader is null && now + Settings.HeartbeatInterval < _deadline)
+            _deadline = now + Settings.HeartbeatInterval;
+    }
+
     private static CommandAnswer.NotCommitted NotLeading() => new("this node is not the leader");
 
     /// <summary>

@@ -292,6 +292,8 @@ internal abstract class Role(Replica replica)
                 replica.IsElectionPlanned = request.Transfer;
             }
             refusal = RefusalReason(from, request);
+            if (refusal is not null && request is { Transfer: true, IsOrdered: false })
+                (turn.Role as Follower)?.OnTransfereeRefused(turn.Now);
         }
 
         if (refusal is null && !request.PreVote)

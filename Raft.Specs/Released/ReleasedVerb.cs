@@ -33,7 +33,8 @@ internal static class ReleasedVerb
 
     private static async Task<bool> ShowUpgrade(Release release)
     {
-        var seen = await new RollingUpgrade(release, Terminal.Out.WriteLine).Run(ProcessCluster.UsualElections);
+        var seen = await new RollingUpgrade(release, Terminal.Out.WriteLine)
+            .Run(ProcessCluster.UsualElections, isLeaderLast: true);
         var isGood = seen.Failures.Count == 0 && seen.LongestPause <= MaxPause;
         Terminal.Out.WriteLine(
             $"upgrade from {release.Commit} and back: {seen}; at most {MaxPause.TotalSeconds} s is well",

@@ -16,10 +16,11 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
 
     /// <summary>Runs all steps. Returns what the clients saw.</summary>
     /// <param name="elections">The nodes' settings for elections.</param>
+    /// <param name="isLeaderLast">Whether the leader is the last node of each way, or the first.</param>
     /// <param name="rest">
     /// A longer pause between the requests of a client, which leaves CPU for the starts. A node stops under full load.
     /// </param>
-    public async Task<RestartResult> Run(string elections, TimeSpan rest = default)
+    public async Task<RestartResult> Run(string elections, bool isLeaderLast, TimeSpan rest = default)
     {
         await using var cluster = await MixedCluster.Start(release, elections);
         var (_, opened) = await cluster.Nodes.Send(1, HttpMethod.Post, "/v1/sessions");
@@ -30,7 +31,9 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
         var step = 0;
         foreach (var isReleased in new[] { false, true })
         {
-            foreach (var node in MixedCluster.Members)
+            var leader = await cluster.Nodes.Leader();
+            var order = MixedCluster.Members.OrderBy(node => isLeaderLast ? node == leader : node != leader).ToList();
+            foreach (var node in order)
             {
                 clients.Phase = $"node-{node} {(isReleased ? "back to" : "from")} {release.Commit}";
                 await BeginFullLoad(cluster.Nodes, clients);
@@ -42,9 +45,9 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
                 say($"{clients.Phase}: the longest request took {clients.TakeLongest().TotalMilliseconds:F0} ms");
                 Assert.Equal(first, await Repeat(cluster, node, session));
                 // Only a node of the present version knows all features. At the end there is none.
-                var asked = isReleased ? 3 : 1;
-                await HttpFeatures.Use(cluster.Nodes, asked, release.Level, isMixed: node < 3, ++step);
-                if (node == 2)
+                var asked = isReleased ? order[^1] : order[0];
+                await HttpFeatures.Use(cluster.Nodes, asked, release.Level, isMixed: node != order[^1], ++step);
+                if (node == order[1])
                     await cluster.ChangeMembers(asked);
                 await cluster.AssertSameState();
             }

@@ -9,13 +9,16 @@ public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
 {
     public static TheoryData<string> Commits => Release.Commits;
 
-    /// <summary><c>./raft measure released</c> has more load, and checks how long the clients wait.</summary>
+    /// <summary>
+    /// The leader goes first, so nodes of both versions vote. <c>./raft measure released</c> has the order of
+    /// upgrade.md and more load, and checks how long the clients wait.
+    /// </summary>
     [Theory]
     [MemberData(nameof(Commits))]
     public async Task No_acknowledged_write_is_lost_on_the_way_forward_and_back(string commit)
     {
         var seen = await new RollingUpgrade(Release.Of(commit), output.WriteLine)
-            .Run(ProcessCluster.PatientElections, rest: TimeSpan.FromMilliseconds(250));
+            .Run(ProcessCluster.PatientElections, isLeaderLast: false, rest: TimeSpan.FromMilliseconds(250));
 
         Assert.True(seen.Failures.Count == 0, $"{seen}");
     }

@@ -39,6 +39,26 @@ public sealed class TransferSpecs
         inStep.Sent<TimeoutNow>(Third);
     }
 
+    [Fact]
+    public void A_voter_with_entries_that_the_transferee_lacks_starts_its_election_after_one_heartbeat_interval()
+    {
+        var voter = Done(Follower(term: 1, log: [1, 1]).Receive(Other, new RequestVote(2, 1, 1, false, true), Start));
+
+        Assert.Equal(Start + voter.Replica.Settings.HeartbeatInterval, voter.Wake.At);
+        Assert.True(voter.On(voter.Wake.Signal, voter.Wake.At).Sent<RequestVote>(Other).PreVote);
+    }
+
+    [Fact]
+    public void A_late_request_of_a_transferee_does_not_shorten_the_wait_for_a_leader_that_works()
+    {
+        var voter = Done(Follower(term: 2, log: [1, 2]).Receive(Other, Append(2, 2, 2), Start));
+        var deadline = voter.Wake.At;
+
+        voter = Done(voter.Receive(Other, new RequestVote(2, 1, 1, false, true), Start));
+
+        Assert.Equal(deadline, voter.Wake.At);
+    }
+
     /// <summary>A node that has just restarted is slow at first.</summary>
     [Fact]
     public void The_voter_that_answers_for_the_longest_time_gets_the_leadership()
