@@ -17,11 +17,11 @@ internal static class KeyRates
         Keys = 100_000,
         ValueBytes = 128,
         ReadPercent = 0,
-        Duration = TimeSpan.FromSeconds(3),
+        Duration = TimeSpan.FromSeconds(2),
     };
 
     /// <summary>Returns whether no rate is lower than that of the released version.</summary>
-    public static Task<bool> Run() => new ByTurns(Release.Of(Commit), Least: 1, Starts: 1, Turns: 5)
+    public static Task<bool> Run() => new ByTurns(Release.Of(Commit), Least: 1, Starts: 3, Turns: 5)
     {
         Fill = cluster => Rate(cluster, Writes with { Duration = null, Count = 3 * Writes.Keys }),
     }.Compare(

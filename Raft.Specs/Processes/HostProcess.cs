@@ -67,8 +67,6 @@ internal sealed class HostProcess : IAsyncDisposable
         };
         start.Environment.Remove("RAFT_NODES");
         start.Environment.Remove("RAFT_COMMAND");
-        // These processes live for seconds. To count their calls first costs more than it gains.
-        start.Environment["DOTNET_TieredPGO"] = "0";
         foreach (var (name, value) in variables)
             start.Environment[name] = value;
         return new HostProcess(Process.Start(start)!);

@@ -40,10 +40,8 @@ internal sealed record ByTurns(Release Release, double Least, int Starts, int Tu
         return isGood;
     }
 
-    /// <summary>Each version has its own settings of the runtime, as its users have them.</summary>
     private async Task Start(ProcessCluster cluster, string? program)
     {
-        cluster.Variables["DOTNET_TieredPGO"] = Environment.GetEnvironmentVariable("DOTNET_TieredPGO") ?? "";
         for (var node = 1; node <= cluster.Size; node++)
             cluster.StartProgram(node, program);
         await cluster.Leader();
