@@ -44,7 +44,7 @@ public record NodeSettings
     public long StateMemoryBytes { get; init; } = 256L << 20;
 
     /// <summary>A snapshot is due after this many applied entries.</summary>
-    public long SnapshotEveryEntries { get; init; } = 100_000;
+    public long SnapshotEveryEntries { get; init; } = 50_000;
 
     /// <summary>A snapshot is due after this many bytes of applied entries.</summary>
     public long SnapshotEveryBytes { get; init; } = 64L << 20;

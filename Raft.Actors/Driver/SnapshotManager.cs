@@ -5,12 +5,12 @@ namespace Raft.Actors.Driver;
 
 /// <summary>
 /// Takes, saves and deletes the snapshots of a node (§7). The node keeps two snapshots and the events after the older
-/// one, so it can still recover if one snapshot is damaged.
+/// one, so it can still recover if one snapshot is damaged. The image that it writes counts as one of the two.
 /// </summary>
 internal sealed class SnapshotManager
 {
     /// <summary>
-    /// The most images on the disk: two of durable snapshots, one that the node writes, one that it receives, and as
+    /// The most images on the disk: two of the node's snapshots, a whole one for others, one that it receives, and as
     /// many that are being deleted.
     /// </summary>
     public const int MostImages = 8;
@@ -144,6 +144,7 @@ internal sealed class SnapshotManager
             return;
         _isWritingImage = true;
         _pace.Begin();
+        MakeRoom();
         var index = applied.AppliedIndex;
         var term = Ledger.Log.TermAt(index)
             ?? throw new InvariantViolation($"the log does not have entry {index}, which is applied");
@@ -317,6 +318,19 @@ internal sealed class SnapshotManager
         };
     }
 
+    /// <summary>
+    /// Deletes the older snapshot if it has an image, so that the next image needs no more room. It stays if the next
+    /// snapshot has the position of the latest, and so overwrites it.
+    /// </summary>
+    private void MakeRoom()
+    {
+        if (_previous.Image == 0 || _latest is not { } latest || latest.Position == _node.Position)
+            return;
+        DeleteBefore(latest.Position);
+        _numbers.Delete(_previous.Image);
+        _previous.Image = 0;
+    }
+
     /// <summary>Deletes what the new snapshot and the one before it replace.</summary>
     private void Replace(PositionedSnapshot saved)
     {
@@ -328,9 +342,14 @@ internal sealed class SnapshotManager
         else
             _numbers.Delete(_latest?.Snapshot.ImageNumber ?? 0);
         _latest = saved;
-        if (_previous.Position > 1)             // some plug-ins take a limit of 0 or less as no limit
-            _effects.DeleteSnapshots(_previous.Position - 1);
+        DeleteBefore(_previous.Position);
         _events.DeleteUpTo(_previous.Position);
+    }
+
+    private void DeleteBefore(long position)
+    {
+        if (position > 1)                       // some plug-ins take a limit of 0 or less as no limit
+            _effects.DeleteSnapshots(position - 1);
     }
 
     /// <summary>A failure is no reason to stop: the journal has everything, and the next snapshot can

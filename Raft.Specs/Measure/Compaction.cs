@@ -33,23 +33,23 @@ internal sealed record Compaction(int Writes, int ValueBytes)
         // The history begins with the first write of a client of etcd.
         await pages.Touch();
         var load = Task.WhenAll(Enumerable.Range(0, Clients).Select(client => Write(target, client)));
-        var ratio = 0.0;
+        var most = (Files: 0L, Live: 0L);
         while (!load.IsCompleted)
         {
-            var most = 0L;
+            var (files, live) = (0L, 0L);
             for (var clock = Stopwatch.StartNew(); clock.Elapsed < Interval && !load.IsCompleted; await Task.Delay(200))
-                most = Math.Max(most, cluster.DataBytesOf(1));
-            var (files, live) = (cluster.DataBytesOf(1), LargestImage(cluster));
+                (files, live) = (Math.Max(files, cluster.DataBytesOf(1)), Math.Max(live, LargestImage(cluster)));
             _compactions++;
             await pages.Compact();
             _compactions++;
-            ratio = (double)files / live;
-            say($"{Math.Min(_begun, Writes):N0} writes: {MiB(files)} of files, at most {MiB(most)}; keys and history "
-                + $"have {MiB(live)}; memory {MiB(cluster[1].Memory.Now)}");
+            most = (Math.Max(most.Files, files), Math.Max(most.Live, live));
+            say($"{Math.Min(_begun, Writes):N0} writes: at most {MiB(files)} of files, and {MiB(live)} of keys and "
+                + $"history; memory {MiB(cluster[1].Memory.Now)}");
         }
 
         await load;
-        say($"the files have {ratio:F1} times the keys with their history; at most {MostTimes} is well");
+        var ratio = (double)most.Files / most.Live;
+        say($"the largest files had {ratio:F1} times the keys with their history; at most {MostTimes} is well");
         say($"the longest write during a compaction took {_longest.Compacting.TotalMilliseconds:F0} ms, at most "
             + $"{MostWait.TotalMilliseconds} is well; the longest of all took {_longest.Any.TotalMilliseconds:F0} ms");
         return ratio <= MostTimes && _longest.Compacting <= MostWait;

@@ -28,6 +28,43 @@ public sealed class SnapshotSpecs : NodeSpecs
     }
 
     [Fact]
+    public void A_large_state_is_on_the_disk_at_most_twice_also_while_the_next_snapshot_is_written()
+    {
+        using var cluster = Cluster(1, tune: Often);
+        var node = cluster.ElectNode();
+        Assert.Equal(Written.Yes, cluster.Set("large", new string('a', 300_000), 1));
+
+        Write(cluster, 200);
+        node.Crash();
+        node.Start();
+        cluster.Elect();
+        Write(cluster, 200);
+
+        Assert.Equal(2, node.Images.MostAtOnce);
+        Assert.Equal(2, cluster.World.Disk.SnapshotSequenceNrs(node.PersistenceId).Count);
+        Assert.Equal(300_000, node.Content()["large"].Length);
+    }
+
+    [Fact]
+    public void A_crash_after_the_older_snapshot_made_room_for_the_next_loses_nothing()
+    {
+        using var cluster = Cluster(1, tune: Often);
+        var node = cluster.ElectNode();
+        Assert.Equal(Written.Yes, cluster.Set("large", new string('a', 300_000), 1));
+        Write(cluster, 120);
+        cluster.World.Disk.Faults.Next(node.PersistenceId, DiskOperation.Save, FaultKind.Never);
+        Write(cluster, 45);
+        var before = node.Content();
+        Assert.Single(cluster.World.Disk.SnapshotSequenceNrs(node.PersistenceId));
+
+        node.Crash();
+        node.Start();
+        cluster.Elect();
+
+        Assert.Equal(before, node.Content());
+    }
+
+    [Fact]
     public void A_node_that_has_a_long_log_to_apply_takes_no_snapshot_in_the_middle_of_it()
     {
         using var single = StartNode(tune: s => s with { SnapshotEveryBytes = 2000 });

@@ -25,7 +25,6 @@ internal sealed class VirtualNode
     private ActorSystem? _system;
     private RaftGroup? _group;
     private Recorder? _asker;
-    private readonly MemoryImages _images = new();
     private int _lives;
     private int _asked;
 
@@ -46,6 +45,9 @@ internal sealed class VirtualNode
 
     /// <summary>The persistence id of the node's journal and snapshots.</summary>
     public string PersistenceId => $"raft-{GroupName}-{Id}";
+
+    /// <summary>The files of the node's large snapshots.</summary>
+    public MemoryImages Images { get; } = new();
 
     /// <summary>Whether the process runs. The node actor in it can be stopped.</summary>
     public bool IsUp => _system is not null;
@@ -87,7 +89,7 @@ internal sealed class VirtualNode
         _lives++;
         View = null;
         if (_world.Disk.HighestSequenceNr(PersistenceId) == 0)
-            _images.Clear();
+            Images.Clear();
         _system = _world.StartSystem(Id.Value, Defaults);
         _audit.Promises.Watch(Id, _system, PersistenceId);
         _world.Spawn(_system, Props.Create(() => new Witness(this)), "witness");
@@ -101,7 +103,7 @@ internal sealed class VirtualNode
             Clock = () => _world.Now,
             Background = (work, to) => to.Tell(work(), ActorRefs.NoSender),
             ShortTimers = new VirtualTimers(_world.Clock),
-            Images = _images,
+            Images = Images,
             Random = new Random(HashOf(_world.Seed, Id.Value, _lives)),
             Observer = Observer,
         };

@@ -93,7 +93,7 @@ internal static partial class MutantList
             "_events.DeleteUpTo(_previous.Position);",
             "_events.DeleteUpTo(saved.Position + 3);") { Seed = 10 },
         new("deletes the latest snapshot with the old ones", nameof(SnapshotManager),
-            "_effects.DeleteSnapshots(_previous.Position - 1);",
+            "DeleteBefore(_previous.Position);",
             "_effects.DeleteSnapshots(saved.Position);") { Seed = 11 },
         new("believes the leader's image before the machine has it", nameof(SnapshotManager),
             "            _restorer.Restore("

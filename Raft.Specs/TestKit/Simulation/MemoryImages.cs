@@ -17,11 +17,19 @@ internal class MemoryImages : IImageStore
     /// <summary>The numbers of the stored images.</summary>
     public IReadOnlyCollection<long> Images => _images.Keys;
 
+    /// <summary>The highest number of images that were stored at the same time.</summary>
+    public int MostAtOnce { get; private set; }
+
     public long FirstNumber => 1;
 
     public string StateFolder => "state";
 
-    public Stream Create(long image, SnapshotHeader? header) => (_images[image] = new Image(header)).Data;
+    public Stream Create(long image, SnapshotHeader? header)
+    {
+        _images[image] = new Image(header);
+        MostAtOnce = Math.Max(MostAtOnce, _images.Count);
+        return _images[image].Data;
+    }
 
     public void Complete(long image, Stream written) => _images[image].IsDurable = true;
 
