@@ -101,6 +101,7 @@ internal sealed class ClassicServer : IAsyncDisposable
                     idle.CancelAfter(_settings.IdleTimeout);
                     var end = requests.HasLines ? "\n" : "";
                     await client.SendAsync(Encoding.UTF8.GetBytes(answer + end), SocketFlags.None, idle.Token);
+                    await Task.Yield();         // a send that waited ends on the socket's thread too
                 }
                 if (requests.Room.IsEmpty)
                     return;
