@@ -14,6 +14,8 @@ internal static class RemoteBench
     {
         await using var bench = HostProcess.StartVersion(
             await release.Program(),
+            // It lives for seconds. If it profiled itself, it would be the limit of the rate, and not the nodes.
+            new Dictionary<string, string> { ["DOTNET_TieredPGO"] = "0" },
             ["bench", "--transport", "akka", "--nodes", $"akka.tcp://raft@{cluster.PeerAddressOf(node)}", "--clients",
                 "16", "--json", .. load]);
         Assert.True(await bench.Exit(ProcessCluster.MaxWait) == 0, bench.Output + bench.Error);
