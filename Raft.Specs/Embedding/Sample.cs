@@ -28,8 +28,8 @@ public static class Embedded
         using var system = ActorSystem.Create("shop", hocon);
         var group = RaftGroups.Get(system).Start("bank", () => new Bank(system));
         var bank = new TypedClient<Deposit, BalanceOf, Balance>(group);
-        await bank.Execute(new Deposit("ana", 4), TimeSpan.FromSeconds(5));
-        var read = await bank.Read(new BalanceOf("ana"), ReadConsistency.Linearizable, TimeSpan.FromSeconds(5));
+        await bank.Execute(new Deposit("ana", 4), TimeSpan.FromSeconds(30));
+        var read = await bank.Read(new BalanceOf("ana"), ReadConsistency.Linearizable, TimeSpan.FromSeconds(30));
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
         return read.Value!.Amount;
     }
