@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Store;
@@ -16,18 +17,19 @@ internal sealed class ItemPages : IItems
 
     private readonly LeasedItems _leased = new();
     private Page[] _pages;
+    private PageStart[] _starts;
     private int _used;
     private object _owner = new();
     private bool _ownsList;
 
     public ItemPages()
     {
-        _pages = [new Page(_owner)];
+        (_pages, _starts) = ([new Page(_owner)], [new PageStart([])]);
         (_used, _ownsList) = (1, true);
     }
 
     private ItemPages(ItemPages other) =>
-        (_pages, _used, Count, Bytes) = (other._pages, other._used, other.Count, other.Bytes);
+        (_pages, _starts, _used, Count, Bytes) = (other._pages, other._starts, other._used, other.Count, other.Bytes);
 
     /// <summary>The number of items.</summary>
     public int Count { get; private set; }
@@ -73,7 +75,7 @@ internal sealed class ItemPages : IItems
 
         at = ~PlaceOf(number, key);
         if (_pages[number].Count == PageItems)
-            Split(ref number, ref at);
+            Split(key, ref number, ref at);
         Own(number).Insert(at, item, hash);
         Count++;
         Bytes += item.SizeBytes + ItemOverhead;
@@ -112,7 +114,7 @@ internal sealed class ItemPages : IItems
         var number = PageOf(key);
         var at = PlaceOf(number, key);
         var (keys, bytes) = (at < 0 ? ~at : (long)at, 0L);
-        foreach (var item in _pages[number].Items.AsSpan(0, (int)keys))
+        foreach (var item in _pages[number].Items[..(int)keys])
             bytes += item.DataBytes;
         foreach (var page in _pages.AsSpan(0, number))
             (keys, bytes) = (keys + page.Count, bytes + page.DataBytes);
@@ -130,17 +132,17 @@ internal sealed class ItemPages : IItems
         }
     }
 
-    /// <summary>Finds the page of a key: the last one whose first key is not after it.</summary>
+    /// <summary>Finds the page of a key: the last one that begins at the key or before it.</summary>
     private int PageOf(ReadOnlySpan<byte> key)
     {
-        var (low, high) = (1, _used);
+        var (low, high, prefix) = (1, _used, PageStart.PrefixOf(key));
         while (low < high)
         {
             var middle = (low + high) >>> 1;
-            if (_pages[middle].Items[0].Key.SequenceCompareTo(key) <= 0)
-                low = middle + 1;
-            else
+            if (_starts[middle].IsAfter(key, prefix))
                 high = middle;
+            else
+                low = middle + 1;
         }
 
         return low - 1;
@@ -181,20 +183,23 @@ internal sealed class ItemPages : IItems
     {
         if (_ownsList && _used + room <= _pages.Length)
             return;
-        var list = new Page[room == 0 ? _pages.Length : Math.Max(_pages.Length, (_used + room) * 3 / 2)];
-        Array.Copy(_pages, list, _used);
-        (_pages, _ownsList) = (list, true);
+        var length = room == 0 ? _pages.Length : Math.Max(_pages.Length, (_used + room) * 3 / 2);
+        var (pages, starts) = (new Page[length], new PageStart[length]);
+        Array.Copy(_pages, pages, _used);
+        Array.Copy(_starts, starts, _used);
+        (_pages, _starts, _ownsList) = (pages, starts, true);
     }
 
-    /// <summary>Splits a full page. If keys arrive in order, this keeps the earlier pages full.</summary>
-    private void Split(ref int number, ref int at)
+    /// <summary>Splits a full page for a new key. If keys arrive in order, this keeps the earlier pages full.</summary>
+    private void Split(ReadOnlySpan<byte> key, ref int number, ref int at)
     {
         var keep = at == PageItems && number == _used - 1 ? PageItems : PageItems / 2;
         var next = new Page(_owner);
         Own(number).MoveFrom(keep, next);
         OwnList(room: 1);
         Array.Copy(_pages, number + 1, _pages, number + 2, _used - number - 1);
-        _pages[number + 1] = next;
+        Array.Copy(_starts, number + 1, _starts, number + 2, _used - number - 1);
+        (_pages[number + 1], _starts[number + 1]) = (next, new PageStart(at == keep ? key : next.Items[0].Key));
         _used++;
         if (at >= keep)
             (number, at) = (number + 1, at - keep);
@@ -211,21 +216,30 @@ internal sealed class ItemPages : IItems
         Own(number).Append(next);
         _used--;
         Array.Copy(_pages, number + 2, _pages, number + 1, _used - number - 1);
-        _pages[_used] = null!;
+        Array.Copy(_starts, number + 2, _starts, number + 1, _used - number - 1);
+        (_pages[_used], _starts[_used]) = (null!, default);
+    }
+
+    /// <summary>An array within a page. One of its own would cost one more miss of the processor's cache.</summary>
+    [InlineArray(PageItems)]
+    private struct Slots<T>
+    {
+        private T _first;
     }
 
     /// <param name="owner">The only owner that may write to the page.</param>
     private sealed class Page(object owner)
     {
         // The hashes of the keys. A search reads them, and not the keys, which are all over the memory.
-        private readonly uint[] _hashes = new uint[PageItems];
+        private Slots<uint> _hashes;
+        private Slots<StoredItem> _items;
 
         public Page(object owner, Page other)
             : this(owner) => Append(other);
 
         public object Owner => owner;
 
-        public StoredItem[] Items { get; } = new StoredItem[PageItems];
+        public ReadOnlySpan<StoredItem> Items => _items[..Count];
 
         public int Count { get; private set; }
 
@@ -237,55 +251,59 @@ internal sealed class ItemPages : IItems
         {
             for (var at = 0; ; at++)
             {
-                var next = _hashes.AsSpan(at, Count - at).IndexOf(hash);
+                var next = _hashes[at..Count].IndexOf(hash);
                 if (next < 0)
                     return -1;
                 at += next;
-                if (Items[at].Key.SequenceEqual(key))
+                if (_items[at].Key.SequenceEqual(key))
                     return at;
             }
         }
 
         public void Insert(int at, StoredItem item, uint hash)
         {
-            Array.Copy(Items, at, Items, at + 1, Count - at);
-            Array.Copy(_hashes, at, _hashes, at + 1, Count - at);
-            (Items[at], _hashes[at]) = (item, hash);
+            CopyTo(this, from: at, to: at + 1);
+            (_items[at], _hashes[at]) = (item, hash);
             Count++;
             DataBytes += item.DataBytes;
         }
 
         public void Replace(int at, StoredItem item)
         {
-            DataBytes += item.DataBytes - Items[at].DataBytes;
-            Items[at] = item;
+            DataBytes += item.DataBytes - _items[at].DataBytes;
+            _items[at] = item;
         }
 
         public void RemoveAt(int at)
         {
-            DataBytes -= Items[at].DataBytes;
-            Array.Copy(Items, at + 1, Items, at, --Count - at);
-            Array.Copy(_hashes, at + 1, _hashes, at, Count - at);
-            Items[Count] = null!;
+            DataBytes -= _items[at].DataBytes;
+            CopyTo(this, from: at + 1, to: at);
+            _items[--Count] = null!;
         }
 
         public void Append(Page other)
         {
-            Array.Copy(other.Items, 0, Items, Count, other.Count);
-            Array.Copy(other._hashes, 0, _hashes, Count, other.Count);
+            other.CopyTo(this, from: 0, to: Count);
             Count += other.Count;
             DataBytes += other.DataBytes;
         }
 
         public void MoveFrom(int at, Page target)
         {
-            Array.Copy(Items, at, target.Items, 0, Count - at);
-            Array.Copy(_hashes, at, target._hashes, 0, Count - at);
+            CopyTo(target, from: at, to: 0);
             target.Count = Count - at;
-            target.DataBytes = target.Items.Take(target.Count).Sum(item => (long)item.DataBytes);
+            foreach (var item in target.Items)
+                target.DataBytes += item.DataBytes;
             DataBytes -= target.DataBytes;
-            Array.Clear(Items, at, Count - at);
+            _items[at..Count].Clear();
             Count = at;
+        }
+
+        /// <summary>Copies the items from an index to the end, with their hashes.</summary>
+        private void CopyTo(Page target, int from, int to)
+        {
+            _items[from..Count].CopyTo(target._items[to..]);
+            _hashes[from..Count].CopyTo(target._hashes[to..]);
         }
     }
 }

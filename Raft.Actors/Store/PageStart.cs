@@ -1,0 +1,30 @@
+using System.Buffers.Binary;
+
+namespace Raft.Actors.Store;
+
+/// <summary>
+/// The lowest key that belongs to a page of <see cref="ItemPages"/>, whether it exists or not. It has the beginning of
+/// that key within itself, because a search spends most of its time on memory that is not in the processor's cache.
+/// </summary>
+internal readonly struct PageStart(ReadOnlySpan<byte> key)
+{
+    private const int PrefixBytes = 16;
+
+    private readonly UInt128 _prefix = PrefixOf(key);
+    private readonly byte[] _key = key.ToArray();
+
+    /// <summary>The beginning of a key as a number. Keys with different numbers are in the order of these.</summary>
+    public static UInt128 PrefixOf(ReadOnlySpan<byte> key)
+    {
+        Span<byte> padded = stackalloc byte[PrefixBytes];
+        padded.Clear();
+        key[..Math.Min(key.Length, PrefixBytes)].CopyTo(padded);
+        return BinaryPrimitives.ReadUInt128BigEndian(padded);
+    }
+
+    /// <summary>Whether the page begins after a key.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="prefix">Its <see cref="PrefixOf"/>.</param>
+    public bool IsAfter(ReadOnlySpan<byte> key, UInt128 prefix) =>
+        _prefix == prefix ? _key.AsSpan().SequenceCompareTo(key) > 0 : _prefix > prefix;
+}
