@@ -28,9 +28,11 @@ public static class Embedded
         using var system = ActorSystem.Create("shop", hocon);
         var group = RaftGroups.Get(system).Start("bank", () => new Bank(system));
         var bank = new TypedClient<Deposit, BalanceOf, Balance>(group);
-        await bank.Execute(new Deposit("ana", 4), TimeSpan.FromSeconds(30));
+        var written = await bank.Execute(new Deposit("ana", 4), TimeSpan.FromSeconds(30));
         var read = await bank.Read(new BalanceOf("ana"), ReadConsistency.Linearizable, TimeSpan.FromSeconds(30));
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        return read.Value!.Amount;
+        return written.IsCommitted && read.IsAnswered
+            ? read.Value!.Amount
+            : throw new InvalidOperationException($"The deposit: {written}. The balance: {read}");
     }
 }
