@@ -64,6 +64,27 @@ public sealed class SnapshotSpecs : NodeSpecs
         Assert.Equal(before, node.Content());
     }
 
+    /// <summary>A commit needs no write, so two snapshots can have the same position in the journal.</summary>
+    [Fact]
+    public void The_older_snapshot_stays_if_the_next_one_overwrites_the_latest()
+    {
+        using var single = StartNode();
+        var large = SingleNode.Entry(1, 1, "large", new string('a', 300_000));
+        var (node, disk) = (single.Node, single.World.Disk);
+        TakeAfter(SingleNode.Append(1, 0, 0, commit: 1, large));
+        var both = TakeAfter(SingleNode.Append(1, 1, 1, commit: 2, SingleNode.Entry(2, 1), SingleNode.Entry(3, 1)));
+
+        Assert.Equal(both, TakeAfter(SingleNode.Append(1, 3, 1, commit: 3)));
+        Assert.Equal((2, 3), (both.Count, single.Status.SnapshotIndex));
+
+        List<long> TakeAfter(AppendEntries append)
+        {
+            single.Receive(2, append);
+            Assert.IsType<CommandAnswer.Committed>(node.Ask(TakeSnapshot.Instance));
+            return [.. disk.SnapshotSequenceNrs(node.PersistenceId)];
+        }
+    }
+
     [Fact]
     public void A_node_that_has_a_long_log_to_apply_takes_no_snapshot_in_the_middle_of_it()
     {

@@ -59,6 +59,18 @@ public sealed class TransferSpecs
         Assert.Equal(deadline, voter.Wake.At);
     }
 
+    /// <summary>No leader has given up its office for this election.</summary>
+    [Fact]
+    public void A_voter_that_refuses_an_election_ordered_by_an_operator_keeps_its_election_timeout()
+    {
+        var request = new RequestVote(2, 1, 1, false, true) { IsOrdered = true };
+
+        var voter = Done(Follower(term: 1, log: [1, 1]).Receive(Other, request, Start));
+
+        Assert.Equal(2, voter.Replica.Ledger.Term);
+        Assert.True(voter.Wake.At >= Start + voter.Replica.Settings.ElectionTimeoutMin);
+    }
+
     /// <summary>A node that has just restarted is slow at first.</summary>
     [Fact]
     public void The_voter_that_answers_for_the_longest_time_gets_the_leadership()

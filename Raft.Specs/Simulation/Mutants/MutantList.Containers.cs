@@ -194,6 +194,8 @@ internal static partial class MutantList
             "replica.HasNewerLog = true;", ""),
         new("waits an election timeout for a transferee that it refused", nameof(Role),
             "(turn.Role as Follower)?.OnTransfereeRefused(turn.Now);", "_ = turn;") { IsForSpecs = true },
+        new("campaigns soon after an election that an operator ordered", nameof(Role),
+            "request is { Transfer: true, IsOrdered: false }", "request.Transfer") { IsForSpecs = true },
         new("a late request of a transferee starts an election against a leader", nameof(Follower),
             "Replica.Leader is null && now + Settings", "now + Settings") { IsForSpecs = true },
         new("a recovered node of priority 0 starts no election", nameof(GroupBootstrap),
