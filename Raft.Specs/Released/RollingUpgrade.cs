@@ -42,7 +42,6 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
                 await cluster.Return(node, isReleased);
                 await cluster.Nodes.Until(
                     $"node-{node} is ready", () => clients.IsReady(cluster.Nodes.AddressOf(node)));
-                say($"{clients.Phase}: the longest request took {clients.TakeLongest().TotalMilliseconds:F0} ms");
                 Assert.Equal(first, await Repeat(cluster, node, session));
                 // Only a node of the present version knows all features. At the end there is none.
                 var asked = isReleased ? order[^1] : order[0];
@@ -50,6 +49,7 @@ internal sealed class RollingUpgrade(Release release, Action<string> say)
                 if (node == order[1])
                     await cluster.ChangeMembers(asked);
                 await cluster.AssertSameState();
+                say($"{clients.Phase}: the longest request took {clients.TakeLongest().TotalMilliseconds:F0} ms");
             }
         }
 
