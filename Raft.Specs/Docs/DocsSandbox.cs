@@ -120,9 +120,8 @@ internal sealed partial class DocsSandbox : IAsyncDisposable
     {
         _typing ??= StartTyping();
         var (printed, code) = await Run(command);
-        // On a busy machine a request may time out, and a reader would try again.
-        for (var tries = 1;
-            code is ExitCode.Unavailable or ExitCode.Unknown && command.ExitCode != code && tries < MostTries; tries++)
+        // On a busy machine a request may time out. Nothing was committed, so a reader would try again.
+        for (var tries = 1; code == ExitCode.Unavailable && command.ExitCode != code && tries < MostTries; tries++)
             (printed, code) = await Run(command);
         Assert.True(code == command.ExitCode,
             $"{command.At}: '{command.Text}' ended with {code}, not {command.ExitCode}:\n{printed}");
