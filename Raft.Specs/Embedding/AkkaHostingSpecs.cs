@@ -82,7 +82,7 @@ public sealed class AkkaHostingSpecs : IDisposable
         var remote = system.Settings.Config.GetConfig("akka.remote");
         Assert.Equal(4 << 20, remote.GetByteSize("dot-netty.tcp.maximum-frame-size"));
         Assert.Equal(
-            TimeSpan.FromSeconds(3), remote.GetTimeSpan("transport-failure-detector.acceptable-heartbeat-pause"));
+            TimeSpan.FromSeconds(6), remote.GetTimeSpan("transport-failure-detector.acceptable-heartbeat-pause"));
         Assert.Equal(_port, ((ExtendedActorSystem)system).Provider.DefaultAddress.Port);
         var group = await host.Services.GetRequiredService<IRequiredActor<Bank>>().GetRaftGroup();
         Assert.Same(group, RaftGroups.Get(system).Find("bank"));

@@ -1,9 +1,13 @@
+using Akka.Configuration;
+using Akka.Remote;
+using Raft.Actors;
+
 namespace Raft.Specs.Embedding;
 
 /// <summary>Nodes in several actor systems find each other again, over Akka.Remote.</summary>
 public sealed class LoopbackSpecs
 {
-    // The detector's time is 4 s. The rest is for an election on a busy machine.
+    // The detector's time is 7 s. The rest is for an election on a busy machine.
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
 
     [Fact]
@@ -30,5 +34,23 @@ public sealed class LoopbackSpecs
         group.SilenceConnections();
 
         Assert.Equal("second", await group.Write(0, "second").WaitAsync(Soon));
+    }
+
+    /// <summary>An old node or client loses its answers if the connection to it is closed between two heartbeats.</summary>
+    [Fact]
+    public void A_peer_with_the_defaults_of_Akka_Remote_is_not_taken_for_silent()
+    {
+        const string detector = "akka.remote.transport-failure-detector";
+        var theirs = ConfigurationFactory.FromResource<RemoteSettings>("Akka.Remote.Configuration.Remote.conf");
+        var late = theirs.GetTimeSpan($"{detector}.heartbeat-interval") * 1.5;
+        var now = 0L;
+        var ours = RaftSettings.DefaultConfig().GetConfig(detector);
+        var connection = new DeadlineFailureDetector(
+            ours.GetTimeSpan("acceptable-heartbeat-pause"), ours.GetTimeSpan("heartbeat-interval"), () => now);
+
+        connection.HeartBeat();
+        now += (long)late.TotalMilliseconds;
+
+        Assert.True(connection.IsAvailable);
     }
 }
