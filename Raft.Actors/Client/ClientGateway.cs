@@ -22,6 +22,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
     private readonly ClientCalls _calls;
     private readonly SharedMessages<int, ClientCall> _sent;
     private readonly bool[] _readsBatches;        // for each node: false until it shows that it can
+    private readonly HashSet<Address> _answered = [];   // the leader answers directly, also if it is not in the setup
 
     public ClientGateway(GatewaySetup setup)
     {
@@ -109,12 +110,11 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
                 submit.Number = _calls.Submit(submit.Request, submit, submit.Timeout, now, submit.TraceParent);
                 break;
             case ClientReturn answer:
-                if (answer.ReadsBatches)
-                    RecordReadsBatches();
+                RecordSender(answer.ReadsBatches);
                 _calls.Receive(answer, now);
                 break;
             case ReturnBatch batch:
-                RecordReadsBatches();
+                RecordSender(readsBatches: true);
                 foreach (var answer in batch.Returns)
                     _calls.Receive(answer, now);
                 break;
@@ -153,6 +153,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
 
     private void ConnectionLost(Address address, TimeSpan now)
     {
+        if (_answered.Remove(address))
+            _calls.SuspectLeader(now);
         for (var node = 0; node < _setup.Nodes.Count; node++)
         {
             if (!_setup.Nodes[node].Path.Address.Equals(address))
@@ -162,11 +164,13 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
         }
     }
 
-    /// <summary>The sender of an answer can read several calls in a message.</summary>
-    private void RecordReadsBatches()
+    /// <summary>Remembers the node that sent an answer, and whether it can read several calls in a message.</summary>
+    private void RecordSender(bool readsBatches)
     {
-        for (var node = 0; node < _readsBatches.Length; node++)
-            _readsBatches[node] |= _setup.Nodes[node].Path.Address.Equals(Sender.Path.Address);
+        var address = Sender.Path.Address;
+        _answered.Add(address);
+        for (var node = 0; readsBatches && node < _readsBatches.Length; node++)
+            _readsBatches[node] |= _setup.Nodes[node].Path.Address.Equals(address);
     }
 
     private sealed record Tick

@@ -12,6 +12,9 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
     /// <summary>The most open requests. Above this limit the answer is Busy.</summary>
     public const int MaxCalls = 16_384;
 
+    // While the nodes may forward requests to a leader that is gone, an answer is overdue this many times sooner.
+    private const int Hurry = 8;
+
     // A node refuses a request when its time is over, and the answer arrives a little later.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
 
@@ -29,6 +32,7 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
     private readonly List<PendingCall> _dueNow = [];
     private readonly SessionNumbers _session = new(settings.SequenceBase);
     private TimeSpan _wakeAt = Never;
+    private TimeSpan _hurryUntil;
     private int _node;
 
     // The number of leaders that the local node has had. If it has none, it keeps a request for the next one.
@@ -145,6 +149,19 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
     }
 
     /// <summary>
+    /// The connection to a node that has answered broke, so the leader may be gone. What the other nodes forward to it
+    /// is lost until they notice. So for a while requests are sent again much sooner.
+    /// </summary>
+    public void SuspectLeader(TimeSpan now)
+    {
+        if (settings.ReportsLeaderChanges)
+            return;
+        _hurryUntil = now + settings.Overdue;
+        foreach (var call in _inOrder.Where(call => call.Unanswered > 0))
+            AwaitAnswer(call, now);
+    }
+
+    /// <summary>
     /// Handles all requests that are due. Call it at the time that <see cref="IClientEffects.WakeAt"/> got.
     /// </summary>
     public void Tick(TimeSpan now)
@@ -210,11 +227,10 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
         if (call.Request is ClientCommand command)
             call.Request = _session.Number(command);
         call.Sent(_node, _hasLeader ? _leaders : _leaders + 1);
-        var again = now + settings.Overdue;
-        WakeFor(call, call.MayBeSent && again < call.Until ? again : call.Until + Grace);
+        AwaitAnswer(call, now);
 
         // A node without a leader refuses the request before the next try, so it never has several copies of it.
-        var waitMs = Math.Min((call.Until - now).TotalMilliseconds, settings.Overdue.TotalMilliseconds / 2);
+        var waitMs = Math.Min((call.Until - now).TotalMilliseconds, OverdueAt(now).TotalMilliseconds / 2);
         effects.Send(
             _node,
             new ClientCall(call.Number, call.Request, (int)waitMs)
@@ -223,6 +239,14 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
                 Version = CallerVersion.Present,
             });
     }
+
+    private void AwaitAnswer(PendingCall call, TimeSpan now)
+    {
+        var again = now + OverdueAt(now);
+        WakeFor(call, call.MayBeSent && again < call.Until ? again : call.Until + Grace);
+    }
+
+    private TimeSpan OverdueAt(TimeSpan now) => now < _hurryUntil ? settings.Overdue / Hurry : settings.Overdue;
 
     /// <summary>Sends the request again with the same number, if there is time left.</summary>
     private void TryAgain(PendingCall call, ClientAnswer answer, TimeSpan now)

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Remote;
 using Akka.TestKit.Xunit2;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
@@ -74,6 +75,30 @@ public sealed class GatewaySpecs : TestKit
         LastSender.Tell(new ClientReturn(early.Call, new CommandAnswer.Committed(9, 1, default)));
         Answer<ClientCommand>(new CommandAnswer.Committed(10, 1, default));
         Assert.Equal(10, Assert.IsType<CommandAnswer.Committed>(await third).Index);
+    }
+
+    /// <summary>A node may keep a request for half of the time after which the client sends it again.</summary>
+    [Fact]
+    public async Task The_client_hurries_after_it_lost_a_node_that_has_answered_and_not_after_another()
+    {
+        var client = ClientOf(Sys, TestActor, () => TimeSpan.Zero);
+        var (answering, other) = (TestActor.Path.Address, new Address("akka.tcp", "other", "127.0.0.1", 9));
+        var usual = await TimeoutOfARequest();
+
+        Sys.EventStream.Publish(new DisassociatedEvent(answering, other, inbound: false));
+        Assert.Equal(usual, await TimeoutOfARequest());
+
+        Sys.EventStream.Publish(new DisassociatedEvent(other, answering, inbound: true));
+        Assert.Equal(usual / 8, await TimeoutOfARequest());
+
+        async Task<int> TimeoutOfARequest()
+        {
+            var read = client.Barrier(Hour);
+            var call = ExpectMsg<ClientCall>();
+            LastSender.Tell(new ClientReturn(call.Call, new ReadAnswer.Value(default, 1)), TestActor);
+            await read;
+            return call.TimeoutMs;
+        }
     }
 
     [Fact]

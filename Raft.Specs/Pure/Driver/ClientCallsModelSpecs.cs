@@ -145,6 +145,8 @@ public sealed class ClientCallsModelSpecs
                 _calls.LeaderChanged(Group.HasLeader, _now);
             if (Chance(0.2))
                 _calls.ConnectionLost(0, _now);
+            if (Chance(0.2))
+                _calls.SuspectLeader(_now);
             if (_now < Minute)
                 After(Ms(2000), ChangeFault);
         }

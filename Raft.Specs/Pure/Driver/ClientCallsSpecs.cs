@@ -154,6 +154,40 @@ public sealed class ClientCallsSpecs
         Assert.Null(write.Answer);
     }
 
+    /// <summary>The node forwards the first request, and also the second, to a leader that is gone.</summary>
+    [Fact]
+    public void For_a_while_after_the_leader_is_gone_requests_are_sent_again_sooner()
+    {
+        var client = new ClientCallsFixture().WithSession();
+        client.Submit(Write);
+        client.Calls.SuspectLeader(client.Now);
+        client.Run(0.3);
+        Assert.Equal(2, client.Sent.Count);
+        client.Answer(Committed);
+
+        client.Submit(Write);
+        client.Run(0.3);
+        Assert.Equal(4, client.Sent.Count);
+        client.Answer(Committed);
+
+        client.Run(1.5);
+        client.Submit(Write);
+        client.Run(1.9);
+        Assert.Equal(5, client.Sent.Count);
+    }
+
+    [Fact]
+    public void A_client_whose_node_reports_the_leader_does_not_guess()
+    {
+        var client = new ClientCallsFixture(reportsLeaders: true);
+        client.Submit(Read);
+
+        client.Calls.SuspectLeader(client.Now);
+        client.Run(1.9);
+
+        Assert.Single(client.Sent);
+    }
+
     [Fact]
     public void A_membership_change_of_unknown_outcome_is_not_sent_twice()
     {
