@@ -29,6 +29,8 @@ jobs:
             verb: chaos --minutes 10 --nodes 5 --seed ${{ github.run_number }} --history history.jsonl
           - name: fuzz
             verb: fuzz --requests 100000 --seed ${{ github.run_number }}
+          - name: upgrades
+            verb: measure released
           - name: Kubernetes
             verb: test ControlPlaneSpecs
             clients: true
@@ -37,6 +39,9 @@ jobs:
             clients: true
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          # The released versions are built from the history.
+          fetch-depth: 0
       - uses: actions/setup-dotnet@67a3573c9a986a3f9c594539f4ab511d57bb3ce9 # v4.3.1
         with:
           global-json-file: global.json

@@ -28,12 +28,7 @@ internal sealed class RestartClients : IAsyncDisposable
     private readonly ConcurrentDictionary<Uri, bool> _stopping = new();
     private readonly ConcurrentDictionary<string, string> _acknowledged = new();
     private readonly CancellationTokenSource _end = new();
-    private readonly Lock _gate = new();
     private readonly List<Task> _work;
-    private readonly List<string> _failures = [];
-    private (TimeSpan Longest, TimeSpan LongestInAll, string LongestAt) _seen = (default, default, "");
-    private long _requests;
-    private long _moved;
 
     /// <param name="nodes">The addresses of the nodes.</param>
     /// <param name="token">The token for the requests, if the nodes need one.</param>
@@ -48,39 +43,14 @@ internal sealed class RestartClients : IAsyncDisposable
         _work = [.. Enumerable.Range(1, Count).Select(Work)];
     }
 
-    /// <summary>What happens now, for the failures.</summary>
-    public string Phase { get; set; } = "";
+    /// <summary>What the clients saw.</summary>
+    public RequestTally Seen { get; } = new();
 
     /// <summary>How much longer each client pauses between two requests now.</summary>
     public TimeSpan Rest { get; set; }
 
-    /// <summary>The number of requests so far.</summary>
-    public long Requests => Interlocked.Read(ref _requests);
-
     /// <summary>The last acknowledged value of each key.</summary>
     public IReadOnlyDictionary<string, string> Acknowledged => _acknowledged;
-
-    /// <summary>Forgets all requests until now.</summary>
-    public void Reset()
-    {
-        lock (_gate)
-        {
-            _seen = (default, default, "");
-            _failures.Clear();
-            (_requests, _moved) = (0, 0);
-        }
-    }
-
-    /// <summary>The longest time of a request since the last call.</summary>
-    public TimeSpan TakeLongest()
-    {
-        lock (_gate)
-        {
-            var longest = _seen.Longest;
-            _seen.Longest = default;
-            return longest;
-        }
-    }
 
     /// <summary>Waits until a node that restarts is ready, and uses it again.</summary>
     public async Task<bool> IsReady(Uri node)
@@ -98,18 +68,16 @@ internal sealed class RestartClients : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the clients. Returns what they saw.</summary>
-    /// <param name="restarts">The number of restarted processes.</param>
-    public async Task<RestartResult> Stop(int restarts)
+    /// <summary>Ends the clients.</summary>
+    public async Task Stop()
     {
         await _end.CancelAsync();
         await Task.WhenAll(_work);
-        return new RestartResult(restarts, _requests, _moved, [.. _failures], _seen.LongestInAll, _seen.LongestAt);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await Stop(0);
+        await Stop();
         _http.Dispose();
         _end.Dispose();
     }
@@ -137,17 +105,7 @@ internal sealed class RestartClients : IAsyncDisposable
 
         if (problem is null && value is not null)
             _acknowledged[key] = value;
-        var took = clock.Elapsed;
-        lock (_gate)
-        {
-            _requests++;
-            if (problem is not null)
-                _failures.Add($"{Phase}: {problem}");
-            if (took > _seen.Longest)
-                _seen.Longest = took;
-            if (took > _seen.LongestInAll)
-                (_seen.LongestInAll, _seen.LongestAt) = (took, Phase);
-        }
+        Seen.Add(clock.Elapsed, problem);
     }
 
     /// <summary>Sends one request, to the next node too if a node accepts no connection.</summary>
@@ -170,7 +128,7 @@ internal sealed class RestartClients : IAsyncDisposable
             catch (HttpRequestException closed) when (closed.HttpRequestError == HttpRequestError.ConnectionError)
             {
                 _stopping[node] = true;
-                Interlocked.Increment(ref _moved);
+                Seen.AddMove();
             }
             catch (Exception broken)
                 when (broken is HttpRequestException or SocketException or OperationCanceledException)
@@ -185,23 +143,4 @@ internal sealed class RestartClients : IAsyncDisposable
     private static HttpRequestMessage Request(Uri key, string? value) => value is null
         ? new HttpRequestMessage(HttpMethod.Get, key)
         : new HttpRequestMessage(HttpMethod.Put, key) { Content = new ByteArrayContent(Encoding.UTF8.GetBytes(value)) };
-}
-
-/// <summary>What clients saw while nodes restarted.</summary>
-/// <param name="Restarts">The number of restarted processes.</param>
-/// <param name="Requests">The number of requests.</param>
-/// <param name="Moved">How often a client used another node because one accepted no connection.</param>
-/// <param name="Failures">The failed requests.</param>
-/// <param name="LongestPause">The longest time of a request.</param>
-/// <param name="LongestAt">The restart during which it was.</param>
-internal sealed record RestartResult(
-    int Restarts, long Requests, long Moved, IReadOnlyList<string> Failures, TimeSpan LongestPause, string LongestAt)
-{
-    /// <summary>The longest time that a request may take.</summary>
-    public static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(300);
-
-    public override string ToString() =>
-        $"{Restarts} restarts, {Requests:N0} requests, {Moved:N0} times to another node, {Failures.Count} failed, the "
-        + $"longest took {LongestPause.TotalMilliseconds:F0} ms ({LongestAt})"
-        + string.Concat(Failures.GroupBy(failure => failure).Take(20).Select(same => $"\n{same.Count()} × {same.Key}"));
 }

@@ -32,7 +32,7 @@ internal sealed class RollingRestart(int rounds, Action<string> say)
         await cluster.Leader();
         await using var clients = new RestartClients([.. Enumerable.Range(1, Nodes).Select(cluster.AddressOf)]);
         await Task.Delay(WarmUp, stop);
-        clients.Reset();
+        clients.Seen.Reset();
         for (var round = 1; round <= rounds; round++)
         {
             for (var node = 1; node <= Nodes; node++)
@@ -42,22 +42,23 @@ internal sealed class RollingRestart(int rounds, Action<string> say)
             }
         }
 
-        return await clients.Stop(rounds * Nodes);
+        await clients.Stop();
+        return clients.Seen.Result(rounds * Nodes);
     }
 
     private async Task Restart(ProcessCluster cluster, RestartClients clients, int round, int node)
     {
         var led = (await cluster.Status(node))?.Role == "leader";
-        clients.Phase = $"round {round}, node-{node}{(led ? ", the leader" : "")}";
+        clients.Seen.Phase = $"round {round}, node-{node}{(led ? ", the leader" : "")}";
         var clock = Stopwatch.StartNew();
         cluster[node].Signal("TERM");
         await cluster[node].Exit(TimeSpan.FromSeconds(30));
         var (ended, output) = (clock.Elapsed, cluster[node].Output);
         cluster.Start(node);
         await cluster.Until($"node-{node} is ready", () => clients.IsReady(cluster.AddressOf(node)));
-        say($"{clients.Phase}: it ended in {ended.TotalSeconds:F1} s and was ready after "
+        say($"{clients.Seen.Phase}: it ended in {ended.TotalSeconds:F1} s and was ready after "
             + $"{clock.Elapsed.TotalSeconds:F1} s, the longest request took "
-            + $"{clients.TakeLongest().TotalMilliseconds:F0} ms"
+            + $"{clients.Seen.TakeLongest().TotalMilliseconds:F0} ms"
             + (led && !output.Contains("transferred leadership") ? $"\n{output}" : ""));
     }
 }

@@ -36,7 +36,7 @@ public sealed class LoopbackSpecs
         Assert.Equal("second", await group.Write(0, "second").WaitAsync(Soon));
     }
 
-    /// <summary>An old node or client loses its answers if the connection to it is closed between two heartbeats.</summary>
+    /// <summary>An old client loses answers if the connection to it is closed between two heartbeats.</summary>
     [Fact]
     public void A_peer_with_the_defaults_of_Akka_Remote_is_not_taken_for_silent()
     {

@@ -32,7 +32,7 @@ public sealed class HostLeaseSpecs
 
     private static ActorSystem System(ProcessCluster cluster)
     {
-        var nodes = Enumerable.Range(1, cluster.Size).Select(n => $"\"akka.tcp://raft@{cluster.PeerAddressOf(n)}\"");
+        var nodes = Enumerable.Range(1, cluster.Size).Select(n => $"\"{cluster.RemoteAddressOf(n)}\"");
         return ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }

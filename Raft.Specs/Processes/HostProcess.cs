@@ -12,12 +12,13 @@ internal sealed class HostProcess : IAsyncDisposable
     private readonly StringBuilder _output = new();
     private readonly StringBuilder _error = new();
     private readonly Process _process;
+    private Action<string>? _follower;
 
     private HostProcess(Process process)
     {
         _process = process;
-        process.OutputDataReceived += (_, line) => Keep(_output, line.Data);
-        process.ErrorDataReceived += (_, line) => Keep(_error, line.Data);
+        process.OutputDataReceived += (_, line) => Keep(_output, line.Data, isFollowed: true);
+        process.ErrorDataReceived += (_, line) => Keep(_error, line.Data, isFollowed: false);
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
     }
@@ -116,6 +117,16 @@ internal sealed class HostProcess : IAsyncDisposable
         }
     }
 
+    /// <summary>Passes on each line of its output: those until now, and the later ones.</summary>
+    public void Follow(Action<string> follower)
+    {
+        lock (_output)
+        {
+            Array.ForEach(Output.Split('\n', StringSplitOptions.RemoveEmptyEntries), follower);
+            _follower = follower;
+        }
+    }
+
     /// <summary><c>kill -9</c>: the process runs no more code.</summary>
     public async Task Kill()
     {
@@ -198,11 +209,15 @@ internal sealed class HostProcess : IAsyncDisposable
         return (Convert.ToUInt64(ignored["SigIgn:".Length..].Trim(), 16) & interrupt) != 0;
     }
 
-    private static void Keep(StringBuilder text, string? line)
+    private void Keep(StringBuilder text, string? line, bool isFollowed)
     {
         if (line is null)
             return;
         lock (text)
+        {
             text.Append(line).Append('\n');
+            if (isFollowed)
+                _follower?.Invoke(line);
+        }
     }
 }

@@ -98,7 +98,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
             File.WriteAllText(cluster.ConfigOf(n), $"""
                 include "{Hocon("common.conf")}"
                 include "{Hocon("cluster.conf")}"
-                akka.cluster.seed-nodes = ["akka.tcp://raft@{cluster.PeerAddressOf(1)}"]
+                akka.cluster.seed-nodes = ["{cluster.RemoteAddressOf(1)}"]
                 raft.node = node-{n}
                 raft.members.node-{n} = "{cluster.PeerAddressOf(n)}"
                 raft.host.http.port = {cluster._httpPorts[n - 1]}
@@ -132,6 +132,9 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     /// <summary>The address of a node for its peers.</summary>
     public string PeerAddressOf(int node) => $"127.0.0.1:{_peerPorts[node - 1]}";
+
+    /// <summary>The address of a node's actor system.</summary>
+    public string RemoteAddressOf(int node) => $"akka.tcp://raft@{PeerAddressOf(node)}";
 
     /// <summary>The addresses of the nodes for <c>--nodes</c>.</summary>
     public string Nodes => string.Join(',', Enumerable.Range(1, Size).Select(AddressOf));

@@ -11,14 +11,16 @@ internal sealed class MixedCluster : IAsyncDisposable
 
     private readonly string _released;
 
-    private MixedCluster(string released, string elections)
+    private MixedCluster(string released, UpgradePace pace)
     {
         _released = released;
         Nodes.Show(Token);
+        foreach (var (name, value) in pace.Variables)
+            Nodes.Variables[name] = value;
         File.WriteAllText(Path.Combine(Nodes.Folder, "members.conf"), $$"""
             raft.members { {{string.Join(", ", Members.Select(n => $"node-{n} = \"{Nodes.PeerAddressOf(n)}\""))}} }
             raft.host.http.tokens.admin = ["{{Token}}"]
-            {{elections}}
+            {{pace.Elections}}
             """);
     }
 
@@ -27,11 +29,9 @@ internal sealed class MixedCluster : IAsyncDisposable
     public ProcessCluster Nodes { get; } = ProcessCluster.Prepare(3);
 
     /// <summary>Starts three nodes of the released version.</summary>
-    /// <param name="release">The version.</param>
-    /// <param name="elections">Their settings for elections, by default those for a busy machine.</param>
-    public static async Task<MixedCluster> Start(Release release, string elections = ProcessCluster.PatientElections)
+    public static async Task<MixedCluster> Start(Release release, UpgradePace pace)
     {
-        var cluster = new MixedCluster(await release.Program(), elections);
+        var cluster = new MixedCluster(await release.Program(), pace);
         foreach (var node in Members)
             cluster.Run(node, isReleased: true);
         await cluster.Nodes.Leader();
@@ -50,15 +50,6 @@ internal sealed class MixedCluster : IAsyncDisposable
     {
         Run(node, isReleased);
         await Nodes.Leader();
-    }
-
-    /// <summary>Adds a learner, and removes it. No process has its address.</summary>
-    /// <param name="asked">The node that gets the requests.</param>
-    public async Task ChangeMembers(int asked)
-    {
-        const string learner = """{"node":"node-4","address":"127.0.0.1:9","role":"learner"}""";
-        Assert.Equal(200, (await Nodes.Send(asked, HttpMethod.Post, "/v1/members", learner)).Status);
-        Assert.Equal(200, (await Nodes.Send(asked, HttpMethod.Delete, "/v1/members/node-4")).Status);
     }
 
     /// <summary>All nodes have the same hash at an index that all of them have applied.</summary>

@@ -64,12 +64,12 @@ internal sealed record Release(string Commit, int Level)
         var host = await Program();
         var folder = Path.GetDirectoryName(host)!;
         var program = Path.Combine(folder, $"{nameof(ContainerNode)}.dll");
-        var source = System.IO.File.ReadAllText(
-            Path.Combine(Repository.Root, "Raft.Specs", "Released", $"{nameof(ContainerNode)}.cs"));
+        var sources = ((string[])[nameof(ContainerNode), nameof(ContainerLoad)]).Select(name =>
+            System.IO.File.ReadAllText(Path.Combine(Repository.Root, "Raft.Specs", "Released", $"{name}.cs")));
         var start = $"return await Raft.Specs.Released.{nameof(ContainerNode)}.Run(args[0]);";
         using (var file = System.IO.File.Create(program + ".new"))
         {
-            var made = Compiler.CompileProgram(nameof(ContainerNode), folder, source, start).Emit(file);
+            var made = Compiler.CompileProgram(nameof(ContainerNode), folder, [.. sources, start]).Emit(file);
             Assert.True(made.Success, string.Join('\n', made.Diagnostics));
         }
 

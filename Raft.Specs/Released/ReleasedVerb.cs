@@ -27,17 +27,22 @@ internal static class ReleasedVerb
 
         var isGood = true;
         foreach (var release in Release.All.Where(release => commits.Length == 0 || commits.Contains(release.Commit)))
-            isGood = await ShowUpgrade(release) & await ShowRates(release) & isGood;
+        {
+            isGood &= await ShowUpgrade("Raft.Host", HostUpgrade.Start(release, UpgradePace.Alone));
+            isGood &= await ShowUpgrade("programs", ContainerUpgrade.Start(release, UpgradePace.Alone));
+            isGood &= await ShowRates(release);
+        }
+
         return isGood ? 0 : 1;
     }
 
-    private static async Task<bool> ShowUpgrade(Release release)
+    private static async Task<bool> ShowUpgrade(string name, Task<IUpgradeCluster> start)
     {
-        var seen = await new RollingUpgrade(release, Terminal.Out.WriteLine)
-            .Run(ProcessCluster.UsualElections, isLeaderLast: true);
+        await using var cluster = await start;
+        var seen = await RollingUpgrade.Run(cluster, isLeaderLast: true, Terminal.Out.WriteLine);
         var isGood = seen.Failures.Count == 0 && seen.LongestPause <= MaxPause;
         Terminal.Out.WriteLine(
-            $"upgrade from {release.Commit} and back: {seen}; at most {MaxPause.TotalSeconds} s is well",
+            $"{name} from {cluster.Release.Commit} and back: {seen}; at most {MaxPause.TotalSeconds} s is well",
             isGood ? Style.Plain : new Style(Color.Red));
         return isGood;
     }

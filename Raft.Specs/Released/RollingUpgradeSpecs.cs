@@ -1,24 +1,24 @@
-using Raft.Specs.Processes;
 using Xunit.Abstractions;
 
 namespace Raft.Specs.Released;
 
-/// <summary>Clusters whose nodes are upgraded from a released version and go back, while clients use them.</summary>
+/// <summary>
+/// Nodes of Raft.Host that are upgraded from a released version and go back, while clients use them. The leader goes
+/// first, so nodes of both versions vote. <c>./raft measure released</c> has the order of upgrade.md and more load, and
+/// checks how long the clients wait.
+/// </summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
 {
     public static TheoryData<string> Commits => Release.Commits;
 
-    /// <summary>
-    /// The leader goes first, so nodes of both versions vote. <c>./raft measure released</c> has the order of
-    /// upgrade.md and more load, and checks how long the clients wait.
-    /// </summary>
     [Theory]
     [MemberData(nameof(Commits))]
     public async Task No_acknowledged_write_is_lost_on_the_way_forward_and_back(string commit)
     {
-        var seen = await new RollingUpgrade(Release.Of(commit), output.WriteLine)
-            .Run(ProcessCluster.PatientElections, isLeaderLast: false, rest: TimeSpan.FromMilliseconds(250));
+        await using var cluster = await HostUpgrade.Start(Release.Of(commit), UpgradePace.Shared);
+
+        var seen = await RollingUpgrade.Run(cluster, isLeaderLast: false, output.WriteLine);
 
         Assert.True(seen.Failures.Count == 0, $"{seen}");
     }
@@ -27,7 +27,7 @@ public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
     [Fact]
     public async Task After_a_quota_the_first_version_gets_no_entries_and_no_leadership()
     {
-        await using var cluster = await MixedCluster.Start(Release.All[0]);
+        await using var cluster = await MixedCluster.Start(Release.All[0], UpgradePace.Shared);
         for (var node = 1; node <= 3; node++)
         {
             await cluster.Stop(node);

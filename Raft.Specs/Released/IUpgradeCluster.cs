@@ -1,0 +1,36 @@
+using Raft.Specs.Chaos;
+
+namespace Raft.Specs.Released;
+
+/// <summary>Three nodes, and clients that read and write all the time: see <see cref="RollingUpgrade"/>.</summary>
+internal interface IUpgradeCluster : IAsyncDisposable
+{
+    /// <summary>The released version with which the nodes began.</summary>
+    Release Release { get; }
+
+    /// <summary>All requests of the clients, and those of <see cref="UseFeatures"/>.</summary>
+    RequestTally Seen { get; }
+
+    /// <summary>The number of the leader.</summary>
+    Task<int> Leader();
+
+    /// <summary>Stops a node under full load, as upgrade.md says.</summary>
+    Task Stop(int node);
+
+    /// <summary>Starts a stopped node with a version, and waits until clients use it.</summary>
+    Task Return(int node, bool isReleased);
+
+    /// <summary>Uses each feature that the release has, and changes the members.</summary>
+    /// <param name="asked">The node that gets the requests.</param>
+    Task UseFeatures(int asked);
+
+    /// <summary>Tries each later feature. It must get a typed refusal.</summary>
+    /// <param name="asked">A node with the present version. Another node has the released one.</param>
+    Task TryLaterFeatures(int asked);
+
+    /// <summary>Waits until all nodes have the same hash.</summary>
+    Task AssertSameState();
+
+    /// <summary>Ends the clients, and checks that each node has all acknowledged writes.</summary>
+    Task AssertNothingIsLost();
+}
