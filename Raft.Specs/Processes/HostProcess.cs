@@ -26,8 +26,11 @@ internal sealed class HostProcess : IAsyncDisposable
     public static HostProcess Start(params string[] arguments) => StartWith([], arguments);
 
     /// <summary>Starts a verb of the program of the specs instead.</summary>
-    public static HostProcess StartSpecs(params string[] arguments) =>
-        StartProgram(["dotnet", typeof(HostProcess).Assembly.Location], [], arguments);
+    public static HostProcess StartSpecs(params string[] arguments) => StartSpecs([], arguments);
+
+    /// <summary>The same with more environment variables.</summary>
+    public static HostProcess StartSpecs(Dictionary<string, string> variables, params string[] arguments) =>
+        StartProgram(["dotnet", typeof(HostProcess).Assembly.Location], variables, arguments);
 
     /// <summary>Starts an executable file instead, such as an installed tool.</summary>
     public static HostProcess StartFile(string path, params string[] arguments) => StartProgram([path], [], arguments);

@@ -22,6 +22,7 @@ internal sealed class ContainerLoad(ReplicatedContainers containers, TimeSpan re
 
     private const int Callers = 4;
 
+    // The pause between two rounds sets the rate of a load on real processes. No check waits for it.
     private static readonly TimeSpan Think = TimeSpan.FromMilliseconds(20);
 
     private readonly ReplicatedDictionary<string, int> _numbers = containers.Dictionary<string, int>(Numbers);

@@ -3,7 +3,9 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Specs.Chaos;
 using Raft.Specs.Host;
+using Raft.Specs.Library.AkkaFacts;
 using Raft.Specs.Processes;
+using static Raft.Specs.Released.RollingUpgrade;
 
 namespace Raft.Specs.Released;
 
@@ -15,8 +17,6 @@ namespace Raft.Specs.Released;
 internal sealed class ContainerUpgrade : IUpgradeCluster
 {
     private const int LevelOfCounters = 1;
-
-    private static readonly TimeSpan Patience = RollingUpgrade.Patience;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("raft-containers-").FullName;
     private readonly int[] _ports = [.. MixedCluster.Members.Select(_ => FreePort.Next())];
@@ -106,22 +106,17 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
         Assert.IsType<CommandAnswer.NeedsUpgrade>((await Seen.Time(() => counter.Add())).Outcome);
     }
 
-    public async Task AssertSameState()
+    public Task AssertSameState() => Timeouts.Until(async () =>
     {
         var clients = MixedCluster.Members.Select(_remote.Of).ToList();
-        for (var until = DateTime.UtcNow + ProcessCluster.MaxWait; DateTime.UtcNow < until; await Task.Delay(50))
-        {
-            var applied = await Task.WhenAll(clients.Select(client => client.Status(Patience)));
-            var index = applied.Min(status => status.AppliedIndex);
-            var hashes = await Task.WhenAll(clients.Select(client => client.Hash(index, Patience)));
-            if (index == 0 || hashes.Any(hash => hash.Hash is null))
-                continue;
-            Assert.Single(hashes.Select(hash => hash.Hash).Distinct());
-            return;
-        }
-
-        Assert.Fail($"the containers are not equal in {ProcessCluster.MaxWait}");
-    }
+        var applied = await Task.WhenAll(clients.Select(client => client.Status(Patience)));
+        var index = applied.Min(status => status.AppliedIndex);
+        var hashes = await Task.WhenAll(clients.Select(client => client.Hash(index, Patience)));
+        if (index == 0 || hashes.Any(hash => hash.Hash is null))
+            return false;
+        Assert.Single(hashes.Select(hash => hash.Hash).Distinct());
+        return true;
+    }, "for a hash of each node at the same index");
 
     public async Task AssertNothingIsLost()
     {
@@ -167,7 +162,7 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
             """);
         var program = _programs[name] = isReleased
             ? HostProcess.StartVersion(_released, _pace.Variables, file)
-            : HostProcess.StartVersion(GetType().Assembly.Location, _pace.Variables, ContainerNode.Verb, file);
+            : HostProcess.StartSpecs(_pace.Variables, ContainerNode.Verb, file);
         program.Follow(_reports.Add);
         await program.WaitForOutput("wrote ", times: 4);
     }

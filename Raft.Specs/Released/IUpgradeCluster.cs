@@ -14,7 +14,7 @@ internal interface IUpgradeCluster : IAsyncDisposable
     /// <summary>The number of the leader.</summary>
     Task<int> Leader();
 
-    /// <summary>Stops a node under full load, as upgrade.md says.</summary>
+    /// <summary>Stops a node while the clients go on, as upgrade.md says.</summary>
     Task Stop(int node);
 
     /// <summary>Starts a stopped node with a version, and waits until clients use it.</summary>
