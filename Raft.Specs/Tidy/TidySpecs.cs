@@ -52,7 +52,9 @@ public sealed partial class TidySpecs
 
     [Fact]
     public void A_state_machine_uses_no_clock_and_no_random_numbers() =>
-        Nothing(Repository.Files("Raft.Actors/Machines", ".cs").SelectMany(f => f.Uses(ClocksAndRandomNumbers)));
+        Nothing(Repository.Files("Raft.Actors/Machines", ".cs").Concat(Repository.Files("Raft.Actors/KeyValue", ".cs"))
+            .Where(f => !f.Path.Contains("/Client/", StringComparison.Ordinal))
+            .SelectMany(f => f.Uses(ClocksAndRandomNumbers)));
 
     [Fact]
     public void A_node_gets_its_clock_and_its_random_numbers_from_outside() =>

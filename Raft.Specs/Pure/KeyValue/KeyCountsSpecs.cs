@@ -1,6 +1,6 @@
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.Store;
+namespace Raft.Specs.Pure.KeyValue;
 
 public sealed class KeyCountsSpecs
 {

@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Pure.Machines;
+namespace Raft.Specs.Pure.KeyValue;
 
 public sealed class KeyValueLimitsSpecs
 {

@@ -1,8 +1,7 @@
 using System.Text;
 using Raft.Actors.Machines;
-using Raft.Specs.Pure.Store;
 
-namespace Raft.Specs.Pure.Machines;
+namespace Raft.Specs.Pure.KeyValue;
 
 /// <summary>
 /// Compares the state machine with a sorted dictionary, in memory and on the disk. An image does not change after it is

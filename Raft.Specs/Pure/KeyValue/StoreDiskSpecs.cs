@@ -6,7 +6,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Store;
 using Raft.Actors.Store.Disk;
 
-namespace Raft.Specs.Pure.Store;
+namespace Raft.Specs.Pure.KeyValue;
 
 /// <summary>The files of a store that is too large for its memory.</summary>
 public sealed class StoreDiskSpecs : IDisposable

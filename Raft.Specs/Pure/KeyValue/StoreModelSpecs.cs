@@ -2,7 +2,7 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.Store;
+namespace Raft.Specs.Pure.KeyValue;
 
 /// <summary>
 /// Random commands give the answers, the revisions and the changes of a simple model, in memory and on the disk. From

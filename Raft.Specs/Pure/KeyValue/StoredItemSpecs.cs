@@ -3,7 +3,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Store;
+namespace Raft.Specs.Pure.KeyValue;
 
 /// <summary>The log and the store share the memory of a large value, and no item keeps a much larger array.</summary>
 public sealed class StoredItemSpecs

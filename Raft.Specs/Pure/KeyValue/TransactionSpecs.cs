@@ -2,7 +2,7 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.Store;
+namespace Raft.Specs.Pure.KeyValue;
 
 /// <summary>What the random commands of <see cref="StoreModelSpecs"/> do not show, or show only seldom.</summary>
 public sealed class TransactionSpecs : IDisposable

@@ -72,9 +72,9 @@ internal sealed class MutantRunner
     public IReadOnlyList<string> CompileSimulation()
     {
         var framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
-        var sources = _healthy.SyntaxTrees.Where(tree => SimulatedSources.Any(
-            folder => tree.FilePath.StartsWith(folder, StringComparison.Ordinal)
-                && !tree.FilePath[folder.Length..].Contains('/', StringComparison.Ordinal)));
+        var sources = _healthy.SyntaxTrees.Where(
+            tree => SimulatedSources.Any(folder => tree.FilePath.StartsWith(folder, StringComparison.Ordinal))
+                && !tree.FilePath.Contains("/Serialization/", StringComparison.Ordinal));
         var references = _healthy.References.Where(one => Path.GetDirectoryName(one.Display) == framework);
         return
         [
