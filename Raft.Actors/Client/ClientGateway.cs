@@ -19,6 +19,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
     internal const long SequenceBase = CallerVersion.SequenceBase;
 
     private readonly GatewaySetup _setup;
+    private readonly IActorRef _self = Context.Self;
+    private readonly Transport _transport = Transport.Of(Context.System);
     private readonly ClientCalls _calls;
     private readonly SharedMessages<int, ClientCall> _sent;
     private readonly bool[] _readsBatches;        // for each node: false until it shows that it can
@@ -38,8 +40,10 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
                 ReportsLeaderChanges = setup.Local is not null,
                 LastCall = setup.LastCall,
                 SequenceBase = SequenceBase,
+                FrameBytes = _transport.FrameBytes,
             },
-            this);
+            this,
+            new IncomingAnswers(_transport.Incoming, (node, message) => ((IActorRef)node).Tell(message, _self)));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -111,13 +115,14 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
                 break;
             case ClientReturn answer:
                 RecordSender(answer.ReadsBatches);
-                _calls.Receive(answer, now);
+                _calls.Receive(answer, Sender, now);
                 break;
             case ReturnBatch batch:
                 RecordSender(readsBatches: true);
                 foreach (var answer in batch.Returns)
-                    _calls.Receive(answer, now);
+                    _calls.Receive(answer, Sender, now);
                 break;
+            case AnswerPart part: _calls.Receive(part, Sender, now); break;
             case SendShared: _sent.Send(); break;
             case Cancel cancel: _calls.Cancel(cancel.Submitted.Number); break;
             case LeadershipChanged changed when _setup.IsLocal(changed):
@@ -133,6 +138,12 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
 
     void IClientEffects.Send(int node, ClientCall call)
     {
+        if (_setup.Nodes[node].IsRemote() && _transport.RefusalOf(call, Self, _setup.Nodes[node]) is { } tooLarge)
+        {
+            Self.Tell(new ClientReturn(call.Call, tooLarge), Self);
+            return;
+        }
+
         if (!_setup.Nodes[node].IsRemote() || !_readsBatches[node])
         {
             _setup.Nodes[node].Tell(call, Self);

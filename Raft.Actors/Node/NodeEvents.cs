@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Node;
@@ -82,31 +81,10 @@ internal sealed record Finished(Action<Exception?> Done, Exception? Failure) : I
     }
 }
 
-/// <summary>Sends an answer to the sender of a request.</summary>
-/// <param name="who">The sender.</param>
-/// <param name="call">The request.</param>
-/// <param name="node">The node.</param>
-/// <param name="shared">The answers of the node that share messages.</param>
-internal sealed class Caller(
-    IActorRef who, ClientCall call, IActorRef node, SharedMessages<IActorRef, ClientReturn> shared) : ICaller
+/// <summary>A large answer may have expired.</summary>
+internal sealed record AnswersDue : INoSerializationVerificationNeeded
 {
-    public IActorRef Who => who;
-
-    public void Answer(ClientAnswer answer)
-    {
-        if (call.Call == 0)
-        {
-            who.Tell(answer, node);
-            return;
-        }
-
-        var version = who.IsRemote() ? CallerVersion.Of(call) : CallerVersion.Present;
-        var numbered = new ClientReturn(call.Call, CallerVersion.Translate(answer, version)) { ReadsBatches = true };
-        if (version >= CallerVersion.Shared && who.IsRemote() && numbered.PayloadBytes() is { } bytes)
-            shared.Add(who, numbered, bytes);
-        else
-            who.Tell(numbered, node);
-    }
+    public static readonly AnswersDue Instance = new();
 }
 
 /// <summary>An actor tells itself to send its <see cref="SharedMessages{TReceiver, T}"/>.</summary>

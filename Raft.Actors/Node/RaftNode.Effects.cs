@@ -35,16 +35,24 @@ internal sealed partial class RaftNode : INodeEffects
 
     public void Forward(NodeId leader, ClientCall call, ICaller caller)
     {
+        var sender = (NodeAnswers.Caller)caller;
+        if (_transport.RefusalOf(call, sender.Who, Self) is { } tooLarge)
+        {
+            sender.Answer(tooLarge);
+            return;
+        }
+
+        sender.Forwarded();
         if (!CallerVersion.MayForwardInBatch(call, _driver.Role.Replica.Levels.Of(leader)))
         {
-            _setup.Peers.Send(leader, call, ((Caller)caller).Who);
+            _setup.Peers.Send(leader, call, sender.Who);
             return;
         }
 
         // More calls may wait in the mailbox, before this message.
         if (_forwarded.IsEmpty)
             Self.Tell(SendShared.Instance);
-        _forwarded.Add((leader, ((Caller)caller).Who), call, call.PayloadBytes());
+        _forwarded.Add((leader, sender.Who), call, call.PayloadBytes());
     }
 
     public void Write(IReadOnlyList<RaftEvent> events)

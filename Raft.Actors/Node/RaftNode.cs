@@ -5,7 +5,6 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Actors.Security;
 using Raft.Actors.Storage;
 
 namespace Raft.Actors.Node;
@@ -23,10 +22,12 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly NodeSetup _setup;
     private readonly NodeDriver _driver;
     private readonly NodeTelemetry _telemetry;
-    private readonly SharedMessages<IActorRef, ClientReturn> _answers;
+    private readonly Transport _transport = Transport.Of(Context.System);
+    private readonly NodeAnswers _answers;
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
     private int _pendingEffects;                      // effects whose results will still arrive
     private bool _isResuming;
+    private bool _isExpiryTimed;
 
     public RaftNode(NodeSetup setup)
     {
@@ -34,7 +35,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         JournalPluginId = setup.Settings.JournalPluginId;
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
         _telemetry = new NodeTelemetry(setup, Context, BecomeRole);
-        _answers = new((to, answers) => to.Tell(ReturnBatch.Of(answers), Self));
+        _answers = new NodeAnswers(Self, setup, _transport);
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
         _shortTimer = setup.ShortTimers.CreateTimer(
             self => ((IActorRef)self!).Tell(Due.Instance, ActorRefs.NoSender), Self, Never, Never);
@@ -59,13 +60,21 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     protected override bool AroundReceive(Receive receive, object message)
     {
         var isHandled = base.AroundReceive(receive, message);
-        _answers.Send();
+        _answers.SendShared();
+        if (!_isExpiryTimed && _answers.DueAt is { } at)
+        {
+            var left = at - Now > SchedulerStep ? at - Now : SchedulerStep;
+            _isExpiryTimed = true;
+            Timers.StartSingleTimer(nameof(AnswersDue), AnswersDue.Instance, left);
+        }
+
         return isHandled;
     }
 
     protected override void PostStop()
     {
-        _answers.Send();
+        _answers.SendShared();
+        _answers.Clear();
         _forwarded.Send();
         _shortTimer.Dispose();
         _telemetry.End();
@@ -105,57 +114,6 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Stop($"the journal rejected event {sequenceNr} ({@event.GetType().Name}): {cause.Message}", cause);
 
-    // ---- the three behaviours: they differ in the signals that concern them ----
-
-    protected override void OnCommand(object message) => Common(message);
-
-    private void Follower(object message)
-    {
-        switch (message)
-        {
-            case PeerLost lost: _driver.Receive(lost); break;
-            default: Common(message); break;
-        }
-    }
-
-    private void Candidate(object message) => Common(message);
-
-    private void Leader(object message) => Common(message);
-
-    private void Common(object message)
-    {
-        switch (message)
-        {
-            case PeerEnvelope envelope: Receive(envelope); break;
-            case CallBatch batch: Receive(batch); break;
-            case IClientRequest request: Receive(request); break;
-            case SendShared: _forwarded.Send(); break;
-            case Due: _driver.Wake(); break;
-            case Finished finished: Finish(finished); break;
-            case CampaignNow or StepDownNow or BootstrapGroup or PrepareStop: _driver.Receive((Signal)message); break;
-            case UnauthenticatedMessage rejected:
-                _telemetry.Unauthenticated(Sender.Path.Address, rejected.HasTag);
-                break;
-            case Suspend: SuspendNode(); break;
-            case PeerLost or Resume: break;                     // for another role than the present one
-            default:
-                if (!HandleStoreAnswer(message))
-                    Unhandled(message);
-                break;
-        }
-    }
-
-    private void BecomeRole(Role role)
-    {
-        switch (role.Kind)
-        {
-            case NodeRole.Follower: Become(Follower); break;
-            case NodeRole.Candidate: Become(Candidate); break;
-            case NodeRole.Leader: Become(Leader); break;
-            default: throw new InvalidOperationException($"no behaviour for {role.Kind}");
-        }
-    }
-
     /// <summary>
     /// Handles a peer's message. The node ignores messages from another cluster and for another node.
     /// </summary>
@@ -178,10 +136,10 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         });
     }
 
-    private void Receive(IClientRequest request)
+    private void Receive(ClientCall call)
     {
-        var call = request as ClientCall ?? new ClientCall(0, request, 0);
-        _driver.Receive(call, CallerOf(call));
+        if (_answers.Admit(Sender, call) is { } caller)
+            _driver.Receive(call, caller);
     }
 
     private void Receive(CallBatch batch)
@@ -190,7 +148,11 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             Receive(CallerVersion.InBatch(call));
     }
 
-    private Caller CallerOf(ClientCall call) => new(Sender, call, Self, _answers);
+    private void ExpireAnswers()
+    {
+        _isExpiryTimed = false;
+        _answers.Expire();
+    }
 
     /// <summary>
     /// Suspends the node. It does not answer its peers, as if its process had crashed. The actor stays alive, because
@@ -199,6 +161,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private void SuspendNode()
     {
         Timers.CancelAll();
+        _answers.Clear();
         _forwarded.Send();
         _driver.Suspend(SuspendedReason);
         _telemetry.End();
@@ -229,7 +192,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private void RefuseSuspended(IReadOnlyList<ClientCall> calls)
     {
         foreach (var call in calls.Where(call => call.Request is IClientRequest<CommandAnswer> or ClientRead))
-            CallerOf(call).Answer(Requests.Refusal(call, SuspendedReason));
+            _answers.Admit(Sender, call)?.Answer(Requests.Refusal(call, SuspendedReason));
     }
 
     /// <summary>Makes the supervisor restart the actor, which then recovers from its disk.</summary>

@@ -83,7 +83,7 @@ public sealed record ReadLog(long From, int Count) : IClientRequest<LogPage>
     public const int MaxCount = 1000;
 
     /// <summary>
-    /// The most bytes of entries in one page, or one larger entry. A page must fit into a frame of the transport.
+    /// The most bytes of entries in one page, or one larger entry.
     /// </summary>
     public const int MaxBytes = 1 << 20;
 }

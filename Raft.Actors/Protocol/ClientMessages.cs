@@ -70,6 +70,9 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
 
     /// <summary>What the caller can read: see <see cref="CallerVersion"/>.</summary>
     public int Version { get; init; }
+
+    /// <summary>The largest message that the caller's transport receives, in bytes; 0 if it is not known.</summary>
+    public int FrameBytes { get; init; }
 }
 
 /// <summary>The answer to a <see cref="ClientCall"/>.</summary>
@@ -201,7 +204,7 @@ public abstract record CommandAnswer : ClientAnswer
     /// <param name="Reason">The session, as a sentence.</param>
     public sealed record NoSession(string Reason) : CommandAnswer;
 
-    /// <summary>The command was applied before, but its answer is no longer stored. It was not applied again.</summary>
+    /// <summary>The command was applied, but its answer is no longer stored. It was not applied again.</summary>
     /// <param name="Reason">The command, as a sentence.</param>
     public sealed record Forgotten(string Reason) : CommandAnswer;
 

@@ -21,6 +21,9 @@ internal sealed record ClientCallSettings
     /// </summary>
     public bool ReportsLeaderChanges { get; init; }
 
+    /// <summary>The largest message that the transport receives, in bytes; 0 if it is not known.</summary>
+    public int FrameBytes { get; init; }
+
     /// <summary>The number before a session's first command.</summary>
     public long SequenceBase { get; init; }
 

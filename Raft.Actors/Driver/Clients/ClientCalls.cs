@@ -7,7 +7,11 @@ namespace Raft.Actors.Driver;
 /// again if the leader changes or the answer is overdue. Every caller gets one answer. The answer is true for all tries
 /// of the request, not only for the last one. This class uses no actor and no clock: each method gets the time.
 /// </summary>
-internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects effects)
+/// <param name="settings">The settings.</param>
+/// <param name="effects">Carries out the effects.</param>
+/// <param name="parts">Fetches large answers; null if no answer passes a transport with frames.</param>
+internal sealed partial class ClientCalls(
+    ClientCallSettings settings, IClientEffects effects, IncomingAnswers? parts = null)
 {
     /// <summary>The most open requests. Above this limit the answer is Busy.</summary>
     public const int MaxCalls = 16_384;
@@ -92,7 +96,13 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
         }
 
         call.Answered();
-        switch (answer.Answer)
+        if (!LosesToTransfer(call, answer.Answer))
+            Handle(call, answer.Answer, now);
+    }
+
+    private void Handle(PendingCall call, ClientAnswer answer, TimeSpan now)
+    {
+        switch (answer)
         {
             case CommandAnswer.Committed opened when call.Waiter is null:
                 Opened(call, opened.Index, now);
@@ -100,7 +110,7 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
             case CommandAnswer.NotCommitted or CommandAnswer.Unknown or ReadAnswer.Unavailable:
             case CommandAnswer.Busy or CommandAnswer.StateFull when call.IsInDoubt:
             case var _ when call.Waiter is null:
-                TryAgain(call, answer.Answer, now);
+                TryAgain(call, answer, now);
                 break;
             case CommandAnswer.NoSession lost when call.IsNumberedHere:
                 SessionLost(call, lost, now);
@@ -121,10 +131,9 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
                 Complete(call, new CommandAnswer.Unknown(refused.Reason));
                 break;
             default:
-                if (call.Request is ClientCommand command
-                    && answer.Answer is CommandAnswer.Committed or CommandAnswer.Failed)
+                if (call.Request is ClientCommand command && answer is CommandAnswer.Committed or CommandAnswer.Failed)
                     _session.Used(command.Session, now);
-                Complete(call, answer.Answer);
+                Complete(call, answer);
                 break;
         }
     }
@@ -167,6 +176,8 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
     public void Tick(TimeSpan now)
     {
         _wakeAt = Never;
+        parts?.Tick(now);
+        EndTransfers(now);
         _due.Take(now, _dueNow);
         foreach (var call in _dueNow)
         {
@@ -191,6 +202,8 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
     {
         if (call.Waiter is null && !_inOrder.Any(c => c.NeedsNumber))
             Remove(call);                       // no caller needs the new session
+        else if (now >= call.Until + Grace && parts?.Has(call.Number) == true)
+            Complete(call, call.FinalAnswer("the request was carried out, but its answer did not arrive in time"));
         else if (now >= call.Until + Grace)
             Complete(call, call.FinalAnswer(call.IsInDoubt
                 ? "no answer arrived in time"
@@ -216,7 +229,9 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
 
     private void SendOrWait(PendingCall call, TimeSpan now)
     {
-        if (now < call.Until && call.MayBeSent && (!call.NeedsNumber || _session.IsOpen))
+        if (IsArriving(call, now))
+            AwaitAnswer(call, now);
+        else if (now < call.Until && call.MayBeSent && (!call.NeedsNumber || _session.IsOpen))
             Send(call, now);
         else
             WakeFor(call, call.Until + Grace);
@@ -237,6 +252,7 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
             {
                 TraceParent = call.TraceParent,
                 Version = CallerVersion.Present,
+                FrameBytes = settings.FrameBytes,
             });
     }
 
@@ -337,6 +353,7 @@ internal sealed class ClientCalls(ClientCallSettings settings, IClientEffects ef
         _calls.Remove(call.Number);
         _inOrder.Remove(call.Place);
         DueCalls.Remove(call);
+        parts?.Cancel(call.Number);
         if (call.Waiter is null)
             _session.CancelOpening();
         else if (call is { IsNumberedHere: true, Request: ClientCommand { Session: not 0 } command })

@@ -5,7 +5,7 @@ namespace Raft.Actors.Driver;
 /// <summary>The effects of <see cref="ClientCalls"/>.</summary>
 internal interface IClientEffects
 {
-    /// <summary>Sends a call to a node. Pass the answer to <see cref="ClientCalls.Receive"/>.</summary>
+    /// <summary>Sends a call to a node. Pass the answer to <see cref="ClientCalls"/>.</summary>
     /// <param name="node">The node's number, from 0.</param>
     /// <param name="call">The call.</param>
     void Send(int node, ClientCall call);

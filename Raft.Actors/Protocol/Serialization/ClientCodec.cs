@@ -89,12 +89,13 @@ internal static class ClientCodec
         if (call.TraceParent is { } traceParent)
             to.Text(6, traceParent);
         to.Number(7, call.Version);
+        to.Number(8, call.FrameBytes);
     }
 
     private static ClientCall ReadCall(WireReader from)
     {
         long call = 0;
-        var (timeoutMs, version) = (0, 0);
+        var (timeoutMs, version, frameBytes) = (0, 0, 0);
         var isForwarded = false;
         string? traceParent = null;
         var manifest = "";
@@ -108,6 +109,7 @@ internal static class ClientCodec
                 case 3: isForwarded = from.Flag(); break;
                 case 6: traceParent = from.Text(); break;
                 case 7: version = from.SmallNumber(); break;
+                case 8: frameBytes = from.SmallNumber(); break;
                 case 4: manifest = from.Text(); break;
                 case 5: body = from.Message(); break;
                 default: from.Skip(); break;
@@ -119,6 +121,7 @@ internal static class ClientCodec
         {
             TraceParent = traceParent,
             Version = version,
+            FrameBytes = frameBytes,
         };
     }
 

@@ -99,11 +99,17 @@ internal sealed class WireWriter : IDisposable
     /// </summary>
     public void LastBytes(int field, ReadOnlyMemory<byte> value)
     {
-        if (value.IsEmpty)
+        HeadOfBytes(field, value.Length);
+        _last = value;
+    }
+
+    /// <summary>Writes what comes before bytes of a given length.</summary>
+    public void HeadOfBytes(int field, int length)
+    {
+        if (length == 0)
             return;
         Tag(field, WireKind.Delimited);
-        Varint((ulong)value.Length);
-        _last = value;
+        Varint((ulong)length);
     }
 
     /// <summary>Starts to write a message within the message.</summary>

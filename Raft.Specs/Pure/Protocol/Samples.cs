@@ -88,7 +88,12 @@ internal sealed class Samples(int seed)
         {
             TraceParent = s.TraceParent(),
             Version = s._random.Next(1, 4),
+            FrameBytes = s._random.Next(),
         },
+        [typeof(AnswerOffer)] = s => new AnswerOffer(s.Number(), s.Text(), s.Bytes(), s.Number(), s._random.Next()),
+        [typeof(FetchPart)] = s => new FetchPart(s.Number(), s.Coin() ? s.Number() : null),
+        [typeof(AnswerPart)] = s => new AnswerPart(s.Number(), s.Number(), s.Bytes(), s.Coin()),
+        [typeof(ReleaseAnswer)] = s => new ReleaseAnswer(s.Number()),
         [typeof(ClientReturn)] = s => new ClientReturn(s.Number(), (ClientAnswer)s.DrawOneOf(IsAnswer))
         {
             ReadsBatches = s.Coin(),

@@ -26,7 +26,7 @@ internal static class Structure
         nameof(AppendEntries.LeaseMs), nameof(RequestVote.IsOrdered), nameof(RequestVote.AsksLogEnd),
         nameof(VoteReply.LogEndIndex), nameof(VoteReply.LogEndTerm), nameof(ChangeMembership.ExpectedConfiguration),
         nameof(PeerEnvelope.Level), nameof(ClientCall.Version), nameof(ClientReturn.ReadsBatches),
-        nameof(LedgerSnapshot.ChangesSince),
+        nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes),
     ];
 
     /// <summary>The newer parts of a type.</summary>

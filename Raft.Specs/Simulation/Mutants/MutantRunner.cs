@@ -74,7 +74,7 @@ internal sealed class MutantRunner
         var framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         var sources = _healthy.SyntaxTrees.Where(
             tree => SimulatedSources.Any(folder => tree.FilePath.StartsWith(folder, StringComparison.Ordinal))
-                && !tree.FilePath.Contains("/Serialization/", StringComparison.Ordinal));
+                && Path.GetFileName(tree.FilePath) is not ("RaftSerializer.cs" or "SystemDefaults.cs"));
         var references = _healthy.References.Where(one => Path.GetDirectoryName(one.Display) == framework);
         return
         [

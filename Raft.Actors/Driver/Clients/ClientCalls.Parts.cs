@@ -1,0 +1,61 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Calls whose answer comes in parts. A session stores only small results, so the cluster may answer another try with
+/// <see cref="CommandAnswer.Forgotten"/>. Therefore a transfer wins over all answers without the result, and the call
+/// is sent again only if the node of the transfer is silent.
+/// </summary>
+internal sealed partial class ClientCalls
+{
+    /// <summary>Handles the answer of a node on another machine.</summary>
+    /// <param name="answer">The answer, perhaps an <see cref="AnswerOffer"/>.</param>
+    /// <param name="node">Identifies the node that sent it.</param>
+    /// <param name="now">The time.</param>
+    public void Receive(ClientReturn answer, object node, TimeSpan now)
+    {
+        if (answer.Answer is not AnswerOffer offer || parts is null)
+            Receive(answer, now);
+        else if (!_calls.TryGetValue(answer.Call, out var call))
+            parts.Decline(node, offer);
+        else
+        {
+            call.Answered();
+            call.MayBeApplied();
+            parts.Begin(call.Number, node, offer, now);
+            EndTransfers(now);
+        }
+    }
+
+    /// <summary>Handles a part of an answer.</summary>
+    public void Receive(AnswerPart part, object node, TimeSpan now)
+    {
+        parts?.Receive(node, part, now);
+        EndTransfers(now);
+    }
+
+    private bool LosesToTransfer(PendingCall call, ClientAnswer answer) => parts?.Has(call.Number) == true
+        && answer is not (CommandAnswer.Committed or CommandAnswer.Failed or ReadAnswer.Value);
+
+    private bool IsArriving(PendingCall call, TimeSpan now) =>
+        parts?.IsAlive(call.Number, now - settings.Overdue) == true;
+
+    private void EndTransfers(TimeSpan now)
+    {
+        if (parts is null)
+            return;
+        while (parts.TryTakeEnded(out var ended))
+        {
+            if (!_calls.TryGetValue(ended.Call, out var call))
+                continue;
+            if (ended.Answer is { } whole)
+                Handle(call, whole, now);
+            else
+                TryAgain(call, new CommandAnswer.Unknown("the transfer of its large answer has failed"), now);
+        }
+
+        if (parts.DueAt is { } at)
+            WakeAt(at);
+    }
+}
