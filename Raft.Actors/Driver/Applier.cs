@@ -39,11 +39,19 @@ internal sealed class Applier(IStateMachine machine)
     /// <summary>The highest feature level that the state machine knows.</summary>
     public int MachineLevel => machine.Level;
 
-    /// <summary>The feature level that the state should have although no command needs it, or 0.</summary>
-    public int WantedLevel => (machine as IDurableStateMachine)?.WantedLevel ?? 0;
+    /// <summary>The memory of the changes that wait for a snapshot, or 0.</summary>
+    public long UncommittedBytes => (machine as IDurableStateMachine)?.UncommittedBytes ?? 0;
 
-    /// <summary>The feature level that a command needs.</summary>
+    /// <summary>The feature level that a command should have as soon as all members know it, or 0.</summary>
+    public int WantedLevel(ReadOnlyMemory<byte> command) =>
+        (machine as IDurableStateMachine)?.WantedLevel(command) ?? 0;
+
+    /// <summary>The feature level that a command needs in any state.</summary>
     public int LevelOf(ReadOnlyMemory<byte> command) => machine.LevelOf(command);
+
+    /// <summary>Whether a command needs its wanted level in the present state.</summary>
+    public bool NeedsWantedLevel(ReadOnlyMemory<byte> command) =>
+        machine is IDurableStateMachine durable && durable.NeedsWantedLevel(command);
 
     /// <summary>Whether a command can make the state larger.</summary>
     public bool MayGrow(ReadOnlyMemory<byte> command) => machine.MayGrow(command);
@@ -67,9 +75,20 @@ internal sealed class Applier(IStateMachine machine)
 
         AppliedIndex = entry.Index;
         ClockMs = Math.Max(ClockMs, entry.ClockMs);
-        var answer = ApplyKind(entry);
-        UpdateHash(entry, answer);
-        return answer;
+        try
+        {
+            var answer = ApplyKind(entry);
+            UpdateHash(entry, answer, null);
+            return answer;
+        }
+        catch (ResultDroppedException dropped)
+        {
+            var answer = new CommandAnswer.Forgotten(dropped.Message);
+            if (entry.Session != 0)
+                _sessions.Overflow(entry);
+            UpdateHash(entry, answer, dropped);
+            return answer;
+        }
     }
 
     /// <summary>Applies the next entry. Returns the exception that the state machine threw, or null.</summary>
@@ -223,7 +242,7 @@ internal sealed class Applier(IStateMachine machine)
     /// answer differently once, all their later hashes differ too. It uses two CRCs, because a CRC needs only one
     /// processor instruction per word.
     /// </summary>
-    private void UpdateHash(LogEntry entry, CommandAnswer answer)
+    private void UpdateHash(LogEntry entry, CommandAnswer answer, ResultDroppedException? dropped)
     {
         Span<byte> head = stackalloc byte[24];
         System.Buffers.Binary.BinaryPrimitives.WriteUInt64LittleEndian(head, _hash);
@@ -236,7 +255,8 @@ internal sealed class Applier(IStateMachine machine)
             _ => default,
         };
         var asked = Crc32C.Append(Crc32C.Of(head), entry.Payload.Span);
-        var answered = Crc32C.Append(Crc32C.Append(~Crc32C.Of(head), result.Span), entry.Payload.Span);
+        var answered = Crc32C.Append(
+            dropped?.AppendTo(~Crc32C.Of(head)) ?? Crc32C.Append(~Crc32C.Of(head), result.Span), entry.Payload.Span);
         _hash = ((ulong)asked << 32) | answered;
         _hashes.Enqueue((entry.Index, _hash));
         if (_hashes.Count > HashesKept)

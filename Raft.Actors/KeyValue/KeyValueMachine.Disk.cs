@@ -12,8 +12,7 @@ public sealed partial class KeyValueMachine
 
     int IStateMachine.Level => StoreLimits.SinceLevel;
 
-    /// <summary>With the earlier limits the history of a store on the disk keeps all new items in memory.</summary>
-    int IDurableStateMachine.WantedLevel => _store is { IsOnDisk: true, HasHistory: true } ? StoreLimits.SinceLevel : 0;
+    long IDurableStateMachine.UncommittedBytes => _store.UncommittedBytes;
 
     /// <inheritdoc/>
     /// <exception cref="InvalidDataException">A file of the state is damaged.</exception>

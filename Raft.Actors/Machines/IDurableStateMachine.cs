@@ -11,11 +11,20 @@ namespace Raft.Actors.Machines;
 /// </remarks>
 public interface IDurableStateMachine : IStateMachine, IDisposable
 {
+    /// <summary>The memory of the changes since the last capture, or 0. A small command can have large ones.</summary>
+    internal long UncommittedBytes => 0;
+
     /// <summary>
-    /// A feature level that the present state should have although no command needs it, or 0. The leader raises the log
-    /// to it as soon as all members know it.
+    /// A feature level that a command should have although earlier versions can read it, or 0. The leader raises the
+    /// log to it as soon as all members know it.
     /// </summary>
-    internal int WantedLevel => 0;
+    internal int WantedLevel(ReadOnlyMemory<byte> command) => 0;
+
+    /// <summary>
+    /// Whether a command would harm a node below its <see cref="WantedLevel"/>, in the present state. Then it is
+    /// refused until all members know that level. This may take as long as the command.
+    /// </summary>
+    internal bool NeedsWantedLevel(ReadOnlyMemory<byte> command) => false;
 
     /// <summary>Opens the state on the disk. The node calls this once, before all other methods.</summary>
     /// <param name="folder">A folder that only this state machine uses. It may not exist.</param>

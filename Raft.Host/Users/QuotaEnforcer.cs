@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
@@ -34,56 +33,56 @@ internal sealed class QuotaUse(Quota quota, long used)
 /// refuse the same writes. Without quotas a write costs nothing more.
 /// </summary>
 /// <param name="keys">The keys and their values.</param>
-internal sealed class QuotaEnforcer(KeyValueMachine keys)
+internal sealed class QuotaEnforcer(KeyValueMachine keys) : IStoreQuotas
 {
     /// <summary>The most quotas of a cluster.</summary>
     public const int MaxQuotas = 100;
 
-    private ImmutableSortedDictionary<string, QuotaUse> _quotas =
-        ImmutableSortedDictionary.Create<string, QuotaUse>(StringComparer.Ordinal);
+    private QuotaUse[] _quotas = [];
 
     /// <summary>The quotas in the order of their prefixes.</summary>
-    public IEnumerable<QuotaUse> All => _quotas.Values;
+    public IEnumerable<QuotaUse> All => _quotas;
 
     /// <summary>Sets or replaces the quota of a prefix, or removes it.</summary>
-    public void Set(string prefix, long? bytes) => _quotas = bytes is { } most
-        ? _quotas.SetItem(prefix, new QuotaUse(new Quota(prefix, most), keys.BytesIn(KeyRange.Prefix(prefix))))
-        : _quotas.Remove(prefix);
+    public void Set(string prefix, long? bytes)
+    {
+        var all = _quotas.Where(use => use.Quota.Prefix != prefix);
+        if (bytes is { } most)
+            all = all.Append(new QuotaUse(new Quota(prefix, most), keys.BytesIn(KeyRange.Prefix(prefix))));
+        _quotas = [.. all.OrderBy(use => use.Quota.Prefix, StringComparer.Ordinal)];
+    }
 
     /// <summary>Restores the quotas of an image after its keys.</summary>
     public void Restore(IEnumerable<Quota> quotas)
     {
-        _quotas = _quotas.Clear();
+        _quotas = [];
         foreach (var quota in quotas)
             Set(quota.Prefix, quota.Bytes);
     }
 
     /// <summary>Applies a command of the keys, or refuses it.</summary>
-    public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
-    {
-        if (_quotas.IsEmpty)
-            return keys.Apply(context, command);
-        KeyGrowth[] growth = [.. keys.GrowthOf(command, context.Level)];
-        if (_quotas.Values.FirstOrDefault(use => IsExceeded(use, growth)) is { Quota: var full })
-            return KeyValueCodec.Encode(new KeyValueAnswer.OverQuota(full.Prefix, full.Bytes));
-        var answer = keys.Apply(context, command);
-        foreach (var change in keys.ReadChanges(context.Index - 1, int.MaxValue).Changes)
-            Count(change);
-        return answer;
-    }
+    public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) =>
+        keys.Apply(context, command, _quotas.Length == 0 ? null : this);
 
-    private static bool IsExceeded(QuotaUse use, KeyGrowth[] growth)
+    KeyValueAnswer.OverQuota? IStoreQuotas.Refuse(IEnumerable<KeyGrowth> changes)
     {
-        var more = growth.Where(key => use.Covers(key.Key.Span)).Sum(key => key.Bytes);
-        return more > 0 && use.Used + more > use.Quota.Bytes;
-    }
-
-    private void Count(ItemChange change)
-    {
-        foreach (var use in _quotas.Values)
+        var more = new long[_quotas.Length];
+        foreach (var change in changes)
         {
-            if (use.Covers(change.Either.Key))
-                use.Used += (change.After?.DataBytes ?? 0) - (change.Before?.DataBytes ?? 0);
+            for (var i = 0; i < more.Length; i++)
+                more[i] += _quotas[i].Covers(change.Item.Key) ? change.Bytes : 0;
+        }
+
+        return _quotas.Where((use, i) => more[i] > 0 && use.Used + more[i] > use.Quota.Bytes)
+            .Select(use => new KeyValueAnswer.OverQuota(use.Quota.Prefix, use.Quota.Bytes)).FirstOrDefault();
+    }
+
+    void IStoreQuotas.Count(KeyGrowth change)
+    {
+        foreach (var use in _quotas)
+        {
+            if (use.Covers(change.Item.Key))
+                use.Used += change.Bytes;
         }
     }
 }

@@ -60,7 +60,7 @@ internal sealed class RequestServer(
             case ClientCommand command:
                 return new Propose(
                     Admit(call, caller), EntryKind.Command, command.Command, command.Session, command.Sequence,
-                    command.Acknowledged, LevelOf(command), node.Applier.WantedLevel);
+                    command.Acknowledged, LevelOf(command), node.Applier.WantedLevel(command.Command));
             case OpenSession:
                 var opening = Sessions.OpeningPayload(node.Settings.SessionIdleLimit);
                 return new Propose(Admit(call, caller), EntryKind.OpenSession, opening);
@@ -91,8 +91,20 @@ internal sealed class RequestServer(
     private bool IsTooMuch(ClientCommand command) =>
         node.Applier.StateBytes >= node.Settings.MaxStateBytes && node.Applier.MayGrow(command.Command);
 
-    private int LevelOf(IClientRequest request) =>
-        request is ClientCommand command ? node.Applier.LevelOf(command.Command) : 0;
+    /// <summary>
+    /// The level that a request needs. Only while the log lacks its wanted level, the state machine works out whether
+    /// an earlier version could apply it.
+    /// </summary>
+    private int LevelOf(IClientRequest request)
+    {
+        if (request is not ClientCommand { Command: var command })
+            return 0;
+        var (needed, wanted) = (node.Applier.LevelOf(command), node.Applier.WantedLevel(command));
+        return wanted > needed && Replica.Levels.MustRaise(wanted) && !restorer.IsBusy
+            && node.Applier.NeedsWantedLevel(command)
+            ? wanted
+            : needed;
+    }
 
     private long Admit(ClientCall call, ICaller caller) => requests.Admit(call, caller, node.Now);
 }

@@ -84,6 +84,9 @@ internal sealed class Sessions
             DropAnswers(_byAge.First!.Value.Session, _byAge.First.Value.Sequence + 1);
     }
 
+    /// <summary>Has the effect of storing an answer that alone is above the limit, and so is dropped at once.</summary>
+    public void Overflow(LogEntry entry) => Store(entry, new CommandAnswer.Committed(0, 0, new byte[MaxAnswerBytes]));
+
     private void Store(StoredAnswer answer)
     {
         answer.Session.Answers[answer.Sequence] = _byAge.AddLast(answer);

@@ -26,7 +26,9 @@ internal sealed class SnapshotPace(INodeState node)
     {
         _entries++;
         _bytes += entry.SizeBytes;
-        if (_entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes)
+        // A small entry can bring a large value from the disk into memory, where it stays until the next snapshot.
+        if (_entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes
+            && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)
             return false;
         Begin();
         return IsNearEnd(entry.Index) && !IsTransferWorthMore(latest);

@@ -10,7 +10,10 @@ namespace Raft.Actors.Client;
 /// </summary>
 public interface ITransactionStore
 {
-    /// <summary>Runs a transaction. The reply is <see cref="KeyValueReply.Executed"/>.</summary>
+    /// <summary>
+    /// Runs a transaction. The reply is <see cref="KeyValueReply.Executed"/>. A transaction without writes is a
+    /// linearizable read, and does not enter the log.
+    /// </summary>
     /// <param name="transaction">The transaction.</param>
     /// <param name="place">The command's number in a session that the caller opened, or null.</param>
     /// <param name="timeout">The time limit for all tries.</param>
@@ -19,7 +22,8 @@ public interface ITransactionStore
         Transaction transaction, SessionPlace? place, TimeSpan timeout, CancellationToken cancel = default);
 
     /// <summary>
-    /// Reads a range at one revision. The reply is <see cref="KeyValueReply.Ranged"/> with all items up to the limit.
+    /// Reads a range at one revision. The reply is <see cref="KeyValueReply.Ranged"/> with all items up to the limit,
+    /// or <see cref="StoreProblem.ResultTooLarge"/> if they need more than a quarter of this process's memory.
     /// </summary>
     /// <param name="range">What to read.</param>
     /// <param name="freshness">The consistency of the answer.</param>
@@ -37,7 +41,7 @@ public interface ITransactionStore
     Task<KeyValueReply> Compact(long revision, TimeSpan timeout, CancellationToken cancel = default);
 
     /// <summary>Creates a lease. The reply is <see cref="KeyValueReply.Leased"/>.</summary>
-    /// <param name="lease">The lease's id, or 0 for a new one.</param>
+    /// <param name="lease">The lease's id, which may be negative, or 0 for a new one.</param>
     /// <param name="timeToLive">How long it lives after each renewal, at least a second.</param>
     /// <param name="timeout">The time limit for all tries.</param>
     /// <param name="cancel">Cancels the request.</param>

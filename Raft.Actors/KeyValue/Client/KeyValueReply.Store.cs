@@ -7,8 +7,10 @@ public abstract partial record KeyValueReply
 {
     /// <summary>The transaction ran.</summary>
     /// <param name="Result">Its result.</param>
-    /// <param name="Index">The position of its entry in the log.</param>
-    /// <param name="Term">The term of its entry.</param>
+    /// <param name="Index">
+    /// The position of its entry in the log. A transaction without writes has no entry: this is the revision then.
+    /// </param>
+    /// <param name="Term">The term of its entry, or of the last transaction or lease before it.</param>
     public sealed record Executed(TransactionResult Result, long Index, long Term) : KeyValueReply;
 
     /// <summary>The items of a range.</summary>
@@ -24,7 +26,11 @@ public abstract partial record KeyValueReply
 
     /// <summary>A lease.</summary>
     /// <param name="Lease">Its state.</param>
-    public sealed record Leased(LeaseState Lease) : KeyValueReply;
+    public sealed record Leased(LeaseState Lease) : KeyValueReply
+    {
+        /// <summary>The revision at which the keys were read, or 0.</summary>
+        internal long Revision { get; init; }
+    }
 
     /// <summary>All leases.</summary>
     /// <param name="Ids">Their ids, in order.</param>
@@ -35,5 +41,9 @@ public abstract partial record KeyValueReply
     /// <param name="Revision">
     /// The first revision that can be read, for <see cref="StoreProblem.Compacted"/>; otherwise the present one.
     /// </param>
-    public sealed record Rejected(StoreProblem Problem, long Revision) : KeyValueReply;
+    public sealed record Rejected(StoreProblem Problem, long Revision) : KeyValueReply
+    {
+        /// <summary>The problem as sentences, with the limit and what to do.</summary>
+        public string Reason => StoreProblemText.Of(Problem, Revision);
+    }
 }

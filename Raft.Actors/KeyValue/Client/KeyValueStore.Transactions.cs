@@ -4,119 +4,71 @@ using Raft.Actors.Store;
 
 namespace Raft.Actors.Client;
 
-/// <summary>Transactions, reads of the history, and leases.</summary>
-public sealed partial class KeyValueStore : ITransactionStore
+/// <summary>Transactions, and reads of the history.</summary>
+public sealed partial class KeyValueStore : ITransactionStore, IServedStore
 {
-    // Other writes can compact the history while all pages of a range are read.
-    private const int MaxReads = 3;
+    // The result of one read may have this part of the memory of the process.
+    private const int MemoryShare = 4;
 
-    private readonly LeaseRenewals _renewals = new(client);
+    private static readonly long MaxReadBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryShare;
+
+    private static Freshness Latest => new(ReadConsistency.Linearizable);
 
     /// <inheritdoc/>
     public async Task<KeyValueReply> Execute(
         Transaction transaction, SessionPlace? place, TimeSpan timeout, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return TransactionRules.ProblemOf(transaction) is { } problem
-            ? new KeyValueReply.Rejected(problem, 0)
-            : await Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel).ConfigureAwait(false);
-    }
-
-    /// <inheritdoc/>
-    public async Task<KeyValueReply> Read(
-        RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(range);
-        for (var left = MaxReads; ; left--)
-        {
-            var reply = await ReadPages(range, freshness, timeout, cancel).ConfigureAwait(false);
-            var isCompacted = reply is KeyValueReply.Rejected { Problem: StoreProblem.Compacted };
-            if (left == 1 || range.Revision != 0 || !isCompacted)
-                return reply;
-        }
-    }
-
-    /// <inheritdoc/>
-    public Task<KeyValueReply> Compact(long revision, TimeSpan timeout, CancellationToken cancel = default) =>
-        Execute(new KeyValueCommand.Compact(revision), null, timeout, cancel);
-
-    /// <inheritdoc/>
-    public async Task<KeyValueReply> Grant(
-        long lease, TimeSpan timeToLive, TimeSpan timeout, CancellationToken cancel = default)
-    {
-        var grant = new KeyValueCommand.Grant(lease, (long)timeToLive.TotalMilliseconds);
-        var reply = await Execute(grant, null, timeout, cancel).ConfigureAwait(false);
-        return reply is KeyValueReply.Done done
-            ? new KeyValueReply.Leased(new LeaseState(done.Lease, timeToLive, timeToLive, []))
+        if (TransactionRules.ProblemOf(transaction) is { } problem)
+            return new KeyValueReply.Rejected(problem, 0);
+        if (!transaction.HasWrites)
+            return await Pages(Latest, static _ => true, timeout, cancel).Read(transaction).ConfigureAwait(false);
+        var reply = await Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel)
+            .ConfigureAwait(false);
+        return reply is KeyValueReply.NeedsUpgrade && transaction.IsExtended
+            ? await ExecutePlain(transaction, place, timeout, cancel).ConfigureAwait(false)
             : reply;
     }
 
     /// <inheritdoc/>
-    public Task<KeyValueReply> Renew(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
-        _renewals.Renew(lease, timeout, cancel);
-
-    /// <inheritdoc/>
-    public Task<KeyValueReply> Revoke(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
-        Execute(new KeyValueCommand.Revoke(lease), null, timeout, cancel);
-
-    /// <inheritdoc/>
-    public async Task<KeyValueReply> ReadLease(long lease, TimeSpan timeout, CancellationToken cancel = default)
+    public Task<KeyValueReply> Read(
+        RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel = default)
     {
-        // Without entries the cluster's clock stands still. So this ends what is over, and makes the time left exact.
-        var ended = await Execute(new KeyValueCommand.EndLeases(), null, timeout, cancel).ConfigureAwait(false);
-        return ended is KeyValueReply.Done
-            ? await Read(new KeyValueQuery.Lease(lease), Latest, timeout, cancel).ConfigureAwait(false)
-            : ended;
+        ArgumentNullException.ThrowIfNull(range);
+        var left = MaxReadBytes;
+        return Pages(freshness, bytes => (left -= bytes) >= 0, timeout, cancel).Read(range);
     }
 
     /// <inheritdoc/>
-    public Task<KeyValueReply> ReadLeases(TimeSpan timeout, CancellationToken cancel = default) =>
-        Read(new KeyValueQuery.Leases(), Latest, timeout, cancel);
+    public Task<KeyValueReply> Compact(long revision, TimeSpan timeout, CancellationToken cancel = default) =>
+        revision < 0 ? Invalid() : Execute(new KeyValueCommand.Compact(revision), null, timeout, cancel);
 
-    /// <summary>
-    /// Ends leases in time while this process's node is the leader. Raft.Host does this. An application whose nodes
-    /// have a <see cref="KeyValueMachine"/> with leases must do it on each of them.
-    /// </summary>
-    /// <param name="leadership">The leadership of the node's group.</param>
-    /// <param name="stop">Ends it.</param>
-    /// <returns>Completes when <paramref name="stop"/> is cancelled or the node stops.</returns>
-    public Task KeepLeases(Leadership leadership, CancellationToken stop)
+    Task<KeyValueReply> IServedStore.Read(
+        RangeRead range, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout, CancellationToken cancel) =>
+        Pages(freshness, reserve, timeout, cancel).Read(range);
+
+    Task<KeyValueReply> IServedStore.Query(
+        Transaction transaction, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout,
+        CancellationToken cancel) => Pages(freshness, reserve, timeout, cancel).Read(transaction);
+
+    private static Task<KeyValueReply> Invalid() =>
+        Task.FromResult<KeyValueReply>(new KeyValueReply.Rejected(StoreProblem.InvalidRequest, 0));
+
+    private PagedReads Pages(
+        Freshness freshness, Func<long, bool> reserve, TimeSpan timeout, CancellationToken cancel) =>
+        new(query => client.Read(freshness.Query(query), timeout, cancel), reserve);
+
+    private async Task<KeyValueReply> ExecutePlain(
+        Transaction transaction, SessionPlace? place, TimeSpan timeout, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(leadership);
-        return leadership.RunWhileLeader(new LeaseKeeper(client, leadership).Run, stop);
-    }
-
-    private static Freshness Latest => new(ReadConsistency.Linearizable);
-
-    /// <summary>Reads a range in pages of limited size, all at the revision of the first one.</summary>
-    private async Task<KeyValueReply> ReadPages(
-        RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel)
-    {
-        List<KeyVersion>? items = null;
-        var (count, revision) = (0L, 0L);
-        while (true)
-        {
-            var reply = await Read(new KeyValueQuery.Range(range), freshness, timeout, cancel).ConfigureAwait(false);
-            if (reply is not KeyValueReply.Ranged { Result: var page } read)
-                return reply;
-            if (items is null)
-            {
-                (count, revision) = (page.Count, read.Revision);
-                if (!page.More || page.Items.Count == range.Limit)
-                    return reply;
-                range = range with { Revision = range.Revision == 0 ? revision : range.Revision };
-                items = [];
-            }
-
-            items.AddRange(page.Items);
-            if (!page.More || page.Items.Count == range.Limit)
-                return new KeyValueReply.Ranged(new RangeResult(items, count, page.More), revision);
-            range = range with
-            {
-                Keys = range.Keys.After(page.Items[^1].Key),
-                Limit = range.Limit == 0 ? 0 : range.Limit - page.Items.Count,
-            };
-        }
+        var reply = await Execute(new KeyValueCommand.Execute(PlainTransaction.Of(transaction)), place, timeout, cancel)
+            .ConfigureAwait(false);
+        if (reply is not KeyValueReply.Executed { Result: var plain } done)
+            return reply;
+        return PlainTransaction.Results(transaction, plain.Succeeded, plain.Results) is { } results
+            ? done with { Result = plain with { Results = results } }
+            : new KeyValueReply.Unknown(
+                "The transaction was applied, but a sorted range has more than 16 MiB. Upgrade all nodes.");
     }
 
     private static KeyValueReply? ReplyOf(KeyValueAnswer answer, CommandAnswer.Committed at) => answer switch
@@ -132,10 +84,8 @@ public sealed partial class KeyValueStore : ITransactionStore
         KeyValueAnswer.Ranged ranged => new KeyValueReply.Ranged(ranged.Result, ranged.Revision),
         KeyValueAnswer.Rejected no => new KeyValueReply.Rejected(no.Problem, no.Revision),
         KeyValueAnswer.Leases leases => new KeyValueReply.Leases(leases.Ids),
-        KeyValueAnswer.Leased { TimeToLiveMs: 0 } => new KeyValueReply.Rejected(StoreProblem.NoSuchLease, 0),
-        KeyValueAnswer.Leased lease => new KeyValueReply.Leased(new LeaseState(
-            lease.Id, TimeSpan.FromMilliseconds(lease.TimeToLiveMs), TimeSpan.FromMilliseconds(lease.LeftMs),
-            lease.Keys)),
+        KeyValueAnswer.Leased lease => ReplyOf(lease, revision: 0),
+        KeyValueAnswer.LeaseTime time => ReplyOf(time.Lease, time.Revision),
         _ => null,
     };
 }

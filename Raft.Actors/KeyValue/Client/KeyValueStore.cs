@@ -18,6 +18,8 @@ public sealed partial class KeyValueStore(RaftClient client) : IKeyValueStore
     {
         if ((KeyValueLimits.KeyProblem(key) ?? KeyValueLimits.ValueProblem(value.Length)) is { } problem)
             return Task.FromResult<KeyValueReply>(new KeyValueReply.Refused(problem));
+        if (ifIndex < 0)
+            return Invalid();
         KeyValueCommand command = ifIndex is { } expected
             ? new KeyValueCommand.CompareAndPut(key, value, expected)
             : new KeyValueCommand.Put(key, value);
@@ -49,7 +51,7 @@ public sealed partial class KeyValueStore(RaftClient client) : IKeyValueStore
     /// <inheritdoc/>
     public Task<KeyValueReply> List(
         KeyValueQuery.List page, Freshness freshness, TimeSpan timeout, CancellationToken cancel = default) =>
-        Read(page, freshness, timeout, cancel);
+        page is { Limit: < 0 } ? Invalid() : Read(page, freshness, timeout, cancel);
 
     private async Task<KeyValueReply> Execute(
         KeyValueCommand command, SessionPlace? place, TimeSpan timeout, CancellationToken cancel)
@@ -76,6 +78,7 @@ public sealed partial class KeyValueStore(RaftClient client) : IKeyValueStore
         CommandAnswer.NeedsUpgrade old => new KeyValueReply.NeedsUpgrade(old.Reason),
         CommandAnswer.Refused refused => new KeyValueReply.Refused(refused.Reason),
         CommandAnswer.Failed failed => new KeyValueReply.Refused(failed.Reason),
+        CommandAnswer.Forgotten applied => new KeyValueReply.Unknown(applied.Reason),
         _ => throw new InvalidOperationException($"unexpected answer: {answer.GetType().Name}"),
     };
 
@@ -93,18 +96,16 @@ public sealed partial class KeyValueStore(RaftClient client) : IKeyValueStore
         };
 
     private async Task<KeyValueReply> Read(
-        KeyValueQuery query, Freshness freshness, TimeSpan timeout, CancellationToken cancel)
+        KeyValueQuery query, Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
+        Reply(await client.Read(freshness.Query(KeyValueCodec.Encode(query)), timeout, cancel).ConfigureAwait(false));
+
+    internal static KeyValueReply Reply(ReadAnswer answer) => answer switch
     {
-        var answer = await client.Read(freshness.Query(KeyValueCodec.Encode(query)), timeout, cancel)
-            .ConfigureAwait(false);
-        return answer switch
-        {
-            ReadAnswer.Value value => Reply(value),
-            ReadAnswer.Busy busy => new KeyValueReply.Busy(busy.Reason),
-            ReadAnswer.Unavailable none => new KeyValueReply.Unavailable(none.Reason),
-            _ => throw new InvalidOperationException($"unexpected answer: {answer.GetType().Name}"),
-        };
-    }
+        ReadAnswer.Value value => Reply(value),
+        ReadAnswer.Busy busy => new KeyValueReply.Busy(busy.Reason),
+        ReadAnswer.Unavailable none => new KeyValueReply.Unavailable(none.Reason),
+        _ => throw new InvalidOperationException($"unexpected answer: {answer.GetType().Name}"),
+    };
 
     internal static KeyValueReply Reply(ReadAnswer.Value value) => KeyValueCodec.DecodeAnswer(value.Result) switch
     {

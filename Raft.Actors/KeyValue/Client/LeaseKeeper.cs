@@ -20,37 +20,17 @@ internal sealed class LeaseKeeper(RaftClient client, Leadership leadership)
         var (clock, running) = (new LeaseClock(), Stopwatch.StartNew());
         var (query, end) = (KeyValueCodec.Encode(new KeyValueQuery.NextEnd()),
             KeyValueCodec.Encode(new KeyValueCommand.EndLeases()));
-        for (; ; await Task.Delay(Interval, stop).ConfigureAwait(false))
+        while (true)
         {
             var answer = await client.Read(query, ReadConsistency.Stale, RequestTimeout, stop).ConfigureAwait(false);
-            if (answer is ReadAnswer.Value { Result: var result }
+            // One entry may not have room for all leases that are over, so the next one follows at once.
+            var hasEnded = answer is ReadAnswer.Value { Result: var result }
                 && KeyValueCodec.DecodeAnswer(result) is KeyValueAnswer.NextEnd next
-                && clock.IsEntryDue(next, leadership.Term, running.Elapsed))
-                await client.Execute(end, RequestTimeout, stop).ConfigureAwait(false);
+                && clock.IsEntryDue(next, leadership.Term, running.Elapsed)
+                && await client.Execute(end, RequestTimeout, stop).ConfigureAwait(false) is CommandAnswer.Committed
+                && next.EndMs <= next.ClockMs;
+            if (!hasEnded)
+                await Task.Delay(Interval, stop).ConfigureAwait(false);
         }
-    }
-}
-
-/// <summary>Estimates the cluster's clock on the leader. The estimate is never ahead of the clock.</summary>
-internal sealed class LeaseClock
-{
-    private long _term;
-    private long _aheadMs;
-
-    /// <summary>Whether the leases need an entry.</summary>
-    /// <param name="next">When the next lease ends.</param>
-    /// <param name="term">The present term.</param>
-    /// <param name="now">The time since the start of this estimate.</param>
-    public bool IsEntryDue(KeyValueAnswer.NextEnd next, long term, TimeSpan now)
-    {
-        if (next.EndMs == 0)
-            return false;
-        if (next.Term != term)
-            return true;
-        // The last command is older than this moment. So the clock is at least this far ahead of that time.
-        var aheadMs = next.ClockMs - (long)now.TotalMilliseconds;
-        _aheadMs = _term == term ? Math.Max(_aheadMs, aheadMs) : aheadMs;
-        _term = term;
-        return next.EndMs <= now.TotalMilliseconds + _aheadMs;
     }
 }

@@ -10,7 +10,10 @@ namespace Raft.Actors.Client;
 /// </summary>
 internal sealed class LeaseRenewals(RaftClient client)
 {
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+    // Their command has at most 100 KB.
+    private const int MostLeases = 10_000;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5), LongestWait = TimeSpan.FromDays(1);
 
     private readonly Lock _gate = new();
     private List<long>? _waiting;
@@ -22,7 +25,7 @@ internal sealed class LeaseRenewals(RaftClient client)
         int place;
         lock (_gate)
         {
-            if (_waiting is null)
+            if (_waiting is null or { Count: MostLeases })
                 _last = Send(_waiting = [], _last);
             (answer, place) = (_last, _waiting.Count);
             _waiting.Add(lease);
@@ -30,7 +33,9 @@ internal sealed class LeaseRenewals(RaftClient client)
 
         try
         {
-            return await answer.WaitAsync(timeout, cancel).ConfigureAwait(false) switch
+            var wait = TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, LongestWait.Ticks));
+            return await answer.WaitAsync(timeout == Timeout.InfiniteTimeSpan ? timeout : wait, cancel)
+                .ConfigureAwait(false) switch
             {
                 CommandAnswer.Committed done => ReplyOf(lease, place, KeyValueCodec.DecodeAnswer(done.Result)),
                 var failure => KeyValueStore.Failure(failure),
@@ -57,7 +62,7 @@ internal sealed class LeaseRenewals(RaftClient client)
         // Always yields, because the caller has the lock and adds its lease after this call.
         await last.ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
         lock (_gate)
-            _waiting = null;
+            _waiting = _waiting == leases ? null : _waiting;
         var command = new ClientCommand(KeyValueCodec.Encode(new KeyValueCommand.Renew(leases)));
         return await client.Submit(command, RequestTimeout, CancellationToken.None).ConfigureAwait(false);
     }

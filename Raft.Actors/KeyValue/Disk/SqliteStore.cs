@@ -143,7 +143,7 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
             }
 
             _put.Bind(1, item.Key).Bind(2, item.Value.Span).Bind(3, item.Index).Bind(4, item.Term)
-                .Bind(5, item.Created).Bind(6, item.Version).Bind(7, item.Lease > 0 ? item.Lease : null)
+                .Bind(5, item.Created).Bind(6, item.Version).Bind(7, item.Lease != 0 ? item.Lease : null)
                 .Bind(8, item.Checksum()).Execute();
         }
     }

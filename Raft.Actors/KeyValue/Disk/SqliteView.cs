@@ -12,7 +12,7 @@ internal class SqliteView : IStoreView
     private readonly string _file;
     private readonly Database _database;
     private readonly Statement _find;
-    private readonly Stack<Statement> _ranges = [];
+    private readonly Stack<Statement> _from = [], _below = [], _fromLast = [], _leased = [];
 
     /// <param name="file">The path of the file, which has its tables.</param>
     /// <param name="cacheBytes">The memory for pages of the file.</param>
@@ -58,15 +58,14 @@ internal class SqliteView : IStoreView
         }
     }
 
-    public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) => From(key.ToArray());
+    public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) =>
+        Rows(_from, "key >= ? ORDER BY key", key.ToArray());
 
-    public IEnumerable<StoredItem> WithLease(long lease)
-    {
-        using var statement = _database.Prepare(Select + "lease = ?");
-        statement.Bind(1, lease);
-        while (statement.Step())
-            yield return ItemOf(statement);
-    }
+    public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key) => key.IsEmpty
+        ? Rows(_fromLast, "key >= ? ORDER BY key DESC", [])
+        : Rows(_below, "key < ? ORDER BY key DESC", key.ToArray());
+
+    public IEnumerable<StoredItem> WithLease(long lease) => Rows(_leased, "lease = ?", null, lease);
 
     public IStoreView OpenView()
     {
@@ -78,25 +77,25 @@ internal class SqliteView : IStoreView
     public virtual void Dispose()
     {
         _find.Dispose();
-        while (_ranges.TryPop(out var statement))
+        foreach (var statement in (Statement[])[.. _from, .. _below, .. _fromLast, .. _leased])
             statement.Dispose();
         _database.Dispose();
     }
 
-    private IEnumerable<StoredItem> From(byte[] key)
+    private IEnumerable<StoredItem> Rows(Stack<Statement> unused, string where, byte[]? key, long number = 0)
     {
         // A read can begin while another one goes on.
-        var statement = _ranges.TryPop(out var free) ? free : _database.Prepare(Select + "key >= ? ORDER BY key");
+        var statement = unused.TryPop(out var free) ? free : _database.Prepare(Select + where);
         try
         {
-            statement.Bind(1, key);
+            _ = key is null ? statement.Bind(1, number) : statement.Bind(1, key);
             while (statement.Step())
                 yield return ItemOf(statement);
         }
         finally
         {
             statement.Reset();
-            _ranges.Push(statement);
+            unused.Push(statement);
         }
     }
 

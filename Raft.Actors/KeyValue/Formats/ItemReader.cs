@@ -23,12 +23,15 @@ internal sealed class ItemReader(BinaryReader reader)
         ? number
         : throw new FormatException("negative number");
 
+    /// <summary>Reads the id of a lease, which can be negative.</summary>
+    public long Id() => reader.Read7BitEncodedInt64();
+
     /// <summary>Reads a key without a value.</summary>
     public ReadOnlySpan<byte> Key() => Blob(ref _keys);
 
     /// <summary>Reads an item with all its fields.</summary>
     public StoredItem Item() => StoredItem.Copy(
-        Key(), Blob(ref _values), Number(), Number(), Number(), Number(), Number());
+        Key(), Blob(ref _values), Number(), Number(), Number(), Number(), Id());
 
     /// <summary>Reads an item of an image without history.</summary>
     public StoredItem PlainItem() => StoredItem.Copy(Key(), Blob(ref _values), Number(), Number());

@@ -28,6 +28,7 @@ internal static class KeyValueCodec
         Renew = 7,
         Revoke = 8,
         EndLeases = 9,
+        Extended = 10,      // the kind of a command follows, and then its fields with those of feature level 4
 
         Get = 16,
         List = 17,
@@ -35,6 +36,9 @@ internal static class KeyValueCodec
         Lease = 19,
         Leases = 20,
         NextEnd = 21,
+        Page = 22,
+        Transact = 23,
+        LeaseTime = 24,
 
         Written = 32,
         Deleted = 33,
@@ -52,6 +56,9 @@ internal static class KeyValueCodec
         Leased = 45,
         LeaseIds = 46,
         NextLeaseEnd = 47,
+        Paged = 48,
+        Transacted = 49,
+        TimeOfLease = 50,
     }
 
     /// <summary>Writes a command.</summary>
@@ -64,10 +71,14 @@ internal static class KeyValueCodec
         KeyValueCommand.CompareAndPut put =>
             Begin(Kind.CompareAndPut, put.Key, put.Value.Length)
                 .Text(put.Key).Blob(put.Value.Span).Number(put.IfIndex).Written,
-        KeyValueCommand.Execute run => Begin(Kind.Execute, run.Transaction.SizeBytes).Write(run.Transaction).Written,
+        KeyValueCommand.Execute run when run.IsExtended is var isExtended =>
+            Begin(Kind.Execute, isExtended, run.Transaction.SizeBytes).Write(run.Transaction, isExtended).Written,
         KeyValueCommand.Compact compact => Begin(Kind.Compact).Number(compact.Revision).Written,
-        KeyValueCommand.Grant grant => Begin(Kind.Grant).Number(grant.Lease).Number(grant.TimeToLiveMs).Written,
-        KeyValueCommand.Renew renew => Begin(Kind.Renew).All(renew.Leases, Number).Written,
+        KeyValueCommand.Grant grant =>
+            Begin(Kind.Grant, grant.IsExtended).Signed(grant.Lease).Number(grant.TimeToLiveMs).Written,
+        KeyValueCommand.Renew renew => Begin(Kind.Renew, renew.IsExtended).All(renew.Leases, Signed).Written,
+        KeyValueCommand.Revoke { IsExtended: true } revoke =>
+            Begin(Kind.Revoke, isExtended: true).Signed(revoke.Lease).Number(revoke.IfUnchangedSince).Written,
         KeyValueCommand.Revoke revoke => Begin(Kind.Revoke).Number(revoke.Lease).Written,
         KeyValueCommand.EndLeases => Begin(Kind.EndLeases).Written,
         _ => throw new ArgumentOutOfRangeException(nameof(command), command, "no such command"),
@@ -78,8 +89,12 @@ internal static class KeyValueCodec
     {
         KeyValueQuery.Get get => Begin(Kind.Get).Text(get.Key).Written,
         KeyValueQuery.List list => Begin(Kind.List).Text(list.Prefix).Number(list.Limit).Text(list.After).Written,
-        KeyValueQuery.Range range => Begin(Kind.Range).Write(range.Read).Written,
-        KeyValueQuery.Lease lease => Begin(Kind.Lease).Number(lease.Id).Written,
+        KeyValueQuery.Range range => Begin(Kind.Range).Write(range.Read, isExtended: false).Written,
+        KeyValueQuery.Page page => Begin(Kind.Page).Write(page.Read, isExtended: true).Flag(page.WithCount)
+            .All<Condition>(page.Unless is { } unless ? [unless] : [], TransactionCodec.Write).Written,
+        KeyValueQuery.Transact read => Begin(Kind.Transact).Write(read.Transaction, isExtended: true).Written,
+        KeyValueQuery.Lease lease => Begin(Kind.Lease).Signed(lease.Id).Written,
+        KeyValueQuery.LeaseTime lease => Begin(Kind.LeaseTime).Signed(lease.Id).Flag(lease.WithKeys).Written,
         KeyValueQuery.Leases => Begin(Kind.Leases).Written,
         KeyValueQuery.NextEnd => Begin(Kind.NextEnd).Written,
         _ => throw new ArgumentOutOfRangeException(nameof(query), query, "no such query"),
@@ -96,19 +111,26 @@ internal static class KeyValueCodec
         KeyValueAnswer.Listed listed => Items(Begin(Kind.Listed, 1024), listed).Written,
         KeyValueAnswer.OverQuota over => Begin(Kind.OverQuota).Text(over.Prefix).Number(over.Bytes).Written,
         KeyValueAnswer.Unreadable unreadable => Begin(Kind.Unreadable).Text(unreadable.Problem).Written,
-        KeyValueAnswer.Executed executed => Begin(Kind.Executed).Write(executed.Result).Written,
-        KeyValueAnswer.Done done => Begin(Kind.Done).Number(done.Revision).Number(done.Lease).Written,
+        KeyValueAnswer.Executed executed => ResultWriter.Of(executed.Result),
+        KeyValueAnswer.Done done => Begin(Kind.Done).Number(done.Revision).Signed(done.Lease).Written,
         KeyValueAnswer.Rejected no => Begin(Kind.Rejected).Byte((byte)no.Problem).Number(no.Revision).Written,
         KeyValueAnswer.Ranged ranged => Begin(Kind.Ranged, 1024).Write(ranged.Result).Number(ranged.Revision).Written,
-        KeyValueAnswer.Renewed renewed => Begin(Kind.Renewed).All(renewed.TimesToLiveMs, Number).Written,
-        KeyValueAnswer.Leased lease => Begin(Kind.Leased)
-            .Number(lease.Id).Number(lease.TimeToLiveMs).Number(lease.LeftMs)
-            .All(lease.Keys, (key, to) => to.Blob(key.Span)).Written,
-        KeyValueAnswer.Leases leases => Begin(Kind.LeaseIds).All(leases.Ids, Number).Written,
+        KeyValueAnswer.Paged page => Begin(Kind.Paged, page.SizeBytes).Write(page.Result).Blob(page.Last.Span)
+            .Number(page.Keys).Number(page.LoadedBytes).Number(page.Revision).Number(page.Term).Written,
+        KeyValueAnswer.Transacted read =>
+            Begin(Kind.Transacted, read.Result.Length).Blob(read.Result.Span).Number(read.Term).Written,
+        KeyValueAnswer.Renewed renewed => Begin(Kind.Renewed).All(renewed.TimesToLiveMs, Signed).Written,
+        KeyValueAnswer.Leased lease => Lease(Begin(Kind.Leased), lease).Written,
+        KeyValueAnswer.LeaseTime time => Lease(Begin(Kind.TimeOfLease), time.Lease)
+            .Number(time.ClockMs).Number(time.Term).Number(time.Revision).Written,
+        KeyValueAnswer.Leases leases => Begin(Kind.LeaseIds).All(leases.Ids, Signed).Written,
         KeyValueAnswer.NextEnd next =>
             Begin(Kind.NextLeaseEnd).Number(next.EndMs).Number(next.ClockMs).Number(next.Term).Written,
         _ => throw new ArgumentOutOfRangeException(nameof(answer), answer, "no such answer"),
     };
+
+    /// <summary>Begins the answer to a transaction. <see cref="ResultWriter"/> writes the rest.</summary>
+    public static CompactWriter BeginExecuted() => Begin(Kind.Executed);
 
     /// <summary>
     /// Reads a command. If the bytes are not a command, returns null and the reason in <paramref name="problem"/>.
@@ -132,26 +154,32 @@ internal static class KeyValueCodec
     public static int LevelOf(ReadOnlyMemory<byte> bytes) => bytes.Span switch
     {
         [Version, > (byte)Kind.CompareAndPut and <= (byte)Kind.EndLeases, ..] => LevelOfTransactions,
-        [Version, > (byte)Kind.EndLeases and < (byte)Kind.Get, ..] => int.MaxValue,
+        [Version, (byte)Kind.Extended, ..] => StoreLimits.SinceLevel,
+        [Version, > (byte)Kind.Extended and < (byte)Kind.Get, ..] => int.MaxValue,
         _ => 0,
     };
 
-    /// <summary>Whether a command is not one of the first version.</summary>
+    /// <summary>Whether a command needs the history: it is no put or delete of one key.</summary>
     public static bool IsLater(ReadOnlyMemory<byte> bytes) => LevelOf(bytes) > 0;
 
     private static KeyValueCommand? DecodeLater(ReadOnlyMemory<byte> bytes, out string problem)
     {
         var kind = Open(bytes, out var reader, out problem);
+        var isExtended = kind == Kind.Extended;
+        kind = isExtended ? (Kind)reader.Byte() : kind;
         KeyValueCommand? command = kind switch
         {
-            Kind.Execute => new KeyValueCommand.Execute(TransactionCodec.ReadTransaction(ref reader)),
+            Kind.Execute => new KeyValueCommand.Execute(TransactionCodec.ReadTransaction(ref reader, isExtended)),
             Kind.Compact => new KeyValueCommand.Compact(reader.Number()),
-            Kind.Grant => new KeyValueCommand.Grant(reader.Number(), reader.Number()),
-            Kind.Renew => new KeyValueCommand.Renew(TransactionCodec.All(ref reader, Number)),
-            Kind.Revoke => new KeyValueCommand.Revoke(reader.Number()),
+            Kind.Grant => new KeyValueCommand.Grant(reader.Signed(), reader.Number()),
+            Kind.Renew => new KeyValueCommand.Renew(TransactionCodec.All(ref reader, Signed)),
+            Kind.Revoke => new KeyValueCommand.Revoke(reader.Signed(), isExtended ? reader.Number() : 0),
             Kind.EndLeases => new KeyValueCommand.EndLeases(),
             _ => null,
         };
+        // Nodes below level 4 cannot read a negative id, and all nodes must agree.
+        if (command is not null && command.IsExtended != isExtended)
+            reader.Fail(command);
         return Close(command, kind, reader, ref problem);
     }
 
@@ -189,8 +217,13 @@ internal static class KeyValueCodec
         {
             Kind.Get => new KeyValueQuery.Get(reader.Text()),
             Kind.List => new KeyValueQuery.List(reader.Text(), Clamp(reader.Number()), reader.Text()),
-            Kind.Range => new KeyValueQuery.Range(TransactionCodec.ReadRange(ref reader)),
-            Kind.Lease => new KeyValueQuery.Lease(reader.Number()),
+            Kind.Range => new KeyValueQuery.Range(TransactionCodec.ReadRange(ref reader, isExtended: false)),
+            Kind.Page => new KeyValueQuery.Page(
+                TransactionCodec.ReadRange(ref reader, isExtended: true), reader.Flag(),
+                TransactionCodec.All(ref reader, TransactionCodec.ReadCondition).FirstOrDefault()),
+            Kind.Transact => new KeyValueQuery.Transact(TransactionCodec.ReadTransaction(ref reader, isExtended: true)),
+            Kind.Lease => new KeyValueQuery.Lease(reader.Signed()),
+            Kind.LeaseTime => new KeyValueQuery.LeaseTime(reader.Signed(), reader.Flag()),
             Kind.Leases => new KeyValueQuery.Leases(),
             Kind.NextEnd => new KeyValueQuery.NextEnd(),
             _ => null,
@@ -213,14 +246,18 @@ internal static class KeyValueCodec
             Kind.OverQuota => new KeyValueAnswer.OverQuota(reader.Text(), reader.Number()),
             Kind.Unreadable => new KeyValueAnswer.Unreadable(reader.Text()),
             Kind.Executed => new KeyValueAnswer.Executed(TransactionCodec.ReadResult(ref reader)),
-            Kind.Done => new KeyValueAnswer.Done(reader.Number(), reader.Number()),
+            Kind.Done => new KeyValueAnswer.Done(reader.Number(), reader.Signed()),
             Kind.Rejected => new KeyValueAnswer.Rejected((StoreProblem)reader.Byte(), reader.Number()),
             Kind.Ranged => new KeyValueAnswer.Ranged(TransactionCodec.ReadItems(ref reader), reader.Number()),
-            Kind.Renewed => new KeyValueAnswer.Renewed(TransactionCodec.All(ref reader, Number)),
-            Kind.Leased => new KeyValueAnswer.Leased(
-                reader.Number(), reader.Number(), reader.Number(),
-                TransactionCodec.All(ref reader, (ref CompactReader key) => key.Blob())),
-            Kind.LeaseIds => new KeyValueAnswer.Leases(TransactionCodec.All(ref reader, Number)),
+            Kind.Paged => new KeyValueAnswer.Paged(
+                TransactionCodec.ReadItems(ref reader), reader.Blob(), reader.Number(), reader.Number(),
+                reader.Number(), reader.Number()),
+            Kind.Transacted => new KeyValueAnswer.Transacted(reader.Blob(), reader.Number()),
+            Kind.Renewed => new KeyValueAnswer.Renewed(TransactionCodec.All(ref reader, Signed)),
+            Kind.Leased => Lease(ref reader),
+            Kind.TimeOfLease =>
+                new KeyValueAnswer.LeaseTime(Lease(ref reader), reader.Number(), reader.Number(), reader.Number()),
+            Kind.LeaseIds => new KeyValueAnswer.Leases(TransactionCodec.All(ref reader, Signed)),
             Kind.NextLeaseEnd => new KeyValueAnswer.NextEnd(reader.Number(), reader.Number(), reader.Number()),
             _ => null,
         };
@@ -237,6 +274,9 @@ internal static class KeyValueCodec
 
     private static CompactWriter Begin(Kind kind, int payload = 0) =>
         new CompactWriter(payload + 64).Byte(Version).Byte((byte)kind);
+
+    private static CompactWriter Begin(Kind kind, bool isExtended, int payload = 0) =>
+        isExtended ? Begin(Kind.Extended, payload).Byte((byte)kind) : Begin(kind, payload);
 
     private static Kind Open(ReadOnlyMemory<byte> bytes, out CompactReader reader, out string problem)
     {
@@ -289,9 +329,17 @@ internal static class KeyValueCodec
         return new KeyValueAnswer.Listed(items, more);
     }
 
-    private static void Number(long number, CompactWriter to) => to.Number(number);
+    private static CompactWriter Lease(CompactWriter writer, KeyValueAnswer.Leased lease) => writer
+        .Signed(lease.Id).Number(lease.TimeToLiveMs).Number(lease.LeftMs)
+        .All(lease.Keys, (key, to) => to.Blob(key.Span));
 
-    private static long Number(ref CompactReader from) => from.Number();
+    private static KeyValueAnswer.Leased Lease(ref CompactReader reader) => new(
+        reader.Signed(), reader.Number(), reader.Number(),
+        TransactionCodec.All(ref reader, (ref CompactReader key) => key.Blob()));
+
+    private static void Signed(long number, CompactWriter to) => to.Signed(number);
+
+    private static long Signed(ref CompactReader from) => from.Signed();
 
     private static int Clamp(long number) => (int)Math.Min(number, int.MaxValue);
 }

@@ -26,6 +26,16 @@ internal abstract record KeyValueCommand
     {
     }
 
+    /// <summary>Whether it has something that only the format of feature level 4 can hold.</summary>
+    internal bool IsExtended => this switch
+    {
+        Execute run => run.Transaction.IsExtended,
+        Grant grant => grant.Lease < 0,
+        Renew renew => renew.Leases.Any(lease => lease < 0),
+        Revoke revoke => revoke.Lease < 0 || revoke.IfUnchangedSince != 0,
+        _ => false,
+    };
+
     /// <summary>The command as text, for logs.</summary>
     public string Text() => this switch
     {
@@ -83,7 +93,8 @@ internal abstract record KeyValueCommand
 
     /// <summary>Ends a lease and deletes its keys. The answer is <see cref="KeyValueAnswer.Done"/>.</summary>
     /// <param name="Lease">Its id.</param>
-    public sealed record Revoke(long Lease) : KeyValueCommand;
+    /// <param name="IfUnchangedSince">0, or a revision after which none of its keys may have been written.</param>
+    public sealed record Revoke(long Lease, long IfUnchangedSince = 0) : KeyValueCommand;
 
     /// <summary>
     /// Ends all leases whose time is over by the cluster's clock. The answer is <see cref="KeyValueAnswer.Done"/>.
@@ -114,13 +125,34 @@ public abstract record KeyValueQuery
     public sealed record List(string Prefix, int Limit, string After) : KeyValueQuery;
 
     /// <summary>
-    /// Reads a range at a revision. The answer is <see cref="KeyValueAnswer.Ranged"/> or
+    /// Reads a range at a revision, as clients of 0.1.0 do. The answer is <see cref="KeyValueAnswer.Ranged"/> or
     /// <see cref="KeyValueAnswer.Rejected"/>. If the values are large, it has fewer items than the limit.
     /// </summary>
     /// <param name="Read">What to read.</param>
     internal sealed record Range(RangeRead Read) : KeyValueQuery;
 
-    /// <summary>Reads a lease. The answer is <see cref="KeyValueAnswer.Leased"/>.</summary>
+    /// <summary>
+    /// Reads the beginning of a range, as much as <see cref="Budget.OfPage"/> allows. The answer is
+    /// <see cref="KeyValueAnswer.Paged"/> or <see cref="KeyValueAnswer.Rejected"/>.
+    /// </summary>
+    /// <param name="Read">What to read. The order, the filters and the limit apply to the keys of the page.</param>
+    /// <param name="WithCount">Whether to count the whole range, and not only the keys of the page.</param>
+    /// <param name="Unless">A condition: the page has only the first key that violates it. Or null.</param>
+    internal sealed record Page(RangeRead Read, bool WithCount, Condition? Unless = null) : KeyValueQuery;
+
+    /// <summary>
+    /// Reads a transaction without writes if it fits into <see cref="Budget.OfPage"/>. The answer is
+    /// <see cref="KeyValueAnswer.Transacted"/> or <see cref="KeyValueAnswer.Rejected"/>.
+    /// </summary>
+    /// <param name="Transaction">The transaction.</param>
+    internal sealed record Transact(Transaction Transaction) : KeyValueQuery;
+
+    /// <summary>Reads a lease and the cluster's time. The answer is <see cref="KeyValueAnswer.LeaseTime"/>.</summary>
+    /// <param name="Id">Its id.</param>
+    /// <param name="WithKeys">Whether to read its keys.</param>
+    internal sealed record LeaseTime(long Id, bool WithKeys) : KeyValueQuery;
+
+    /// <summary>Reads a lease, as clients of 0.1.0 do. The answer is <see cref="KeyValueAnswer.Leased"/>.</summary>
     /// <param name="Id">Its id.</param>
     internal sealed record Lease(long Id) : KeyValueQuery;
 
@@ -197,6 +229,33 @@ internal abstract record KeyValueAnswer
     /// <param name="Result">The items.</param>
     /// <param name="Revision">The present revision of the store.</param>
     public sealed record Ranged(RangeResult Result, long Revision) : KeyValueAnswer;
+
+    /// <summary>A page of a range.</summary>
+    /// <param name="Result">The items. It has more if the limit has left out an item of this page.</param>
+    /// <param name="Last">The last key that the page has visited; empty if no page needs to follow.</param>
+    /// <param name="Keys">The keys that the page has cost.</param>
+    /// <param name="LoadedBytes">The bytes that it has cost.</param>
+    /// <param name="Revision">The present revision of the store.</param>
+    /// <param name="Term">The term of the last command.</param>
+    public sealed record Paged(
+        RangeResult Result, ReadOnlyMemory<byte> Last, long Keys, long LoadedBytes, long Revision, long Term)
+        : KeyValueAnswer
+    {
+        /// <summary>About its size, so that its buffer need not grow.</summary>
+        internal int SizeBytes => Last.Length + (int)Result.Items.Sum(RangeCollector.SizeOf);
+    }
+
+    /// <summary>A transaction without writes was read.</summary>
+    /// <param name="Result">The bytes of its <see cref="Executed"/>.</param>
+    /// <param name="Term">The term of the last command.</param>
+    public sealed record Transacted(ReadOnlyMemory<byte> Result, long Term) : KeyValueAnswer;
+
+    /// <summary>A lease at the last command.</summary>
+    /// <param name="Lease">The lease.</param>
+    /// <param name="ClockMs">The cluster's time of that command.</param>
+    /// <param name="Term">Its term.</param>
+    /// <param name="Revision">The present revision of the store.</param>
+    public sealed record LeaseTime(Leased Lease, long ClockMs, long Term, long Revision) : KeyValueAnswer;
 
     /// <summary>The leases after a renewal.</summary>
     /// <param name="TimesToLiveMs">For each one its time to live, or 0 if it does not exist.</param>

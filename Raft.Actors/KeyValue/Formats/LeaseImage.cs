@@ -3,19 +3,19 @@ namespace Raft.Actors.Store;
 /// <summary>The leases in an image.</summary>
 /// <param name="Term">The term of the last command.</param>
 /// <param name="TermSinceMs">The cluster's time of the first command in this term.</param>
-/// <param name="Leases">The leases in the order of their ids.</param>
+/// <param name="Leases">The leases, in any order.</param>
 internal sealed record LeaseImage(long Term, long TermSinceMs, IReadOnlyList<StoredLease> Leases)
 {
     /// <summary>No leases.</summary>
     public static LeaseImage Empty { get; } = new(0, 0, []);
 
-    /// <summary>Writes the leases in the format of images.</summary>
+    /// <summary>Writes the leases in the format of images, in the order of their ids.</summary>
     public void WriteTo(BinaryWriter writer)
     {
         writer.Write7BitEncodedInt64(Term);
         writer.Write7BitEncodedInt64(TermSinceMs);
         writer.Write7BitEncodedInt64(Leases.Count);
-        foreach (var lease in Leases)
+        foreach (var lease in Leases.OrderBy(lease => lease.Id))
         {
             writer.Write7BitEncodedInt64(lease.Id);
             writer.Write7BitEncodedInt64(lease.TimeToLiveMs);
@@ -30,7 +30,7 @@ internal sealed record LeaseImage(long Term, long TermSinceMs, IReadOnlyList<Sto
         var (term, sinceMs) = (reader.Number(), reader.Number());
         var leases = new List<StoredLease>();
         for (var left = reader.Number(); left > 0; left--)
-            leases.Add(new StoredLease(reader.Number(), reader.Number(), reader.Number(), reader.Flag()));
+            leases.Add(new StoredLease(reader.Id(), reader.Number(), reader.Number(), reader.Flag()));
         return new LeaseImage(term, sinceMs, leases);
     }
 }

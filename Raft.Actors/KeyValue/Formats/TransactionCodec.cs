@@ -10,7 +10,7 @@ internal static class TransactionCodec
     // A nested transaction has fewer operations than its parent, so no valid one is nested deeper.
     private const int MaxDepth = Transaction.MaxOperations;
 
-    private enum Kind : byte
+    public enum Kind : byte
     {
         Read = 1,
         Put = 2,
@@ -18,19 +18,31 @@ internal static class TransactionCodec
         Nested = 4,
     }
 
-    public static CompactWriter Write(this CompactWriter to, Transaction transaction) => to
-        .All(transaction.If, (condition, _) => to.Write(condition.Keys).Byte((byte)condition.Target)
-            .Byte((byte)condition.Order).Fixed(condition.Number).Blob(condition.Value.Span))
-        .All(transaction.Then, Write).All(transaction.Else, Write);
+    /// <summary>Writes a transaction. In the extended format each read has its order and its filters.</summary>
+    public static CompactWriter Write(this CompactWriter to, Transaction transaction, bool isExtended)
+    {
+        Action<Operation, CompactWriter> write = isExtended
+            ? static (operation, to) => Write(operation, to, true)
+            : static (operation, to) => Write(operation, to, false);
+        return to.All(transaction.If, Write).All(transaction.Then, write).All(transaction.Else, write);
+    }
 
-    public static CompactWriter Write(this CompactWriter to, RangeRead read) => to
-        .Write(read.Keys).Number(read.Revision).Number(read.Limit).Flag(read.KeysOnly).Flag(read.CountOnly);
+    public static CompactWriter Write(this CompactWriter to, RangeRead read, bool isExtended)
+    {
+        to.Write(read.Keys).Number(read.Revision).Number(read.Limit).Flag(read.KeysOnly).Flag(read.CountOnly);
+        return !isExtended ? to : to.Byte((byte)read.SortBy).Flag(read.Descending)
+            .Signed(read.MinModified).Signed(read.MaxModified).Signed(read.MinCreated).Signed(read.MaxCreated);
+    }
 
     public static CompactWriter Write(this CompactWriter to, RangeResult result) =>
         to.All(result.Items, Write).Number(result.Count).Flag(result.More);
 
-    public static CompactWriter Write(this CompactWriter to, TransactionResult result) =>
-        to.Flag(result.Succeeded).All(result.Results, Write).Number(result.Revision);
+    public static void Write(Condition condition, CompactWriter to) => to.Write(condition.Keys)
+        .Byte((byte)condition.Target).Byte((byte)condition.Order).Fixed(condition.Number).Blob(condition.Value.Span);
+
+    public static void Write(KeyVersion item, CompactWriter to) => to
+        .Blob(item.Key.Span).Blob(item.Value.Span).Number(item.Modified).Number(item.Term).Number(item.Created)
+        .Number(item.Version).Signed(item.Lease);
 
     /// <summary>Writes the number of some items, and then the items.</summary>
     public static CompactWriter All<T>(
@@ -42,15 +54,29 @@ internal static class TransactionCodec
         return to;
     }
 
-    public static Transaction ReadTransaction(ref CompactReader from) => ReadTransaction(ref from, MaxDepth);
+    public static Transaction ReadTransaction(ref CompactReader from, bool isExtended, int depth = MaxDepth)
+    {
+        Reader<Operation> read = (ref CompactReader inner) => ReadOperation(ref inner, isExtended, depth);
+        return new Transaction(All(ref from, ReadCondition), All(ref from, read), All(ref from, read));
+    }
 
-    public static RangeRead ReadRange(ref CompactReader from) => new(ReadKeys(ref from))
+    public static RangeRead ReadRange(ref CompactReader from, bool isExtended) => new(ReadKeys(ref from))
     {
         Revision = from.Number(),
         Limit = from.Number(),
         KeysOnly = from.Flag(),
         CountOnly = from.Flag(),
+        SortBy = isExtended ? (RangeOrder)from.UpTo((byte)RangeOrder.Value) : RangeOrder.Key,
+        Descending = isExtended && from.Flag(),
+        MinModified = isExtended ? from.Signed() : 0,
+        MaxModified = isExtended ? from.Signed() : 0,
+        MinCreated = isExtended ? from.Signed() : 0,
+        MaxCreated = isExtended ? from.Signed() : 0,
     };
+
+    public static Condition ReadCondition(ref CompactReader from) => new(
+        ReadKeys(ref from), (ConditionTarget)from.UpTo((byte)ConditionTarget.Lease),
+        (ConditionOrder)from.UpTo((byte)ConditionOrder.NotEqual), from.Fixed(), from.Blob());
 
     public static RangeResult ReadItems(ref CompactReader from) =>
         new(All(ref from, ReadVersion), from.Number(), from.Flag());
@@ -70,57 +96,27 @@ internal static class TransactionCodec
     private static CompactWriter Write(this CompactWriter to, KeyRange keys) =>
         to.Blob(keys.Start.Span).Flag(keys.End is not null).Blob(keys.End.GetValueOrDefault().Span);
 
-    private static void Write(KeyVersion item, CompactWriter to) => to
-        .Blob(item.Key.Span).Blob(item.Value.Span).Number(item.Modified).Number(item.Term).Number(item.Created)
-        .Number(item.Version).Number(item.Lease);
-
-    private static void Write(Operation operation, CompactWriter to)
+    private static void Write(Operation operation, CompactWriter to, bool isExtended)
     {
         switch (operation)
         {
             case Operation.Read read:
-                to.Byte((byte)Kind.Read).Write(read.Range);
+                to.Byte((byte)Kind.Read).Write(read.Range, isExtended);
                 break;
             case Operation.Put put:
-                to.Byte((byte)Kind.Put).Blob(put.Key.Span).Blob(put.Value.Span).Number(put.Lease)
+                to.Byte((byte)Kind.Put).Blob(put.Key.Span).Blob(put.Value.Span).Signed(put.Lease)
                     .Number(put.TimeToLiveMs).Flag(put.KeepValue).Flag(put.KeepLease).Flag(put.WithPrevious);
                 break;
             case Operation.Delete delete:
                 to.Byte((byte)Kind.Delete).Write(delete.Keys).Flag(delete.WithPrevious);
                 break;
             case Operation.Nested nested:
-                to.Byte((byte)Kind.Nested).Write(nested.Inner);
+                to.Byte((byte)Kind.Nested).Write(nested.Inner, isExtended);
                 break;
             default:
                 throw new ArgumentOutOfRangeException(nameof(operation), operation, "no such operation");
         }
     }
-
-    private static void Write(OperationResult result, CompactWriter to)
-    {
-        switch (result)
-        {
-            case OperationResult.Read read:
-                to.Byte((byte)Kind.Read).Write(read.Range);
-                break;
-            case OperationResult.Put put:
-                to.Byte((byte)Kind.Put).All<KeyVersion>(put.Previous is { } previous ? [previous] : [], Write);
-                break;
-            case OperationResult.Delete delete:
-                to.Byte((byte)Kind.Delete).Number(delete.Count).All(delete.Previous, Write);
-                break;
-            case OperationResult.Nested nested:
-                to.Byte((byte)Kind.Nested).Flag(nested.Succeeded).All(nested.Results, Write);
-                break;
-            default:
-                throw new ArgumentOutOfRangeException(nameof(result), result, "no such result");
-        }
-    }
-
-    private static Transaction ReadTransaction(ref CompactReader from, int depth) => new(
-        All(ref from, ReadCondition),
-        All(ref from, (ref CompactReader inner) => ReadOperation(ref inner, depth)),
-        All(ref from, (ref CompactReader inner) => ReadOperation(ref inner, depth)));
 
     private static KeyRange ReadKeys(ref CompactReader from)
     {
@@ -128,23 +124,19 @@ internal static class TransactionCodec
         return hasEnd ? KeyRange.Between(start, end) : KeyRange.Of(start);
     }
 
-    private static Condition ReadCondition(ref CompactReader from) => new(
-        ReadKeys(ref from), (ConditionTarget)from.UpTo((byte)ConditionTarget.Lease),
-        (ConditionOrder)from.UpTo((byte)ConditionOrder.NotEqual), from.Fixed(), from.Blob());
-
-    private static Operation ReadOperation(ref CompactReader from, int depth) => (Kind)from.Byte() switch
+    private static Operation ReadOperation(ref CompactReader from, bool extended, int depth) => (Kind)from.Byte() switch
     {
-        Kind.Read => new Operation.Read(ReadRange(ref from)),
+        Kind.Read => new Operation.Read(ReadRange(ref from, extended)),
         Kind.Put => new Operation.Put(from.Blob(), from.Blob())
         {
-            Lease = from.Number(),
+            Lease = from.Signed(),
             TimeToLiveMs = from.Number(),
             KeepValue = from.Flag(),
             KeepLease = from.Flag(),
             WithPrevious = from.Flag(),
         },
         Kind.Delete => new Operation.Delete(ReadKeys(ref from)) { WithPrevious = from.Flag() },
-        Kind.Nested when depth > 0 => new Operation.Nested(ReadTransaction(ref from, depth - 1)),
+        Kind.Nested when depth > 0 => new Operation.Nested(ReadTransaction(ref from, extended, depth - 1)),
         _ => from.Fail<Operation>(new Operation.Delete(default)),
     };
 
@@ -160,7 +152,7 @@ internal static class TransactionCodec
     private static KeyVersion ReadVersion(ref CompactReader from)
     {
         var (key, value, modified, term) = (from.Blob(), from.Blob(), from.Number(), from.Number());
-        return new KeyVersion(key, value, from.Number(), modified, term, from.Number(), from.Number());
+        return new KeyVersion(key, value, from.Number(), modified, term, from.Number(), from.Signed());
     }
 
     /// <summary>Reads an item.</summary>

@@ -1,10 +1,10 @@
 namespace Raft.Actors.Store;
 
 /// <summary>Changes in the order of their positions: new ones at the end, and the oldest are dropped.</summary>
-internal sealed class ChangeLog
+internal sealed partial class ChangeLog
 {
-    private ItemChange[] _slots = new ItemChange[64];
-    private int _oldest;
+    private Slot[] _slots = new Slot[64];       // a ring whose length is a power of 2
+    private long _oldest;                       // the id of the oldest change: ids count all changes ever added
 
     /// <summary>The number of changes.</summary>
     public int Count { get; private set; }
@@ -13,26 +13,29 @@ internal sealed class ChangeLog
     public long Bytes { get; private set; }
 
     /// <summary>A change. The oldest one has the number 0.</summary>
-    public ItemChange this[int number] => _slots[(_oldest + number) % _slots.Length];
+    public ItemChange this[int number] => SlotOf(_oldest + number).Change;
 
     public void Add(ItemChange change)
     {
         if (Count == _slots.Length)
         {
-            var larger = new ItemChange[Count * 2];
-            CopyTo(larger, 0);
-            (_slots, _oldest) = (larger, 0);
+            var larger = new Slot[Count * 2];
+            for (var old = _oldest; old < _oldest + Count; old++)
+                larger[old & (larger.Length - 1)] = SlotOf(old);
+            _slots = larger;
         }
 
-        _slots[(_oldest + Count++) % _slots.Length] = change;
+        var id = _oldest + Count++;
+        SlotOf(id) = new Slot { Change = change, Earlier = -1 };
         Bytes += change.SizeBytes;
+        AddKey(id);
     }
 
     public ItemChange RemoveOldest()
     {
-        var change = _slots[_oldest];
-        _slots[_oldest] = default;
-        _oldest = (_oldest + 1) % _slots.Length;
+        RemoveKey(_oldest);
+        var change = SlotOf(_oldest).Change;
+        SlotOf(_oldest++) = default;
         Count--;
         Bytes -= change.SizeBytes;
         return change;
@@ -41,7 +44,8 @@ internal sealed class ChangeLog
     public void Clear()
     {
         Array.Clear(_slots);
-        (_oldest, Count, Bytes) = (0, 0, 0);
+        _pages.Clear();
+        (Count, Bytes) = (0, 0);
     }
 
     /// <summary>The number of the first change after a position.</summary>
@@ -64,16 +68,21 @@ internal sealed class ChangeLog
     public ItemChange[] Slice(int first, int count)
     {
         var copy = new ItemChange[count];
-        CopyTo(copy, first);
+        for (var at = 0; at < count; at++)
+            copy[at] = this[first + at];
         return copy;
     }
 
-    private void CopyTo(ItemChange[] target, int first)
+    private ref Slot SlotOf(long id) => ref _slots[id & (_slots.Length - 1)];
+
+    private struct Slot
     {
-        var begin = (_oldest + first) % _slots.Length;
-        var count = Math.Min(target.Length, Count - first);
-        var one = Math.Min(count, _slots.Length - begin);
-        Array.Copy(_slots, begin, target, 0, one);
-        Array.Copy(_slots, 0, target, one, count - one);
+        public ItemChange Change;
+
+        /// <summary>The id of the change of the same key before it. That one may be dropped.</summary>
+        public long Earlier;
+
+        /// <summary>The page of its key if this is the last change of the key; otherwise null.</summary>
+        public KeyPage? Page;
     }
 }

@@ -6,7 +6,11 @@ namespace Raft.Actors.Store;
 /// <param name="Index">Its position in the log.</param>
 /// <param name="Term">Its term.</param>
 /// <param name="ClockMs">The cluster's time.</param>
-internal readonly record struct Moment(long Index, long Term, long ClockMs);
+internal readonly record struct Moment(long Index, long Term, long ClockMs)
+{
+    /// <summary>The moment of a query, which is after all commands.</summary>
+    public static readonly Moment OfQuery = new(long.MaxValue, 0, 0);
+}
 
 /// <summary>One change of one key.</summary>
 /// <param name="Before">The item before the change, or null if the key did not exist.</param>

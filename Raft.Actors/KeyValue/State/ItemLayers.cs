@@ -14,44 +14,53 @@ internal sealed record ItemLayers(ItemPages Changed, ItemPages? Committing = nul
     public StoredItem? Find(ReadOnlySpan<byte> key)
     {
         var item = Changed.Find(key);
-        return Disk is null ? item : Present(item ?? FindBelow(key));
+        return Disk is null ? item : Present(item ?? Committing?.Find(key) ?? Disk.Find(key));
     }
 
-    /// <summary>Returns the item below the first layer, or null.</summary>
-    public StoredItem? FindBelow(ReadOnlySpan<byte> key) => Present(Committing?.Find(key) ?? Disk?.Find(key));
+    public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) =>
+        Disk is null ? Changed.From(key) : WithDeleted(key, isBackwards: false).Where(IsPresent);
 
-    public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key)
+    public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key) =>
+        Disk is null ? Changed.Below(key) : WithDeleted(key, isBackwards: true).Where(IsPresent);
+
+    /// <summary>The items of <see cref="From"/> or <see cref="Below"/>, and the deleted ones between them.</summary>
+    public IEnumerable<StoredItem> WithDeleted(ReadOnlySpan<byte> key, bool isBackwards)
     {
-        if (Disk is null)
-            return Changed.From(key);
-        var below = Disk.From(key);
-        if (Committing is not null)
-            below = Merge(Committing.From(key), below);
-        return Merge(Changed.From(key), below).Where(item => !item.IsDeleted);
+        var items = isBackwards ? Disk!.Below(key) : Disk!.From(key);
+        foreach (var layer in (ReadOnlySpan<ItemPages?>)[Committing, Changed])
+        {
+            if (layer is not null)
+                items = Merge(isBackwards ? layer.Below(key) : layer.From(key), items, isBackwards ? -1 : 1);
+        }
+
+        return items;
     }
 
     public IEnumerable<StoredItem> WithLease(long lease) => Disk is null
         ? Changed.WithLease(lease)
-        : Changed.WithLease(lease).Concat(Committing?.WithLease(lease) ?? []).Concat(Disk.WithLease(lease))
-            .Where(item => Find(item.Key)?.Index == item.Index)
-            .Distinct(SameKey.Instance);
+        : Changed.WithLease(lease).Concat((Committing?.WithLease(lease) ?? [])
+            .Concat(Disk.WithLease(lease).Where(item => Committing?.Find(item.Key) is null))
+            .Where(item => Changed.Find(item.Key) is null));
 
     /// <summary>A copy that later changes and commits do not change. It must be disposed.</summary>
     public ItemLayers Capture() => new(Changed.Copy(), Committing, Disk?.OpenView());
 
     public void Dispose() => Disk?.Dispose();
 
-    /// <summary>The item, or null if it is a deleted one.</summary>
-    public static StoredItem? Present(StoredItem? item) => item is { IsDeleted: true } ? null : item;
+    private static StoredItem? Present(StoredItem? item) => item is { IsDeleted: true } ? null : item;
 
-    private static IEnumerable<StoredItem> Merge(IEnumerable<StoredItem> above, IEnumerable<StoredItem> below)
+    private static bool IsPresent(StoredItem item) => !item.IsDeleted;
+
+    private static IEnumerable<StoredItem> Merge(
+        IEnumerable<StoredItem> above, IEnumerable<StoredItem> below, int direction)
     {
         using var one = above.GetEnumerator();
         using var other = below.GetEnumerator();
         var (hasOne, hasOther) = (one.MoveNext(), other.MoveNext());
         while (hasOne || hasOther)
         {
-            var order = !hasOne ? 1 : !hasOther ? -1 : one.Current.Key.SequenceCompareTo(other.Current.Key);
+            var order = !hasOne ? 1 : !hasOther ? -1
+                : direction * one.Current.Key.SequenceCompareTo(other.Current.Key);
             yield return order <= 0 ? one.Current : other.Current;
             if (order <= 0)
                 hasOne = one.MoveNext();

@@ -106,6 +106,13 @@ internal sealed class ItemPages : IItems
         return From(number, at < 0 ? ~at : at);
     }
 
+    public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key)
+    {
+        var number = key.IsEmpty ? _used - 1 : PageOf(key);
+        var at = key.IsEmpty ? _pages[number].Count : PlaceOf(number, key);
+        return Below(number, at < 0 ? ~at : at);
+    }
+
     public IEnumerable<StoredItem> WithLease(long lease) => _leased.Of(lease);
 
     /// <summary>The number of items before a key, and the bytes of their keys and values.</summary>
@@ -129,6 +136,15 @@ internal sealed class ItemPages : IItems
         {
             for (var page = _pages[number]; at < page.Count; at++)
                 yield return page.Items[at];
+        }
+    }
+
+    private IEnumerable<StoredItem> Below(int number, int end)
+    {
+        for (; number >= 0; number--, end = PageItems)
+        {
+            for (var at = Math.Min(end, _pages[number].Count) - 1; at >= 0; at--)
+                yield return _pages[number].Items[at];
         }
     }
 

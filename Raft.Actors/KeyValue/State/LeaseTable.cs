@@ -12,10 +12,14 @@ internal sealed class LeaseTable
     // An entry has room for this many leases with ids of its own.
     private const int IdsPerEntry = 128;
 
-    private readonly SortedDictionary<long, StoredLease> _leases = [];
+    private readonly Dictionary<long, StoredLease> _leases = [];
+    private SortedSet<(long EndMs, long Id)> _ends = [];
 
-    /// <summary>The leases in the order of their ids.</summary>
-    public IReadOnlyCollection<StoredLease> All => _leases.Values;
+    /// <summary>The number of leases.</summary>
+    public int Count => _leases.Count;
+
+    /// <summary>The ids of all leases, in order.</summary>
+    public IReadOnlyList<long> Ids => [.. _leases.Keys.Order()];
 
     /// <summary>The term of the last command, and the cluster's time of the first command in it.</summary>
     public (long Term, long SinceMs) Term { get; private set; }
@@ -24,7 +28,7 @@ internal sealed class LeaseTable
     public long ClockMs { get; private set; }
 
     /// <summary>When the first lease ends, by the cluster's clock; null if there is none.</summary>
-    public long? FirstEndMs => _leases.Count == 0 ? null : _leases.Values.Min(EndMs);
+    public long? FirstEndMs => _leases.Count == 0 ? null : _ends.Min.EndMs;
 
     /// <summary>Returns a lease, or null.</summary>
     public StoredLease? Find(long id) => _leases.GetValueOrDefault(id);
@@ -36,9 +40,14 @@ internal sealed class LeaseTable
     public void Enter(Moment at)
     {
         ClockMs = at.ClockMs;
-        if (at.Term != Term.Term)
-            Term = (at.Term, at.ClockMs);
+        if (at.Term == Term.Term)
+            return;
+        Term = (at.Term, at.ClockMs);
+        _ends = new SortedSet<(long, long)>(_leases.Values.Select(lease => (EndMs(lease), lease.Id)));
     }
+
+    /// <summary>The first id that a command tries for a new lease.</summary>
+    public static long FirstIdOf(Moment at) => at.Index * IdsPerEntry;
 
     /// <summary>Adds a lease.</summary>
     /// <param name="id">Its id, or 0 for a new one.</param>
@@ -49,26 +58,31 @@ internal sealed class LeaseTable
     {
         if (id == 0)
         {
-            for (id = at.Index * IdsPerEntry; _leases.ContainsKey(id);)
+            for (id = FirstIdOf(at); _leases.ContainsKey(id);)
                 id++;
         }
 
         return Add(new StoredLease(id, timeToLiveMs, at.ClockMs, isOwn));
     }
 
-    /// <summary>Removes a lease. Its items must be deleted.</summary>
-    public void Remove(long id) => _leases.Remove(id);
-
-    /// <summary>A key has another item. The lease of one key ends when the key no longer has it.</summary>
-    public void Move(StoredItem? before, StoredItem? after)
+    /// <summary>Gives a lease its whole time to live again.</summary>
+    public void Renew(StoredLease lease, Moment at)
     {
-        if (before is { Lease: > 0 } && after?.Lease != before.Lease && Find(before.Lease) is { IsOwn: true } old)
-            Remove(old.Id);
+        _ends.Remove((EndMs(lease), lease.Id));
+        lease.RenewedMs = at.ClockMs;
+        _ends.Add((EndMs(lease), lease.Id));
     }
 
-    /// <summary>The leases that have ended at a time.</summary>
-    public IReadOnlyList<StoredLease> EndedAt(long clockMs) =>
-        [.. _leases.Values.Where(lease => EndMs(lease) <= clockMs)];
+    /// <summary>Removes a lease if it exists. Its items must be deleted.</summary>
+    public void Remove(long id)
+    {
+        if (_leases.Remove(id, out var lease))
+            _ends.Remove((EndMs(lease), id));
+    }
+
+    /// <summary>The leases that have ended at a time, in the order of their ends.</summary>
+    public IEnumerable<StoredLease> EndedAt(long clockMs) =>
+        _ends.TakeWhile(end => end.EndMs <= clockMs).Select(end => _leases[end.Id]);
 
     /// <summary>Copies the leases for an image.</summary>
     public LeaseImage Capture() => new(
@@ -88,6 +102,7 @@ internal sealed class LeaseTable
     private StoredLease Add(StoredLease lease)
     {
         _leases.Add(lease.Id, lease);
+        _ends.Add((EndMs(lease), lease.Id));
         return lease;
     }
 }

@@ -6,6 +6,8 @@ namespace Raft.Actors.Store;
 /// </summary>
 internal sealed class PresentItems : IItems, IDisposable
 {
+    private readonly KeyGaps _gaps = new();
+
     // The thread that commits replaces it too. A read uses either the layers before the commit or those after it, and
     // both have the same items.
     private volatile ItemLayers _layers;
@@ -29,38 +31,47 @@ internal sealed class PresentItems : IItems, IDisposable
         ? counts.Bytes + (counts.Keys * ItemPages.ItemOverhead)
         : _layers.Changed.Bytes;
 
+    /// <summary>The memory of the changes that wait for the next commit, in bytes.</summary>
+    public long UncommittedBytes => _counts is null ? 0 : _layers.Changed.Bytes;
+
     /// <summary>The disk, or null if all items are in memory.</summary>
     public IStoreDisk? Disk => (IStoreDisk?)_layers.Disk;
 
     public StoredItem? Find(ReadOnlySpan<byte> key) => _layers.Find(key);
 
-    public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) => _layers.From(key);
+    public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) =>
+        _counts is null ? _layers.From(key) : _gaps.Scan(_layers, key.ToArray(), isBackwards: false);
+
+    public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key) =>
+        _counts is null ? _layers.Below(key) : _gaps.Scan(_layers, key.ToArray(), isBackwards: true);
 
     public IEnumerable<StoredItem> WithLease(long lease) => _layers.WithLease(lease);
 
-    /// <summary>Adds an item, or replaces and returns the one with the same key.</summary>
-    public StoredItem? Set(StoredItem item)
+    /// <summary>Stores an item in the place of another one, or deletes that.</summary>
+    /// <param name="before">The present item of the key, or null.</param>
+    /// <param name="after">The new item, or null.</param>
+    public void Replace(StoredItem? before, StoredItem? after)
     {
-        var layers = _layers;
-        var replaced = layers.Changed.Set(item);
+        var key = (after ?? before)!.Key;
         if (_counts is null)
-            return replaced;
-        replaced = replaced is null ? layers.FindBelow(item.Key) : ItemLayers.Present(replaced);
-        UpdateCounts(item.Key, replaced, item);
-        return replaced;
+        {
+            _ = after is null ? _layers.Changed.Remove(key) : _layers.Changed.Set(after);
+            return;
+        }
+
+        _layers.Changed.Set(after ?? StoredItem.Deleted(key));
+        if (before is null)
+            _gaps.Fill(key);
+        _counts.Add(
+            key, (after is null ? 0 : 1) - (before is null ? 0 : 1),
+            (after?.DataBytes ?? 0) - (before?.DataBytes ?? 0), this);
     }
 
-    /// <summary>Removes and returns the item with a key. Returns null if there is none.</summary>
-    public StoredItem? Remove(ReadOnlySpan<byte> key)
+    /// <summary>Records that two keys and all between them have been deleted.</summary>
+    public void Emptied(ReadOnlySpan<byte> first, ReadOnlySpan<byte> last)
     {
-        var layers = _layers;
-        if (_counts is null)
-            return layers.Changed.Remove(key);
-        if (layers.Find(key) is not { } removed)
-            return null;
-        layers.Changed.Set(StoredItem.Deleted(key));
-        UpdateCounts(key, removed, null);
-        return removed;
+        if (_counts is not null)
+            _gaps.Add(first.ToArray(), [.. last, 0]);
     }
 
     /// <summary>The number of items in a range, and the bytes of their keys and values.</summary>
@@ -107,9 +118,5 @@ internal sealed class PresentItems : IItems, IDisposable
         : (_layers.Changed.Count, _layers.Changed.DataBytes);
 
     private (long Keys, long Bytes) Before(ReadOnlySpan<byte> key) =>
-        _counts?.Before(key, _layers) ?? _layers.Changed.Before(key);
-
-    private void UpdateCounts(ReadOnlySpan<byte> key, StoredItem? before, StoredItem? after) => _counts!.Add(
-        key, (after is null ? 0 : 1) - (before is null ? 0 : 1), (after?.DataBytes ?? 0) - (before?.DataBytes ?? 0),
-        _layers);
+        _counts?.Before(key, this) ?? _layers.Changed.Before(key);
 }

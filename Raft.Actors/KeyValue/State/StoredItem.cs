@@ -49,6 +49,9 @@ internal sealed class StoredItem
     /// <summary>The bytes of the key and the value.</summary>
     public int DataBytes => Key.Length + Value.Length;
 
+    /// <summary>The approximate memory of the item, as limits count it.</summary>
+    public long MemoryBytes => DataBytes + ItemPages.ItemOverhead;
+
     /// <summary>The key.</summary>
     public ReadOnlySpan<byte> Key
     {
@@ -76,13 +79,8 @@ internal sealed class StoredItem
     }
 
     /// <summary>
-    /// Creates an item with the first write of its key. It uses the memory of the command if the command has its own
-    /// array.
+    /// Creates an item after the one that it replaces. It uses the memory of the command if that has its own array.
     /// </summary>
-    public static StoredItem Of(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, long index, long term) =>
-        new(BytesOf(key, value), index, term, index, 1, 0);
-
-    /// <summary>Creates an item after the one that it replaces.</summary>
     /// <param name="before">The key's item, or null if it does not exist.</param>
     /// <param name="key">The key.</param>
     /// <param name="value">The value, or null to keep that of <paramref name="before"/>.</param>
@@ -106,13 +104,15 @@ internal sealed class StoredItem
         ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long index, long term, long created, long version,
         long lease) => new(Pack(key, value), index, term, created, version, lease);
 
-    /// <summary>Converts the item. The key and the value use the same memory.</summary>
-    public KeyVersion ToVersion(bool withValue = true)
-    {
-        var key = Key.Length;
-        return new KeyVersion(
-            _bytes.Slice(SizeOf(key), key), withValue ? Value : default, Created, Index, Term, Version, Lease);
-    }
+    /// <summary>Copies the item without its value.</summary>
+    public StoredItem WithoutValue() => Copy(Key, [], Index, Term, Created, Version, Lease);
+
+    /// <summary>
+    /// Converts the item. With its value it uses the same memory. Without, it does not keep the value in memory.
+    /// </summary>
+    public KeyVersion ToVersion(bool withValue = true) => new(
+        withValue ? _bytes.Slice(SizeOf(Key.Length), Key.Length) : Key.ToArray(), withValue ? Value : default, Created,
+        Index, Term, Version, Lease);
 
     /// <summary>Writes the item in the format of images and answers.</summary>
     public void WriteTo(Stream target)

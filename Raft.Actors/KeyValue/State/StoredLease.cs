@@ -1,7 +1,7 @@
 namespace Raft.Actors.Store;
 
 /// <summary>A lease: the keys that have it are deleted when it ends.</summary>
-/// <param name="Id">Its number, greater than 0.</param>
+/// <param name="Id">Its number. It is not 0.</param>
 /// <param name="TimeToLive">How long it lives after each renewal.</param>
 /// <param name="Left">The time that is left if nobody renews it.</param>
 /// <param name="Keys">The keys that have it, in order; empty if they were not requested.</param>
@@ -20,4 +20,7 @@ internal sealed class StoredLease(long id, long timeToLiveMs, long renewedMs, bo
 
     /// <summary>Whether it belongs to one key and ends with it.</summary>
     public bool IsOwn => isOwn;
+
+    /// <summary>The memory of its items, or null until the store has needed it. Images do not have it.</summary>
+    public long? MemoryBytes { get; set; }
 }

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Raft.Actors.Store;
 
 /// <summary>Reads of the present state, of past revisions, and of changes.</summary>
@@ -7,6 +5,15 @@ internal sealed partial class VersionedStore
 {
     // A recovery raises all positions by a multiple of this power of 2.
     private const int EpochShift = 40;
+
+    // It costs about as much to pass this many changes as to visit a key.
+    private const int ChangesPerKey = 16;
+
+    /// <summary>
+    /// The first revision that this node can read. The state before its oldest change is still there, unless a client
+    /// has compacted it.
+    /// </summary>
+    public long OldestReadable => Math.Max(Ordered, Oldest - 1);
 
     /// <summary>Returns why a revision cannot be read, or null.</summary>
     /// <param name="revision">The revision, or 0 for the present state.</param>
@@ -17,33 +24,25 @@ internal sealed partial class VersionedStore
         : revision < oldest ? StoreProblem.Compacted
         : null;
 
-    /// <summary>Reads a range at a revision that <see cref="ProblemOf"/> accepts.</summary>
-    /// <param name="read">What to read.</param>
-    /// <param name="maxBytes">The most bytes of items, or one larger item.</param>
-    public RangeResult Read(RangeRead read, long maxBytes)
+    /// <summary>Visits a range at a revision that <see cref="ProblemOf"/> accepts.</summary>
+    public IEnumerable<KeyState> Scan(KeyRange keys, long revision, bool isBackwards)
     {
-        var undone = read.Revision == 0 || read.Revision >= _revision ? [] : ChangedAfter(read.Revision, read.Keys);
-        var count = _items.SizeOf(read.Keys).Keys
-            + undone.Sum(key => (key.Before is null ? 0 : 1) - (key.Now is null ? 0 : 1));
-        if (read.CountOnly)
-            return new RangeResult([], count, More: false);
-        var items = new List<KeyVersion>();
-        var bytes = 0L;
-        foreach (var item in Without(undone, In(read.Keys)))
-        {
-            bytes += read.KeysOnly ? item.Key.Length : item.SizeBytes;
-            if (items.Count > 0 && (items.Count == read.Limit || bytes > maxBytes))
-                return new RangeResult(items, count, More: true);
-            items.Add(item.ToVersion(!read.KeysOnly));
-        }
-
-        return new RangeResult(items, count, More: false);
+        var present = _items.In(keys, isBackwards).Select(static item => new KeyState(item, item));
+        return IsPast(revision)
+            ? present.With(_changes.ChangedAfter(revision, keys, isBackwards), isBackwards)
+            : present;
     }
 
+    /// <summary>The number of keys in a range at a revision that <see cref="ProblemOf"/> accepts.</summary>
+    public long CountOf(KeyRange keys, long revision) =>
+        _items.SizeOf(keys).Keys + (IsPast(revision) ? _changes.MoreKeysAt(revision, keys) : 0);
+
+    /// <summary>What a read at a revision costs more than one of the present, in visited keys.</summary>
+    public long CostOf(long revision) =>
+        IsPast(revision) ? (_changes.Count - _changes.FirstAfter(revision)) / ChangesPerKey : 0;
+
     /// <summary>The present items of a range, in order.</summary>
-    public IEnumerable<StoredItem> In(KeyRange keys) => keys.End is { } end
-        ? _items.From(keys.Start.Span).TakeWhile(item => end.IsEmpty || item.Key.SequenceCompareTo(end.Span) < 0)
-        : Find(keys.Start.Span) is { } item ? [item] : [];
+    public IEnumerable<StoredItem> In(KeyRange keys) => _items.In(keys);
 
     /// <summary>
     /// The present items from a key on, in the order of lists: that of texts as long as the store has no replicated
@@ -55,10 +54,11 @@ internal sealed partial class VersionedStore
     public int CompareListed(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
         HasHistory ? one.SequenceCompareTo(other) : TextOrder.Compare(one, other);
 
-    /// <summary>The keys of a lease in their order.</summary>
-    public IReadOnlyList<byte[]> KeysOf(long lease) => [.. _items.WithLease(lease)
-        .Select(item => item.Key.ToArray())
-        .Order(Comparer<byte[]>.Create((one, other) => one.AsSpan().SequenceCompareTo(other)))];
+    /// <summary>The items of a lease, in any order.</summary>
+    public IEnumerable<StoredItem> WithLease(long lease) => _items.WithLease(lease);
+
+    /// <summary>The approximate memory that the items of a lease need. It is the same on all nodes.</summary>
+    public long MemoryOf(StoredLease lease) => lease.MemoryBytes ??= WithLease(lease.Id).Sum(item => item.MemoryBytes);
 
     /// <summary>The bytes of the keys and values of a range.</summary>
     public long BytesIn(KeyRange keys) => _items.SizeOf(keys).Bytes;
@@ -85,12 +85,15 @@ internal sealed partial class VersionedStore
     /// <summary>The changes after a position, in order.</summary>
     /// <param name="index">The position.</param>
     /// <param name="most">About how many: all changes of a revision are on one page.</param>
-    public ChangePage ReadChanges(long index, int most)
+    /// <param name="maxBytes">About how many bytes of their old and new items.</param>
+    public ChangePage ReadChanges(long index, int most, long maxBytes)
     {
         if (index < Oldest - 1)
             return new ChangePage([], index, Oldest);
         var first = _changes.FirstAfter(index);
-        var end = first + Math.Min(most, _changes.Count - first);
+        var end = first;
+        for (var bytes = 0L; end < _changes.Count && end - first < most && bytes < maxBytes; end++)
+            bytes += _changes[end].OldBytes + _changes[end].NewBytes;
         while (end > first && end < _changes.Count && _changes[end].At.Index == _changes[end - 1].At.Index)
             end++;
         return new ChangePage(
@@ -98,57 +101,7 @@ internal sealed partial class VersionedStore
             end < _changes.Count ? _changes[end - 1].At.Index : Math.Max(index, _revision), 0);
     }
 
-    /// <summary>The keys of a range that changed after a revision, in order, as they were at it.</summary>
-    private List<ChangedKey> ChangedAfter(long revision, KeyRange keys)
-    {
-        var changed = new Dictionary<StoredItem, ChangedKey>(SameKey.Instance);
-        for (var at = _changes.FirstAfter(revision); at < _changes.Count; at++)
-        {
-            var change = _changes[at];
-            if (!keys.Contains(change.Either.Key))
-                continue;
-            ref var key = ref CollectionsMarshal.GetValueRefOrAddDefault(changed, change.Either, out var isKnown);
-            key = new ChangedKey(change.Either, isKnown ? key.Before : change.Before, change.After);
-        }
-
-        var ordered = changed.Values.ToList();
-        ordered.Sort((one, other) => one.Key.SequenceCompareTo(other.Key));
-        return ordered;
-    }
-
-    /// <summary>The present items without the changes of some keys. Both have the order of the keys.</summary>
-    private static IEnumerable<StoredItem> Without(List<ChangedKey> changed, IEnumerable<StoredItem> items)
-    {
-        var next = 0;
-        foreach (var item in items)
-        {
-            var isChanged = false;
-            while (!isChanged && next < changed.Count
-                && changed[next].Key.SequenceCompareTo(item.Key) is <= 0 and var order)
-            {
-                isChanged = order == 0;
-                if (changed[next++].Before is { } before)
-                    yield return before;
-            }
-
-            if (!isChanged)
-                yield return item;
-        }
-
-        for (; next < changed.Count; next++)
-        {
-            if (changed[next].Before is { } before)
-                yield return before;
-        }
-    }
-
-    /// <param name="Any">An item with the key.</param>
-    /// <param name="Before">The item at the revision that is read, or null.</param>
-    /// <param name="Now">The present item, or null.</param>
-    private readonly record struct ChangedKey(StoredItem Any, StoredItem? Before, StoredItem? Now)
-    {
-        public ReadOnlySpan<byte> Key => Any.Key;
-    }
+    private bool IsPast(long revision) => revision != 0 && revision < _revision;
 }
 
 /// <summary>Some changes of a store.</summary>

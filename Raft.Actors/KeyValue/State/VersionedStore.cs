@@ -25,6 +25,7 @@ internal sealed partial class VersionedStore
     private int _replicated;                // the last changes of _changes are part of the replicated state
     private (long Old, long New) _replicatedBytes;
     private long _revision;
+    private StoreLimits _limits = StoreLimits.Of(0);
     private long _committed;                // the position of the last commit, or 0
 
     /// <param name="local">The history that this node keeps for itself, also if the replicated one is shorter.</param>
@@ -55,11 +56,14 @@ internal sealed partial class VersionedStore
     /// <summary>The approximate memory of the present items, in bytes.</summary>
     public long Bytes => _items.Bytes;
 
+    /// <summary>The memory of the changes that wait for the next commit, in bytes.</summary>
+    public long UncommittedBytes => _items.UncommittedBytes;
+
     /// <summary>Whether the history is part of the replicated state.</summary>
     public bool HasHistory { get; private set; }
 
     /// <summary>The position of the last change, at least 1.</summary>
-    public long Revision => Math.Max(1, _revision);
+    public long Revision => Math.Max(1, Volatile.Read(ref _revision));
 
     /// <summary>The first revision whose changes all nodes have.</summary>
     public long Compacted { get; private set; }
@@ -80,12 +84,13 @@ internal sealed partial class VersionedStore
     public StoredItem? Find(ReadOnlySpan<byte> key) => _items.Find(key);
 
     /// <summary>
-    /// Prepares the state for a command of the present version. The first one begins the replicated history, and so
-    /// does the first one after a recovery: its position is much higher, and clients may have seen changes that are
+    /// Prepares the state for a transaction or a command for leases. The first one begins the replicated history, and
+    /// so does the first one after a recovery: its position is much higher, and clients may have seen changes that are
     /// lost.
     /// </summary>
-    public void Begin(Moment at)
+    public void Begin(Moment at, StoreLimits limits)
     {
+        _limits = limits;
         _leases.Enter(at);
         var isOtherEpoch = at.Index >> EpochShift != _revision >> EpochShift;
         if (HasHistory && !isOtherEpoch)
@@ -99,21 +104,35 @@ internal sealed partial class VersionedStore
         Oldest = at.Index;
     }
 
-    /// <summary>Stores an item in the place of the present one.</summary>
-    public ItemChange Put(StoredItem item, Moment at) => Change(_items.Set(item), item, at);
-
-    /// <summary>Deletes a key. Returns null if it does not exist.</summary>
-    public ItemChange? Delete(ReadOnlySpan<byte> key, Moment at) =>
-        _items.Remove(key) is { } removed ? Change(removed, null, at) : null;
-
-    /// <summary>Deletes the items of a lease, and the lease. Returns the approximate memory of the items.</summary>
-    public long End(StoredLease lease, Moment at)
+    /// <summary>Stores an item in the place of another one, or deletes that.</summary>
+    /// <param name="change">The change. Its old item is the present one.</param>
+    /// <param name="quotas">Counts the change, or null.</param>
+    public void Write(ItemChange change, IStoreQuotas? quotas)
     {
-        var memory = 0L;
-        foreach (var key in KeysOf(lease.Id))
-            memory += Delete(key, at)!.Value.OldBytes;
-        _leases.Remove(lease.Id);
-        return memory;
+        WriteItem(change, quotas);
+        Record(change);
+    }
+
+    /// <summary>Writes all changes of a command, with one revision.</summary>
+    public void Write(ChangeSet changes, Moment at, IStoreQuotas? quotas)
+    {
+        foreach (var (before, after, timeToLiveMs) in changes.All)
+        {
+            if (timeToLiveMs > 0)
+                _leases.Add(after!.Lease, timeToLiveMs, at, isOwn: true);
+            if (changes.IsTooLargeForHistory)
+                WriteItem(new ItemChange(before is null ? null : Find(before.Key), after, at), quotas);
+            else
+                Write(new ItemChange(before, after, at), quotas);
+        }
+
+        foreach (var (first, last) in changes.Emptied)
+            _items.Emptied(first.Key, last.Key);
+        if (!changes.IsTooLargeForHistory)
+            return;
+        // The next change would drop all this anyway.
+        _changes.Clear();
+        (_replicated, _replicatedBytes, Compacted, Oldest) = (0, default, at.Index + 1, at.Index + 1);
     }
 
     /// <summary>Drops the changes before a revision. Returns the problem, or null.</summary>
@@ -153,15 +172,22 @@ internal sealed partial class VersionedStore
         ? new StoreHistory(Compacted, _leases.Capture(), _replicated, _changes[^_replicated..])
         : null);
 
-    private ItemChange Change(StoredItem? before, StoredItem? after, Moment at)
+    private void WriteItem(ItemChange change, IStoreQuotas? quotas)
     {
+        var (before, after, at) = change;
         InvariantViolation.Unless(
             !HasHistory || at.Index >= _revision, $"a change at {at.Index} cannot follow the one at {_revision}");
-        var change = new ItemChange(before, after, at);
+        _items.Replace(before, after);
         _revision = at.Index;
-        _leases.Move(before, after);
-        Record(change);
-        return change;
+        quotas?.Count(new KeyGrowth(before, after));
+        if (after is { Lease: not 0 } && _leases.Find(after.Lease) is { } joined)
+            joined.MemoryBytes += after.MemoryBytes;
+        if (before is not { Lease: not 0 } || _leases.Find(before.Lease) is not { } left)
+            return;
+        left.MemoryBytes -= before.MemoryBytes;
+        // The lease of one key ends when the key no longer has it. Below level 4 other keys could get it too.
+        if (left.IsOwn && after?.Lease != left.Id && !(_limits.HasBudget && WithLease(left.Id).Any()))
+            _leases.Remove(left.Id);
     }
 
     private void Record(ItemChange change)

@@ -68,4 +68,7 @@ public readonly struct KeyRange
 
     /// <summary>The part of the range after a key.</summary>
     internal KeyRange After(ReadOnlyMemory<byte> key) => new((byte[])[.. key.Span, 0], End);
+
+    /// <summary>The part of the range before a key.</summary>
+    internal KeyRange Before(ReadOnlyMemory<byte> key) => new(Start, key);
 }

@@ -27,10 +27,61 @@ public sealed record RangeRead(KeyRange Keys)
 
     /// <summary>Only counts the keys.</summary>
     public bool CountOnly { get; init; }
+
+    /// <summary>What the items are sorted by, before the limit. Equal ones have the order of their keys.</summary>
+    public RangeOrder SortBy { get; init; }
+
+    /// <summary>Returns the largest item first.</summary>
+    public bool Descending { get; init; }
+
+    /// <summary>Leaves out the keys whose last write is before this position.</summary>
+    public long MinModified { get; init; }
+
+    /// <summary>Leaves out the keys whose last write is after this position. 0 leaves out none.</summary>
+    public long MaxModified { get; init; }
+
+    /// <summary>Leaves out the keys that were created before this position.</summary>
+    public long MinCreated { get; init; }
+
+    /// <summary>Leaves out the keys that were created after this position. 0 leaves out none.</summary>
+    public long MaxCreated { get; init; }
+
+    /// <summary>Whether it has neither an order nor a filter, as all reads below feature level 4.</summary>
+    internal bool IsPlain =>
+        SortBy == RangeOrder.Key && !Descending && (MinModified | MaxModified | MinCreated | MaxCreated) == 0;
+
+    /// <summary>Whether the store visits the keys from the last one to the first one.</summary>
+    internal bool IsBackwards => Descending && SortBy == RangeOrder.Key;
+
+    internal bool IsValid => Revision >= 0 && Limit >= 0 && Enum.IsDefined(SortBy);
+
+    /// <summary>Whether the filters let an item pass.</summary>
+    internal bool Wants(long created, long modified) =>
+        modified >= MinModified && (MaxModified == 0 || modified <= MaxModified)
+        && created >= MinCreated && (MaxCreated == 0 || created <= MaxCreated);
+}
+
+/// <summary>What the items of a read are sorted by. Stored in logs, so the numbers never change.</summary>
+public enum RangeOrder
+{
+    /// <summary>The bytes of the key. A read with a limit then visits only the keys that it returns.</summary>
+    Key = 0,
+
+    /// <summary>The number of writes since the key was created.</summary>
+    Version = 1,
+
+    /// <summary>The position of the write that created the key.</summary>
+    Created = 2,
+
+    /// <summary>The position of the key's last write.</summary>
+    Modified = 3,
+
+    /// <summary>The bytes of the value.</summary>
+    Value = 4,
 }
 
 /// <summary>The keys of a range with their values.</summary>
-/// <param name="Items">The items in the order of their keys.</param>
-/// <param name="Count">The number of keys in the whole range, also beyond the limit.</param>
+/// <param name="Items">The items in the requested order.</param>
+/// <param name="Count">The number of keys in the whole range, also beyond the limit and the filters.</param>
 /// <param name="More">Whether the range has more items after these.</param>
 public sealed record RangeResult(IReadOnlyList<KeyVersion> Items, long Count, bool More);

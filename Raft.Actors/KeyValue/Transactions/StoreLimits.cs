@@ -1,26 +1,48 @@
 namespace Raft.Actors.Store;
 
 /// <summary>
-/// The limits of the memory for changes. They decide which revisions can be read and which transactions are refused, so
-/// they are no settings: all nodes get them from the feature level of the log.
+/// The limits of the store. They decide which revisions can be read and which commands are refused, so they are no
+/// settings: all nodes get them from the feature level of the log.
 /// </summary>
 /// <param name="HistoryBytes">The most bytes of the replicated history.</param>
 /// <param name="CountsNewItems">
 /// Whether the new items in the history count too. If the present items are on the disk, only the history has them in
 /// memory.
 /// </param>
-/// <param name="DeletedBytes">
-/// The most memory of the items that a transaction deletes by ranges: all changes of a revision are in memory, also if
-/// the store is not.
+/// <param name="DeletedBytes">The most memory of the items that a transaction deletes by ranges.</param>
+/// <param name="HasBudget">
+/// Whether each command has a <see cref="Budget"/>, and leases have limits. Below this level a node must give the
+/// results of 0.1.0, which had neither.
 /// </param>
-internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long DeletedBytes)
+internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long DeletedBytes, bool HasBudget)
 {
     /// <summary>The first feature level with the present limits.</summary>
-    public const int SinceLevel = 3;
+    public const int SinceLevel = 4;
 
-    private static readonly StoreLimits Present = new(64 << 20, true, 128 << 20);
-    private static readonly StoreLimits Earlier = new(32 << 20, false, long.MaxValue);
+    /// <summary>The most keys that the conditions and reads of a transaction visit.</summary>
+    public const long MaxVisitedKeys = 1 << 18;
+
+    /// <summary>The most bytes of the items that a transaction compares, reads, replaces or deletes.</summary>
+    public const long MaxLoadedBytes = 256 << 20;
+
+    /// <summary>
+    /// The most memory of the items that a command writes, replaces or deletes, and of the items of a lease. All
+    /// changes of a revision are in memory, also if the store is not.
+    /// </summary>
+    public const long MaxChangedBytes = 128 << 20;
+
+    /// <summary>The most bytes of the result of a transaction.</summary>
+    public const long MaxResultBytes = 32 << 20;
+
+    /// <summary>The most leases. They are always in memory.</summary>
+    public const int MaxLeases = 1_000_000;
+
+    private static readonly StoreLimits AtLevel2 = new(32 << 20, false, long.MaxValue, HasBudget: false);
+    private static readonly StoreLimits AtLevel3 = new(64 << 20, true, MaxChangedBytes, HasBudget: false);
+
+    /// <summary>The limits from <see cref="SinceLevel"/> on.</summary>
+    public static StoreLimits Present { get; } = AtLevel3 with { HasBudget = true };
 
     /// <summary>The limits at a feature level of the log.</summary>
-    public static StoreLimits Of(int level) => level >= SinceLevel ? Present : Earlier;
+    public static StoreLimits Of(int level) => level >= SinceLevel ? Present : level == 3 ? AtLevel3 : AtLevel2;
 }

@@ -5,7 +5,8 @@ namespace Raft.Actors.Store;
 /// <summary>
 /// Operations that take effect together, with one revision. If all conditions hold, the cluster runs
 /// <paramref name="Then"/>, otherwise <paramref name="Else"/>. The operations run in order, and a read sees the writes
-/// before it. If one of them is impossible, none takes effect.
+/// before it. If one of them is impossible, or if they cost too much together (see <see cref="StoreProblem"/>), none
+/// takes effect.
 /// </summary>
 /// <param name="If">The conditions.</param>
 /// <param name="Then">The operations if all conditions hold.</param>
@@ -22,6 +23,13 @@ public sealed record Transaction(
     internal bool HasPut => Then.Concat(Else).Any(
         operation => operation is Operation.Put or Operation.Nested { Inner.HasPut: true });
 
+    /// <summary>Whether a branch stores or deletes. Otherwise the transaction is a read.</summary>
+    internal bool HasWrites => Then.Concat(Else).Any(
+        operation => operation is Operation.Put or Operation.Delete or Operation.Nested { Inner.HasWrites: true });
+
+    /// <summary>Whether a branch sorts or filters, or has a negative lease. That needs feature level 4.</summary>
+    internal bool IsExtended => Extends(Then) || Extends(Else);
+
     /// <summary>The approximate size of its keys and values.</summary>
     internal int SizeBytes => Then.Concat(Else).Sum(operation => operation switch
     {
@@ -33,6 +41,19 @@ public sealed record Transaction(
     /// <summary>The transaction as text, for logs.</summary>
     internal string Text() =>
         $"{(If.Count == 0 ? "" : "if … ")}{Text(Then)}{(Else.Count == 0 ? "" : $", else {Text(Else)}")}";
+
+    // Each node asks this for each transaction, so it has a loop and no query.
+    private static bool Extends(IReadOnlyList<Operation> operations)
+    {
+        for (var i = 0; i < operations.Count; i++)
+        {
+            if (operations[i] is Operation.Read { Range.IsPlain: false } or Operation.Put { Lease: < 0 }
+                or Operation.Nested { Inner.IsExtended: true })
+                return true;
+        }
+
+        return false;
+    }
 
     private static string Text(IReadOnlyList<Operation> operations) =>
         operations.Count == 0 ? "nothing" : string.Join(", ", operations.Select(operation => operation.Text()));

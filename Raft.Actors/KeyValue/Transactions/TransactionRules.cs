@@ -44,7 +44,7 @@ internal static class TransactionRules
                 && (put.TimeToLiveMs == 0 || (put is { Lease: 0, KeepLease: false } && IsTimeToLive(put.TimeToLiveMs)))
                 && !(put.KeepLease && put.Lease != 0) && !(put.KeepValue && !put.Value.IsEmpty),
             Operation.Delete delete => !IsEmpty(delete.Keys),
-            Operation.Read read => !IsEmpty(read.Range.Keys),
+            Operation.Read read => !IsEmpty(read.Range.Keys) && read.Range.IsValid,
             _ => false,
         };
         return isValid ? null : StoreProblem.InvalidRequest;

@@ -15,6 +15,9 @@ internal sealed class CompactWriter
 
     public ReadOnlyMemory<byte> Written => _buffer.WrittenMemory;
 
+    /// <summary>Begins again, with the same memory.</summary>
+    public void Clear() => _buffer.ResetWrittenCount();
+
     public CompactWriter Byte(byte value)
     {
         _buffer.GetSpan(1)[0] = value;
@@ -28,6 +31,12 @@ internal sealed class CompactWriter
     public CompactWriter Number(long value)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(value);
+        return Signed(value);
+    }
+
+    /// <summary>Writes any number. One that is not negative has the bytes of <see cref="Number"/>.</summary>
+    public CompactWriter Signed(long value)
+    {
         var rest = (ulong)value;
         for (; rest >= 0x80; rest >>= 7)
             Byte((byte)(rest | 0x80));
@@ -98,15 +107,20 @@ internal struct CompactReader(ReadOnlyMemory<byte> bytes)
         return instead;
     }
 
-    public long Number()
+    public long Number() => Bits(63);
+
+    public long Signed() => Bits(64);
+
+    private long Bits(int most)
     {
         var value = 0UL;
-        for (var shift = 0; shift < 63; shift += 7)
+        for (var shift = 0; shift < most; shift += 7)
         {
             var next = Byte();
             value |= (ulong)(next & 0x7F) << shift;
+            // Only a negative number has a tenth byte.
             if (next < 0x80)
-                return Broken ? 0 : (long)value;
+                return Broken || (shift == 63 && next != 1) ? Break<long>() : (long)value;
         }
         return Break<long>();
     }

@@ -30,6 +30,16 @@ public sealed class PlainFormatSpecs
     private static readonly MessageDescriptor[] Fixed =
         [StateImage.Descriptor, Wire.ContainerImage.Descriptor, HostUsers.Descriptor];
 
+    private static readonly Kept.RangeRead Sorted = new(Kept.KeyRange.All)
+    {
+        SortBy = Kept.RangeOrder.Created,
+        Descending = true,
+        MinModified = 1,
+        MaxModified = 2,
+        MinCreated = 3,
+        MaxCreated = 300,
+    };
+
     private static readonly KeyValueCommand[] Commands =
     [
         new KeyValueCommand.Put("ana", new byte[] { 1, 2 }),
@@ -59,6 +69,11 @@ public sealed class PlainFormatSpecs
         new KeyValueCommand.Renew([7, 300]),
         new KeyValueCommand.Revoke(7),
         new KeyValueCommand.EndLeases(),
+        new KeyValueCommand.Execute(Kept.Transaction.Of(
+            new Kept.Operation.Read(Sorted), new Kept.Operation.Put("ana"u8.ToArray(), default) { Lease = -5 })),
+        new KeyValueCommand.Grant(-5, 60_000),
+        new KeyValueCommand.Renew([7, -5]),
+        new KeyValueCommand.Revoke(7, IfUnchangedSince: 300),
     ];
 
     private static readonly KeyValueQuery[] Queries =
@@ -69,6 +84,9 @@ public sealed class PlainFormatSpecs
         new KeyValueQuery.Lease(7),
         new KeyValueQuery.Leases(),
         new KeyValueQuery.NextEnd(),
+        new KeyValueQuery.Page(Sorted, WithCount: true, Kept.Condition.IsAt("ana"u8.ToArray(), 300)),
+        new KeyValueQuery.Transact(Kept.Transaction.Of(new Kept.Operation.Read(Sorted))),
+        new KeyValueQuery.LeaseTime(7, WithKeys: true),
     ];
 
     private static readonly KeyValueItem Item = new("ana", new byte[] { 1, 2 }, 300, 4);
@@ -105,6 +123,9 @@ public sealed class PlainFormatSpecs
         new KeyValueAnswer.Leased(7, 60_000, 300, ["ana"u8.ToArray()]),
         new KeyValueAnswer.Leases([7, 300]),
         new KeyValueAnswer.NextEnd(300, 200, 4),
+        new KeyValueAnswer.Paged(Range, "bob"u8.ToArray(), 2, 200, 300, 4),
+        new KeyValueAnswer.Transacted(new byte[] { 1, 40, 1, 0, 5 }, 4),
+        new KeyValueAnswer.LeaseTime(new KeyValueAnswer.Leased(-5, 60_000, 300, []), 200, 4, 300),
     ];
 
     [Fact]

@@ -203,10 +203,11 @@ public sealed class StoreDiskSpecs : IDisposable
     public void The_history_refuses_a_change_from_before_its_last_one()
     {
         using var store = new VersionedStore(new HistoryLimits(10, 1000));
-        store.Begin(new Moment(5, 1, 0));
-        store.Put(StoredItem.Of("a"u8.ToArray(), default, 5, 1), new Moment(5, 1, 0));
+        var item = StoredItem.Copy("a"u8, [], 5, 1);
+        store.Begin(new Moment(5, 1, 0), StoreLimits.Present);
+        store.Write(new ItemChange(null, item, new Moment(5, 1, 0)), null);
 
-        Assert.Throws<InvariantViolation>(() => store.Delete("a"u8, new Moment(4, 1, 0)));
+        Assert.Throws<InvariantViolation>(() => store.Write(new ItemChange(item, null, new Moment(4, 1, 0)), null));
     }
 
     private static Operation.Put Put(string key) => new(Encoding.UTF8.GetBytes(key), default);

@@ -233,10 +233,42 @@ internal sealed class StoreModel
     public static string Show(RangeRead read, SortedDictionary<string, Item> items)
     {
         var all = items.Values.Where(item => read.Keys.Contains(Encoding.Latin1.GetBytes(item.Key))).ToList();
-        var page = read.CountOnly ? [] : all.Take(read.Limit == 0 ? all.Count : (int)read.Limit).ToList();
+        var wanted = all.Where(item => !read.CountOnly
+            && item.Modified >= read.MinModified && (read.MaxModified == 0 || item.Modified <= read.MaxModified)
+            && item.Created >= read.MinCreated && (read.MaxCreated == 0 || item.Created <= read.MaxCreated)).ToList();
+        var sorted = read.Descending
+            ? wanted.OrderByDescending(Rank, StringComparer.Ordinal)
+            : wanted.OrderBy(Rank, StringComparer.Ordinal);
+        var page = sorted.Take(read.Limit == 0 ? all.Count : (int)read.Limit).ToList();
         var shown = page.Select(item => read.KeysOnly ? item with { Value = "" } : item);
-        return $"{all.Count}/{!read.CountOnly && page.Count < all.Count}:{string.Join(',', shown)}";
+        return $"{all.Count}/{page.Count < wanted.Count}:{string.Join(',', shown)}";
+
+        string Rank(Item item) => read.SortBy switch
+        {
+            RangeOrder.Key => item.Key,
+            RangeOrder.Version => $"{item.Version:D20}",
+            RangeOrder.Created => $"{item.Created:D20}",
+            RangeOrder.Modified => $"{item.Modified:D20}",
+            _ => item.Value,
+        };
     }
+
+    /// <summary>The results of the store in the same form.</summary>
+    public static string Show(IEnumerable<OperationResult> results) => string.Concat(results.Select(result =>
+        result switch
+        {
+            OperationResult.Read read => Show(read.Range),
+            OperationResult.Put put => put.Previous is { } previous ? $"{ItemOf(previous)}" : "",
+            OperationResult.Delete delete => $"{delete.Count}:{string.Join(',', delete.Previous.Select(ItemOf))}",
+            OperationResult.Nested nested => $"{nested.Succeeded}({Show(nested.Results)})",
+            _ => "",
+        } + ";"));
+
+    public static string Show(RangeResult range) =>
+        $"{range.Count}/{range.More}:{string.Join(',', range.Items.Select(ItemOf))}";
+
+    public static Item ItemOf(KeyVersion item) =>
+        new(Text(item.Key), Text(item.Value), item.Created, item.Modified, item.Term, item.Version, item.Lease);
 
     public sealed record Item(
         string Key, string Value, long Created, long Modified, long Term, long Version, long Lease);

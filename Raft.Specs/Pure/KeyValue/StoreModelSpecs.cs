@@ -1,4 +1,4 @@
-using System.Text;
+using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 
@@ -10,13 +10,12 @@ namespace Raft.Specs.Pure.KeyValue;
 /// </summary>
 public sealed class StoreModelSpecs : IDisposable
 {
-    // Bytes at the ends of the range, and those that texts and bytes order differently.
-    private static readonly byte[] Letters = [0, (byte)'a', (byte)'b', 0xEE, 0xF0, 0xFF];
-
     private readonly StoreModel _model = new();
     private readonly Random _random;
     private readonly DurableStore _store;
     private readonly KeyValueMachine _other = new();
+    private readonly RandomRequests _requests;
+    private readonly int _level;
     private Moment _at = new(2, 1, 0);
 
     public StoreModelSpecs()
@@ -28,6 +27,8 @@ public sealed class StoreModelSpecs : IDisposable
     {
         _random = new Random(seed);
         _store = new DurableStore(new Random(seed), memoryBytes);
+        _level = seed % 3 == 0 ? 2 : StoreLimits.SinceLevel;
+        _requests = new RandomRequests(_random, () => _model.Revision, isExtended: _level > 2);
     }
 
     private KeyValueMachine Machine => _store.Machine;
@@ -68,11 +69,11 @@ public sealed class StoreModelSpecs : IDisposable
             _at.Index + _random.Next(1, 3) + (Chance(100) ? 1L << 40 : 0), _at.Term + (Chance(20) ? 1 : 0),
             _at.ClockMs + (Chance(40) ? 400_000 : _random.Next(900)));
         // The history begins with the first command that is not one of the first version.
-        var command = _model.Revision == 0 ? new KeyValueCommand.EndLeases() : NextCommand();
+        var command = _model.Revision == 0 ? new KeyValueCommand.EndLeases() : _requests.Command();
         _model.Begin(_at);
         var expected = Expected(command);
         _model.End(_at);
-        var context = new CommandContext(_at.Index, _at.Term, _at.ClockMs);
+        var context = new CommandContext(_at.Index, _at.Term, _at.ClockMs) { Level = _level };
         var bytes = _store.Apply(context, KeyValueCodec.Encode(command));
         Assert.Equal(bytes, _other.Apply(context, KeyValueCodec.Encode(command)));
         var answer = KeyValueCodec.DecodeAnswer(bytes);
@@ -87,18 +88,6 @@ public sealed class StoreModelSpecs : IDisposable
         if (Chance(40))
             Restore();
     }
-
-    private KeyValueCommand NextCommand() => _random.Next(20) switch
-    {
-        0 => new KeyValueCommand.Put("a", Value()),
-        1 => new KeyValueCommand.Delete("b"),
-        2 => new KeyValueCommand.Compact(Math.Max(0, _model.Revision - _random.Next(-1, 8))),
-        3 or 4 => new KeyValueCommand.Grant(_random.Next(1, 4), _random.Next(900, 3000)),
-        5 => new KeyValueCommand.Renew([_random.Next(1, 4), _random.Next(1, 4)]),
-        6 => new KeyValueCommand.Revoke(_random.Next(1, 4)),
-        7 => new KeyValueCommand.EndLeases(),
-        _ => new KeyValueCommand.Execute(NextTransaction(2)),
-    };
 
     private string Expected(KeyValueCommand command)
     {
@@ -149,39 +138,21 @@ public sealed class StoreModelSpecs : IDisposable
         KeyValueAnswer.Deleted deleted => $"Deleted {deleted.Existed}",
         KeyValueAnswer.Done done => $"Done {done.Revision} {done.Lease}",
         KeyValueAnswer.Renewed renewed => string.Join(' ', renewed.TimesToLiveMs),
-        KeyValueAnswer.Executed { Result: var done } => $"{done.Succeeded} {Show(done.Results)} {done.Revision}",
+        KeyValueAnswer.Executed { Result: var done } =>
+            $"{done.Succeeded} {StoreModel.Show(done.Results)} {done.Revision}",
         KeyValueAnswer.Rejected no => $"{no.Problem}",
         _ => answer.ToString(),
     };
-
-    private static string Show(IEnumerable<OperationResult> results) =>
-        string.Concat(results.Select(result => Show(result) + ";"));
-
-    private static string Show(OperationResult result) => result switch
-    {
-        OperationResult.Read read => Show(read.Range),
-        OperationResult.Put put => put.Previous is { } previous ? $"{Item(previous)}" : "",
-        OperationResult.Delete delete => $"{delete.Count}:{string.Join(',', delete.Previous.Select(Item))}",
-        OperationResult.Nested nested => $"{nested.Succeeded}({Show(nested.Results)})",
-        _ => "",
-    };
-
-    private static string Show(RangeResult range) =>
-        $"{range.Count}/{range.More}:{string.Join(',', range.Items.Select(Item))}";
-
-    private static StoreModel.Item Item(KeyVersion item) => new(
-        StoreModel.Text(item.Key), StoreModel.Text(item.Value), item.Created, item.Modified, item.Term, item.Version,
-        item.Lease);
 
     private void CheckReads()
     {
         var oldest = Math.Max(_model.Compacted, _model.Revision - 12);
         var revision = Chance(3) ? 0 : _random.NextInt64(oldest, _model.Revision + 1);
-        var read = NextRead(revision);
-        var answer = KeyValueCodec.DecodeAnswer(Machine.Query(KeyValueCodec.Encode(new KeyValueQuery.Range(read))));
+        var read = _requests.Read(revision);
+        var reply = Pages.Read(Machine, reads => reads.Read(read));
 
-        var ranged = Assert.IsType<KeyValueAnswer.Ranged>(answer);
-        Assert.Equal(StoreModel.Show(read, _model.At(revision)), Show(ranged.Result));
+        var ranged = Assert.IsType<KeyValueReply.Ranged>(reply);
+        Assert.Equal(StoreModel.Show(read, _model.At(revision)), StoreModel.Show(ranged.Result));
         Assert.Equal(_model.Revision, ranged.Revision);
     }
 
@@ -199,7 +170,7 @@ public sealed class StoreModelSpecs : IDisposable
         Assert.Equal(expected.Order(), actual.Order());
         Assert.Equal(_model.Revision, page.UpTo);
 
-        static StoreModel.Item? Item(StoredItem? item) => item is null ? null : StoreModelSpecs.Item(item.ToVersion());
+        static StoreModel.Item? Item(StoredItem? item) => item is null ? null : StoreModel.ItemOf(item.ToVersion());
     }
 
     /// <summary>The images of all nodes are equal, and each can restore them.</summary>
@@ -212,60 +183,6 @@ public sealed class StoreModelSpecs : IDisposable
         using var restored = Machine.Capture();
         Assert.Equal(image, DurableStore.BytesOf(restored));
     }
-
-    private Transaction NextTransaction(int depth) => new(
-        [.. Enumerable.Range(0, _random.Next(3)).Select(_ => NextCondition())],
-        NextOperations(depth), NextOperations(depth));
-
-    private Operation[] NextOperations(int depth) =>
-        [.. Enumerable.Range(0, _random.Next(4)).Select(_ => NextOperation(depth))];
-
-    private Operation NextOperation(int depth) => _random.Next(10) switch
-    {
-        < 5 => NextPut(),
-        < 7 => new Operation.Delete(Keys()) { WithPrevious = Chance(2) },
-        7 when depth > 0 => new Operation.Nested(NextTransaction(depth - 1)),
-        _ => new Operation.Read(NextRead(Chance(3) ? _model.Revision - _random.Next(-1, 6) : 0)),
-    };
-
-    private Operation.Put NextPut()
-    {
-        var put = new Operation.Put(Key(), Value()) { WithPrevious = Chance(2) };
-        return _random.Next(12) switch
-        {
-            0 => put with { Lease = _random.Next(1, 4) },
-            1 => put with { TimeToLiveMs = _random.Next(1000, 3000) },
-            2 => put with { KeepLease = true },
-            3 => put with { KeepValue = true, Value = default },
-            _ => put,
-        };
-    }
-
-    private RangeRead NextRead(long revision) => new(Keys())
-    {
-        Revision = Math.Max(0, revision),
-        Limit = Chance(2) ? 0 : _random.Next(1, 4),
-        KeysOnly = Chance(5),
-        CountOnly = Chance(5),
-    };
-
-    private Condition NextCondition() => new(
-        Keys(), (ConditionTarget)_random.Next(5), (ConditionOrder)_random.Next(4),
-        Chance(2) ? 0 : _model.Revision - _random.Next(4), Value());
-
-    private KeyRange Keys() => _random.Next(5) switch
-    {
-        0 => KeyRange.All,
-        1 => KeyRange.Prefix(Key()),
-        2 => KeyRange.From(Key()),
-        3 => KeyRange.Between(Key(), Key()),
-        _ => KeyRange.Of(Key()),
-    };
-
-    private byte[] Key() =>
-        [.. Enumerable.Range(0, _random.Next(1, 3)).Select(_ => Letters[_random.Next(Letters.Length)])];
-
-    private byte[] Value() => Encoding.ASCII.GetBytes($"{_random.Next(3)}");
 
     private bool Chance(int of) => _random.Next(of) == 0;
 }

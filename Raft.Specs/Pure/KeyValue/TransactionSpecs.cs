@@ -125,14 +125,14 @@ public sealed class TransactionSpecs : IDisposable
         var changes = _machine.ReadChanges(_index - 200, int.MaxValue);
         Assert.Empty(changes.Changes);
         var kept = _machine.ReadChanges(changes.Compacted - 1, int.MaxValue).Changes;
-        var bytes = kept.Sum(change => change.OldBytes + (level < StoreLimits.SinceLevel ? 0 : change.NewBytes));
+        var bytes = kept.Sum(change => change.OldBytes + (level < 3 ? 0 : change.NewBytes));
         Assert.InRange(bytes, (mebibytes - 5) << 20, mebibytes << 20);
     }
 
     [Fact]
     public void A_transaction_deletes_only_what_fits_into_memory_since_level_3()
     {
-        _level = StoreLimits.SinceLevel;
+        _level = 3;
         var large = new byte[1 << 20];
         for (var number = 0; number < 130; number++)
             Run(new Operation.Put(new[] { (byte)number }, large));
@@ -143,7 +143,7 @@ public sealed class TransactionSpecs : IDisposable
             StoreProblem.TooManyOperations,
             Rejection(Run(
                 new Operation.Delete(KeyRange.From(half)), new Operation.Delete(KeyRange.Between(default, half)))));
-        _level = StoreLimits.SinceLevel - 1;
+        _level = 2;
         Assert.IsType<KeyValueAnswer.Executed>(Run(new Operation.Delete(KeyRange.All)));
         Assert.Equal(0, _machine.Count);
     }

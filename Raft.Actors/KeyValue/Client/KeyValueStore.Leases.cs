@@ -1,0 +1,109 @@
+using System.Diagnostics;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Actors.Store;
+
+namespace Raft.Actors.Client;
+
+/// <summary>Leases.</summary>
+public sealed partial class KeyValueStore
+{
+    // Negative ids need feature level 4. Until the log has it, their command is refused, so they share none with
+    // others.
+    private readonly LeaseRenewals _renewals = new(client), _negativeRenewals = new(client);
+    private readonly Stopwatch _running = Stopwatch.StartNew();
+    private readonly LeaseClock _clock = new();
+
+    /// <inheritdoc/>
+    public async Task<KeyValueReply> Grant(
+        long lease, TimeSpan timeToLive, TimeSpan timeout, CancellationToken cancel = default)
+    {
+        var grant = new KeyValueCommand.Grant(lease, Math.Max(0, (long)timeToLive.TotalMilliseconds));
+        var reply = await Execute(grant, null, timeout, cancel).ConfigureAwait(false);
+        return reply is KeyValueReply.Done done
+            ? new KeyValueReply.Leased(new LeaseState(done.Lease, timeToLive, timeToLive, []))
+            : reply;
+    }
+
+    /// <inheritdoc/>
+    public async Task<KeyValueReply> Renew(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
+        OfLease(
+            lease,
+            await (lease < 0 ? _negativeRenewals : _renewals).Renew(lease, timeout, cancel).ConfigureAwait(false));
+
+    /// <inheritdoc/>
+    public async Task<KeyValueReply> Revoke(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
+        OfLease(lease, await Execute(new KeyValueCommand.Revoke(lease), null, timeout, cancel).ConfigureAwait(false));
+
+    /// <inheritdoc/>
+    public Task<KeyValueReply> ReadLease(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
+        ((IServedStore)this).ReadLease(lease, withKeys: true, timeout, cancel);
+
+    /// <inheritdoc/>
+    public Task<KeyValueReply> ReadLeases(TimeSpan timeout, CancellationToken cancel = default) =>
+        Read(new KeyValueQuery.Leases(), Latest, timeout, cancel);
+
+    /// <summary>
+    /// Expires leases in time while this process's node is the leader. Raft.Host does this. An application whose nodes
+    /// have a <see cref="KeyValueMachine"/> with leases must do it on each of them.
+    /// </summary>
+    /// <param name="leadership">The leadership of the node's group.</param>
+    /// <param name="stop">Ends it.</param>
+    /// <returns>Completes when <paramref name="stop"/> is cancelled or the node stops.</returns>
+    public Task KeepLeases(Leadership leadership, CancellationToken stop)
+    {
+        ArgumentNullException.ThrowIfNull(leadership);
+        return leadership.RunWhileLeader(new LeaseKeeper(client, leadership).Run, stop);
+    }
+
+    /// <summary>
+    /// The state has only the time of the last command, which can be long ago. So the first call in a term writes an
+    /// entry, and later ones add the time that has passed since. A lease that is over needs an entry too, which ends
+    /// it.
+    /// </summary>
+    async Task<KeyValueReply> IServedStore.ReadLease(
+        long lease, bool withKeys, TimeSpan timeout, CancellationToken cancel)
+    {
+        var query = Latest.Query(KeyValueCodec.Encode(new KeyValueQuery.LeaseTime(lease, withKeys)));
+        for (var hasWritten = false; ; hasWritten = true)
+        {
+            var answer = await client.Read(query, timeout, cancel).ConfigureAwait(false);
+            if (answer is not ReadAnswer.Value value
+                || KeyValueCodec.DecodeAnswer(value.Result) is not KeyValueAnswer.LeaseTime time
+                || time.Lease.TimeToLiveMs == 0)
+                return Reply(answer);
+            long? leftMs;
+            lock (_clock)
+                leftMs = _clock.LeftMs(time, _running.Elapsed, isJustWritten: hasWritten);
+            if (leftMs > 0 || hasWritten)
+                return ReplyOf(time.Lease with { LeftMs = Math.Max(0, leftMs ?? 0) }, time.Revision);
+            var ended = await Execute(new KeyValueCommand.EndLeases(), null, timeout, cancel).ConfigureAwait(false);
+            if (ended is not KeyValueReply.Done)
+                return ended;
+        }
+    }
+
+    Task<KeyValueReply> IServedStore.ReadKeysOf(long lease, TimeSpan timeout, CancellationToken cancel) =>
+        Read(new KeyValueQuery.LeaseTime(lease, WithKeys: true), Latest, timeout, cancel);
+
+    async Task<KeyValueReply> IServedStore.Revoke(
+        long lease, long ifUnchangedSince, TimeSpan timeout, CancellationToken cancel)
+    {
+        var reply = await Execute(new KeyValueCommand.Revoke(lease, ifUnchangedSince), null, timeout, cancel)
+            .ConfigureAwait(false);
+        return reply is KeyValueReply.NeedsUpgrade ? await Revoke(lease, timeout, cancel).ConfigureAwait(false) : reply;
+    }
+
+    /// <summary>A store below feature level 4 has no lease with a negative id.</summary>
+    private static KeyValueReply OfLease(long lease, KeyValueReply reply) =>
+        lease < 0 && reply is KeyValueReply.NeedsUpgrade
+            ? new KeyValueReply.Rejected(StoreProblem.NoSuchLease, 0)
+            : reply;
+
+    private static KeyValueReply ReplyOf(KeyValueAnswer.Leased lease, long revision) => lease.TimeToLiveMs == 0
+        ? new KeyValueReply.Rejected(StoreProblem.NoSuchLease, 0)
+        : new KeyValueReply.Leased(new LeaseState(
+            lease.Id, TimeSpan.FromMilliseconds(lease.TimeToLiveMs), TimeSpan.FromMilliseconds(lease.LeftMs),
+            lease.Keys))
+        { Revision = revision };
+}

@@ -1,0 +1,134 @@
+using System.Text;
+using System.Text.Unicode;
+using Raft.Actors.Machines;
+
+namespace Raft.Actors.Store;
+
+/// <summary>
+/// Answers the queries of a store. The node's thread runs them, so a read of a range is one page with a
+/// <see cref="Budget"/>: the client asks for the next one.
+/// </summary>
+internal readonly struct StoreQueries(VersionedStore store)
+{
+    public ReadOnlyMemory<byte> Answer(ReadOnlyMemory<byte> bytes)
+    {
+        var query = KeyValueCodec.DecodeQuery(bytes, out var problem);
+        if (query is KeyValueQuery.Get get && store.Find(Encoding.UTF8.GetBytes(get.Key)) is { } item)
+            return KeyValueCodec.EncodeFound(item);
+        return KeyValueCodec.Encode(query switch
+        {
+            KeyValueQuery.Get => KeyValueAnswer.Missing.Instance,
+            KeyValueQuery.List list => List(list),
+            KeyValueQuery.Range range => Refuse(range.Read) ?? Range(range.Read),
+            KeyValueQuery.Page page => Refuse(page.Read) ?? Page(page, needsItem: false),
+            KeyValueQuery.Transact read => Transact(read.Transaction),
+            KeyValueQuery.Lease lease => LeaseOf(lease.Id, withKeys: true),
+            KeyValueQuery.LeaseTime lease => LeaseOf(lease.Id, lease.WithKeys) switch
+            {
+                KeyValueAnswer.Leased found =>
+                    new KeyValueAnswer.LeaseTime(found, store.Leases.ClockMs, store.Leases.Term.Term, store.Revision),
+                var refused => refused,
+            },
+            KeyValueQuery.Leases => new KeyValueAnswer.Leases(store.Leases.Ids),
+            KeyValueQuery.NextEnd =>
+                new KeyValueAnswer.NextEnd(store.Leases.FirstEndMs ?? 0, store.Leases.ClockMs, store.Leases.Term.Term),
+            _ => new KeyValueAnswer.Unreadable(problem),
+        });
+    }
+
+    private KeyValueAnswer? Refuse(RangeRead read) =>
+        store.ProblemOf(read.Revision, store.OldestReadable) is { } problem ? Rejected(problem) : null;
+
+    private KeyValueAnswer.Rejected Rejected(StoreProblem problem) =>
+        new(problem, problem == StoreProblem.Compacted ? store.OldestReadable : store.Revision);
+
+    /// <summary>A page for a client of 0.1.0, which goes on after the last item.</summary>
+    private KeyValueAnswer.Ranged Range(RangeRead read)
+    {
+        var page = Page(new KeyValueQuery.Page(read, WithCount: true), needsItem: true);
+        return new(page.Result with { More = page.Result.More || !page.Last.IsEmpty }, page.Revision);
+    }
+
+    private KeyValueAnswer.Paged Page(KeyValueQuery.Page query, bool needsItem)
+    {
+        var (read, budget, items) = (query.Read, Budget.OfPage(), new RangeCollector(query.Read));
+        var isWhole = !read.CountOnly || read.Keys.End is null;
+        var (count, keys, bytes) = (0L, 0L, 0L);
+        StoredItem? previous = null, last = null;
+        foreach (var (visited, item) in isWhole ? store.Scan(read.Keys, read.Revision, read.IsBackwards) : [])
+        {
+            var fits = budget.Visit(1, visited.DataBytes)
+                && budget.AllowsResult(items.Bytes + (read.KeysOnly ? visited.Key.Length : visited.DataBytes));
+            if (!fits && previous is not null && (!needsItem || (items.Count > 0 && item is not null)))
+            {
+                (last, isWhole) = (previous, false);
+                break;
+            }
+
+            (previous, keys, bytes) = (visited, keys + 1, bytes + visited.DataBytes);
+            count += item is null ? 0 : 1;
+            if (item is not null && !read.CountOnly && query.Unless?.Holds(item) != true)
+                items.Add(item);
+            // One key that violates a condition is enough.
+            if (!items.IsComplete && (query.Unless is null || items.Count == 0))
+                continue;
+            isWhole = false;
+            break;
+        }
+
+        if (query.WithCount && !isWhole)
+            (count, keys) = (store.CountOf(read.Keys, read.Revision), keys + Budget.KeysOfACount);
+        return new KeyValueAnswer.Paged(
+            items.Finish(count), last?.Key.ToArray(), keys, bytes, store.Revision, store.Leases.Term.Term);
+    }
+
+    private KeyValueAnswer Transact(Transaction transaction)
+    {
+        var plan = new TransactionPlan(
+            store, Moment.OfQuery, StoreLimits.Present, Budget.OfPage(), store.OldestReadable);
+        return (transaction.HasWrites ? StoreProblem.InvalidRequest : plan.Plan(transaction)) is { } problem
+            ? Rejected(problem)
+            : new KeyValueAnswer.Transacted(plan.Result.Finish(store.Revision), store.Leases.Term.Term);
+    }
+
+    private KeyValueAnswer LeaseOf(long id, bool withKeys)
+    {
+        if (store.Leases.Find(id) is not { } lease)
+            return new KeyValueAnswer.Leased(id, 0, 0, []);
+        var (keys, bytes) = (new List<ReadOnlyMemory<byte>>(), 0L);
+        foreach (var item in withKeys ? store.WithLease(id) : [])
+        {
+            if ((bytes += item.Key.Length) > StoreLimits.MaxResultBytes)
+                return Rejected(StoreProblem.ResultTooLarge);
+            keys.Add(item.Key.ToArray());
+        }
+
+        keys.Sort(static (one, other) => one.Span.SequenceCompareTo(other.Span));
+        return new KeyValueAnswer.Leased(
+            id, lease.TimeToLiveMs, Math.Max(0, store.Leases.EndMs(lease) - store.Leases.ClockMs), keys);
+    }
+
+    private KeyValueAnswer.Listed List(KeyValueQuery.List query)
+    {
+        var (prefix, after) = (Encoding.UTF8.GetBytes(query.Prefix), Encoding.UTF8.GetBytes(query.After));
+        var isFirst = after.Length == 0 || store.CompareListed(after, prefix) < 0;
+        var page = new List<KeyValueItem>();
+        var bytes = 0;
+        foreach (var item in store.Listed(isFirst ? prefix : after))
+        {
+            var key = item.Key;
+            if (!isFirst && key.SequenceEqual(after))
+                continue;
+            if (!key.StartsWith(prefix))
+                break;
+            if (store.HasHistory && !Utf8.IsValid(key))
+                continue;                               // only transactions have keys that are not texts
+            bytes += item.SizeBytes;
+            if (page.Count > 0 && (page.Count >= query.Limit || bytes > KeyValueMachine.MaxListBytes))
+                return new KeyValueAnswer.Listed(page, More: true);
+            page.Add(KeyValueItem.Of(item));
+        }
+
+        return new KeyValueAnswer.Listed(page, More: false);
+    }
+}

@@ -1,0 +1,27 @@
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Actors.Store;
+
+namespace Raft.Specs.Pure.KeyValue;
+
+/// <summary>Reads as a client does, but from a state machine without a node.</summary>
+internal static class Pages
+{
+    /// <param name="machine">The store.</param>
+    /// <param name="read">The read.</param>
+    /// <param name="afterPage">Gets the answer to each query.</param>
+    /// <param name="reserve">The memory for the result.</param>
+    public static KeyValueReply Read(
+        IStateMachine machine, Func<PagedReads, Task<KeyValueReply>> read, Action<KeyValueAnswer>? afterPage = null,
+        Func<long, bool>? reserve = null) =>
+        // Each query is answered at once, so the task is complete.
+        read(new PagedReads(
+            query =>
+            {
+                var answer = machine.Query(query);
+                afterPage?.Invoke(KeyValueCodec.DecodeAnswer(answer));
+                return Task.FromResult<ReadAnswer>(new ReadAnswer.Value(answer, 0));
+            },
+            reserve ?? (_ => true))).Result;
+}
