@@ -7,9 +7,9 @@ namespace Raft.Specs.Measure;
 /// <summary>Compares the store with the last version without a history, by HTTP.</summary>
 internal static class KeyRates
 {
-    public const string Usage = $"rates: writes and reads of 100,000 keys, beside {Commit}";
+    public const string Usage = $"rates: writes and reads of 100,000 keys, beside {Version}";
 
-    private const string Commit = "1291f79";
+    private const string Version = "0.0.2";
 
     private static readonly BenchPlan Writes = new()
     {
@@ -21,7 +21,7 @@ internal static class KeyRates
     };
 
     /// <summary>Returns whether no rate is lower than that of the released version.</summary>
-    public static Task<bool> Run() => new ByTurns(Release.Of(Commit), Least: 1, Starts: 3, Turns: 5)
+    public static Task<bool> Run() => new ByTurns(Release.Of(Version), Least: 1, Starts: 3, Turns: 5)
     {
         Fill = cluster => Rate(cluster, Writes with { Duration = null, Count = 3 * Writes.Keys }),
     }.Compare(

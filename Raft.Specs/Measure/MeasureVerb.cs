@@ -28,8 +28,8 @@ internal static class MeasureVerb
         CultureInfo.CurrentCulture = CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
         if (arguments is ["steps", .. var names])
             return WriteStepsRun.Run(names);
-        if (arguments is ["released", .. var commits])
-            return ReleasedVerb.Run(commits).GetAwaiter().GetResult();
+        if (arguments is ["released", .. var versions])
+            return ReleasedVerb.Run(versions).GetAwaiter().GetResult();
         if (arguments is ["rates"])
             return Judge(_ => KeyRates.Run()).GetAwaiter().GetResult();
         if (arguments is ["store", .. var size] && TryRead(size, out var keys, out var bytes, out _, out var memory))

@@ -6,13 +6,13 @@ namespace Raft.Specs.Released;
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class ContainerUpgradeSpecs(ITestOutputHelper output)
 {
-    public static TheoryData<string> Commits => Release.Commits;
+    public static TheoryData<string> Versions => Release.Versions;
 
     [Theory]
-    [MemberData(nameof(Commits))]
-    public async Task No_acknowledged_write_is_lost_and_no_lock_has_two_owners_forward_and_back(string commit)
+    [MemberData(nameof(Versions))]
+    public async Task No_acknowledged_write_is_lost_and_no_lock_has_two_owners_forward_and_back(string version)
     {
-        await using var cluster = await ContainerUpgrade.Start(Release.Of(commit), UpgradePace.Shared);
+        await using var cluster = await ContainerUpgrade.Start(Release.Of(version), UpgradePace.Shared);
 
         var seen = await RollingUpgrade.Run(cluster, isLeaderLast: false, output.WriteLine);
 

@@ -13,15 +13,15 @@ public sealed class FrozenDataSpecs : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("raft-frozen-").FullName;
 
-    public static TheoryData<string> Commits => Release.Commits;
+    public static TheoryData<string> Versions => Release.FrozenVersions;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [MemberData(nameof(Commits))]
-    public async Task The_data_of_a_release_opens_whole(string commit)
+    [MemberData(nameof(Versions))]
+    public async Task The_data_of_a_release_opens_whole(string version)
     {
-        var folder = Release.Of(commit).Folder;
+        var folder = Release.Of(version).Folder;
         await AssertOpensWhole(folder, "");
         // Since state can rest on the disk, there is also a node with such a state.
         if (Directory.Exists(Path.Combine(folder, "disk")))
@@ -50,10 +50,10 @@ public sealed class FrozenDataSpecs : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Commits))]
-    public void A_backup_of_a_release_opens_whole(string commit)
+    [MemberData(nameof(Versions))]
+    public void A_backup_of_a_release_opens_whole(string version)
     {
-        using var backup = Backup.Open(File.OpenRead(Release.Of(commit).File("backup.raft")));
+        using var backup = Backup.Open(File.OpenRead(Release.Of(version).File("backup.raft")));
 
         Assert.InRange(backup.Index, 30, 60);
         Assert.Equal("node-1", Assert.Single(backup.Configuration.Members.Keys).Value);
@@ -67,7 +67,7 @@ public sealed class FrozenDataSpecs : IDisposable
     {
         var present = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Protocol", file)).ToHashSet();
 
-        foreach (var release in Release.All.Where(release => release.Level > 0 && File.Exists(release.File(file))))
+        foreach (var release in Release.Frozen.Where(one => one.Level > 0 && File.Exists(one.File(file))))
             Assert.DoesNotContain(File.ReadLines(release.File(file)), line => !present.Contains(line));
     }
 
@@ -75,11 +75,11 @@ public sealed class FrozenDataSpecs : IDisposable
     /// The samples of each release ran once with its own library. With this library they must continue with that data.
     /// </summary>
     [Theory]
-    [MemberData(nameof(Commits))]
+    [MemberData(nameof(Versions))]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task The_samples_of_a_release_read_their_data(string commit)
+    public async Task The_samples_of_a_release_read_their_data(string version)
     {
-        var release = Release.Of(commit);
+        var release = Release.Of(version);
         CopyDatabases(release.File("embedded"), _folder);
         var (program, config) = (Path.Combine(_folder, "Shop.dll"), Path.Combine(_folder, "shop.conf"));
         OldProgramSpecs.Compile(release, program);

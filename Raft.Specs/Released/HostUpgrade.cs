@@ -10,6 +10,7 @@ namespace Raft.Specs.Released;
 internal sealed class HostUpgrade : IUpgradeCluster
 {
     private const int LevelOfLocks = 1;
+    private const int LevelOfTransactions = 2;
 
     private static readonly TimeSpan LockTime = TimeSpan.FromMinutes(1);
 
@@ -19,6 +20,7 @@ internal sealed class HostUpgrade : IUpgradeCluster
     private readonly RestartClients _clients;
     private readonly string _session;
     private readonly string _firstAnswer;
+    private readonly HashSet<int> _upgraded = [];
     private RemoteBench? _releasedClient;
 
     private HostUpgrade(Release release, UpgradePace pace, MixedCluster cluster, string session, string firstAnswer)
@@ -63,6 +65,7 @@ internal sealed class HostUpgrade : IUpgradeCluster
     public async Task Return(int node, bool isReleased)
     {
         await _cluster.Return(node, isReleased);
+        _ = isReleased ? _upgraded.Remove(node) : _upgraded.Add(node);
         await Nodes.Until($"node-{node} is ready", () => _clients.IsReady(Nodes.AddressOf(node)));
         Assert.Equal(_firstAnswer, await Seen.Time(() => WriteOnce(Nodes, node, _session)));
         // A client can send a later feature to an old node too.
@@ -72,7 +75,11 @@ internal sealed class HostUpgrade : IUpgradeCluster
 
     public async Task UseFeatures(int asked)
     {
-        foreach (var feature in HttpFeature.All.Where(feature => feature.Level <= Release.Level))
+        // When all nodes are upgraded, a transaction raises the level of the log, and there would be no way back.
+        var level = MixedCluster.Members.All(_upgraded.Contains)
+            ? Math.Min(Release.Level, LevelOfTransactions - 1)
+            : Release.Level;
+        foreach (var feature in HttpFeature.All.Where(feature => feature.Level <= level))
             Assert.Null(await Use(feature, asked));
         if (Release.Level >= LevelOfLocks)
         {
@@ -104,7 +111,7 @@ internal sealed class HostUpgrade : IUpgradeCluster
         await _clients.Stop();
         if (_releasedClient is not null)
         {
-            Seen.Phase = $"a client of {Release.Commit} over Akka.Remote";
+            Seen.Phase = $"a client of {Release.Version} over Akka.Remote";
             Seen.Add(await _releasedClient.End());
         }
 

@@ -10,13 +10,13 @@ namespace Raft.Specs.Released;
 /// <summary>Programs that users wrote against released versions.</summary>
 public sealed partial class OldProgramSpecs
 {
-    public static TheoryData<string> Commits => Release.Commits;
+    public static TheoryData<string> Versions => Release.Versions;
 
     [Theory]
-    [MemberData(nameof(Commits))]
-    public void The_samples_of_a_release_compile(string commit)
+    [MemberData(nameof(Versions))]
+    public void The_samples_of_a_release_compile(string version)
     {
-        var problems = Compile(Release.Of(commit)).GetDiagnostics();
+        var problems = Compile(Release.Of(version)).GetDiagnostics();
 
         Assert.DoesNotContain(problems, problem => problem.Severity == DiagnosticSeverity.Error);
     }

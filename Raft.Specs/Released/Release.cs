@@ -6,26 +6,30 @@ namespace Raft.Specs.Released;
 
 /// <summary>
 /// A version that people could install. What was stored with it must open in every later version, and a program written
-/// against it must work. Add a line here when a format or the API changes; never remove one.
+/// against it must work. upgrade.md has the commit of each version. Add each release here; never remove one.
 /// </summary>
-/// <param name="Commit">The commit.</param>
+/// <param name="Version">The version number.</param>
 /// <param name="Level">Its feature level: see <see cref="Raft.Actors.Machines.IStateMachine.Level"/>.</param>
-internal sealed record Release(string Commit, int Level)
+internal sealed record Release(string Version, int Level)
 {
     // A build takes a minute. The rest is for a busy machine.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(15);
 
     private static readonly SemaphoreSlim One = new(1);
 
-    public static readonly IReadOnlyList<Release> All =
-        [new("5c19ecf", 0), new("1291f79", 1), new("66d3b3b", 2), new("ca01e88", 3)];
+    public static readonly IReadOnlyList<Release> All = [new("0.0.1", 0), new("0.0.2", 1), new("0.1.0", 3)];
 
-    public static TheoryData<string> Commits => [.. All.Select(release => release.Commit)];
+    /// <summary>The releases, and two builds that were never released. Only their frozen files are used.</summary>
+    public static readonly IReadOnlyList<Release> Frozen = [.. All, new("0.1.0-dev.1", 2), new("0.1.0-dev.2", 3)];
 
-    public static Release Of(string commit) => All.Single(release => release.Commit == commit);
+    public static TheoryData<string> Versions => [.. All.Select(release => release.Version)];
+
+    public static TheoryData<string> FrozenVersions => [.. Frozen.Select(release => release.Version)];
+
+    public static Release Of(string version) => Frozen.Single(release => release.Version == version);
 
     /// <summary>The files that were made with the version, or belong to it. They never change.</summary>
-    public string Folder => Path.Combine(Repository.Root, "Raft.Specs", "Released", Commit);
+    public string Folder => Path.Combine(Repository.Root, "Raft.Specs", "Released", Version);
 
     /// <summary>One of these files.</summary>
     public string File(string name) => Path.Combine(Folder, name);
@@ -40,7 +44,7 @@ internal sealed record Release(string Commit, int Level)
             ? named
             : Path.Combine(
                 Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData), "raft-akka", "released");
-        var folder = Path.Combine(cache, Commit);
+        var folder = Path.Combine(cache, Version);
         var program = Path.Combine(folder, "out", "Raft.Host.dll");
         await One.WaitAsync();
         try
@@ -85,7 +89,7 @@ internal sealed record Release(string Commit, int Level)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
         var script = Path.Combine(Repository.Root, "Raft.Specs", "Released", "build.sh");
-        var start = new ProcessStartInfo("sh", [script, Repository.Root, Commit, folder])
+        var start = new ProcessStartInfo("sh", [script, Repository.Root, Version, folder])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -95,7 +99,7 @@ internal sealed record Release(string Commit, int Level)
         var error = build.StandardError.ReadToEndAsync(late.Token);
         var output = await build.StandardOutput.ReadToEndAsync(late.Token);
         await build.WaitForExitAsync(late.Token);
-        Assert.True(build.ExitCode == 0, $"{Commit} was not built:\n{await error}{output}");
+        Assert.True(build.ExitCode == 0, $"{Version} was not built:\n{await error}{output}");
         UseMachineCode(Path.Combine(folder, "out"));
     }
 

@@ -10,23 +10,23 @@ namespace Raft.Specs.Released;
 /// </summary>
 internal static class ReleasedVerb
 {
-    public const string Usage = "released [COMMIT…]: clients of released versions";
+    public const string Usage = "released [VERSION…]: clients of released versions";
 
     private const double LeastRate = 0.9;
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns 0 if all promises are kept, 1 if not, and 2 for an unknown version.</summary>
-    public static async Task<int> Run(string[] commits)
+    public static async Task<int> Run(string[] versions)
     {
-        if (commits.Except(Release.All.Select(release => release.Commit)).FirstOrDefault() is { } unknown)
+        if (versions.Except(Release.All.Select(release => release.Version)).FirstOrDefault() is { } unknown)
         {
             Console.Error.WriteLine($"raft: measure released: {unknown} is not a released version");
             return 2;
         }
 
         var isGood = true;
-        foreach (var release in Release.All.Where(release => commits.Length == 0 || commits.Contains(release.Commit)))
+        foreach (var release in Release.All.Where(one => versions.Length == 0 || versions.Contains(one.Version)))
         {
             isGood &= await ShowUpgrade("Raft.Host", HostUpgrade.Start(release, UpgradePace.Alone));
             isGood &= await ShowUpgrade("programs", ContainerUpgrade.Start(release, UpgradePace.Alone));
@@ -42,7 +42,7 @@ internal static class ReleasedVerb
         var seen = await RollingUpgrade.Run(cluster, isLeaderLast: true, Terminal.Out.WriteLine);
         var isGood = seen.Failures.Count == 0 && seen.LongestPause <= MaxPause;
         Terminal.Out.WriteLine(
-            $"{name} from {cluster.Release.Commit} and back: {seen}; at most {MaxPause.TotalSeconds} s is well",
+            $"{name} from {cluster.Release.Version} and back: {seen}; at most {MaxPause.TotalSeconds} s is well",
             isGood ? Style.Plain : new Style(Color.Red));
         return isGood;
     }
@@ -54,8 +54,8 @@ internal static class ReleasedVerb
     private static Task<bool> ShowRates(Release release)
     {
         return new ByTurns(release, LeastRate, Starts: 3, Turns: 3).Compare(
-            ($"a client of {release.Commit} through the leader", cluster => Rate(cluster, afterLeader: 0)),
-            ($"a client of {release.Commit} through a follower", cluster => Rate(cluster, afterLeader: 1)));
+            ($"a client of {release.Version} through the leader", cluster => Rate(cluster, afterLeader: 0)),
+            ($"a client of {release.Version} through a follower", cluster => Rate(cluster, afterLeader: 1)));
 
         async Task<double> Rate(ProcessCluster cluster, int afterLeader) => await RemoteBench.Run(
             release, cluster, ((await cluster.Leader() - 1 + afterLeader) % 3) + 1,

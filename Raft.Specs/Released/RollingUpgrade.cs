@@ -26,7 +26,7 @@ internal static class RollingUpgrade
             var asked = isReleased ? order[^1] : order[0];
             foreach (var node in order)
             {
-                cluster.Seen.Phase = $"node-{node} {(isReleased ? "back to" : "from")} {cluster.Release.Commit}";
+                cluster.Seen.Phase = $"node-{node} {(isReleased ? "back to" : "from")} {cluster.Release.Version}";
                 await cluster.Stop(node);
                 // When the last node is upgraded, a later feature would work, and there would be no way back.
                 if (node == order[^1] && !isReleased)

@@ -10,13 +10,13 @@ namespace Raft.Specs.Released;
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
 {
-    public static TheoryData<string> Commits => Release.Commits;
+    public static TheoryData<string> Versions => Release.Versions;
 
     [Theory]
-    [MemberData(nameof(Commits))]
-    public async Task No_acknowledged_write_is_lost_on_the_way_forward_and_back(string commit)
+    [MemberData(nameof(Versions))]
+    public async Task No_acknowledged_write_is_lost_on_the_way_forward_and_back(string version)
     {
-        await using var cluster = await HostUpgrade.Start(Release.Of(commit), UpgradePace.Shared);
+        await using var cluster = await HostUpgrade.Start(Release.Of(version), UpgradePace.Shared);
 
         var seen = await RollingUpgrade.Run(cluster, isLeaderLast: false, output.WriteLine);
 
@@ -25,7 +25,7 @@ public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
 
     /// <summary>Once a quota exists, a node that does not know quotas must not apply the log any more.</summary>
     [Fact]
-    public async Task After_a_quota_the_first_version_gets_no_entries_and_no_leadership()
+    public async Task After_a_quota_version_0_0_1_gets_no_entries_and_no_leadership()
     {
         await using var cluster = await MixedCluster.Start(Release.All[0], UpgradePace.Shared);
         for (var node = 1; node <= 3; node++)

@@ -33,13 +33,13 @@ public sealed class SameAnswersSpecs
 
     private static readonly Lazy<Task<List<(string What, HashSet<string> Fields)>>> Present = new(() => Record(null));
 
-    public static TheoryData<string> Commits => Release.Commits;
+    public static TheoryData<string> Versions => Release.Versions;
 
     [Theory]
-    [MemberData(nameof(Commits))]
-    public async Task Requests_and_commands_have_the_answers_of_the_release(string commit)
+    [MemberData(nameof(Versions))]
+    public async Task Requests_and_commands_have_the_answers_of_the_release(string version)
     {
-        var program = await Release.Of(commit).Program();
+        var program = await Release.Of(version).Program();
         var (before, now) = (await Record(program), await Present.Value);
 
         Assert.Equal(before.Select(answer => answer.What), now.Select(answer => answer.What));
@@ -50,10 +50,10 @@ public sealed class SameAnswersSpecs
     }
 
     [Theory]
-    [MemberData(nameof(Commits))]
-    public async Task The_configuration_files_of_the_release_start_a_node(string commit)
+    [MemberData(nameof(Versions))]
+    public async Task The_configuration_files_of_the_release_start_a_node(string version)
     {
-        var hocon = Path.Combine(Path.GetDirectoryName(await Release.Of(commit).Program())!, "..", "hocon");
+        var hocon = Path.Combine(Path.GetDirectoryName(await Release.Of(version).Program())!, "..", "hocon");
         var folder = Directory.CreateTempSubdirectory("raft-hocon-").FullName;
         foreach (var file in (string[])["node-1.conf", "node-2.conf", "node-3.conf", "five.conf"])
         {

@@ -1,7 +1,12 @@
 #!/bin/sh
-# build.sh REPOSITORY COMMIT FOLDER: builds Raft.Host of a released commit from the history, with today's packages.
+# build.sh REPOSITORY VERSION FOLDER: builds Raft.Host of a release from the history, with today's packages.
 set -eu
-repository=$1 commit=$2 folder=$3
+repository=$1 version=$2 folder=$3
+commit=$(sed -n "s/^| $version |.* \`\([0-9a-f]*\)\` |.*/\1/p" "$repository/Raft.Host/docs/upgrade.md")
+[ -n "$commit" ] || {
+    echo "the table of versions in Raft.Host/docs/upgrade.md has no commit of $version" >&2
+    exit 3
+}
 git -C "$repository" cat-file -e "$commit^{commit}" 2>/dev/null || {
     echo "this clone does not have commit $commit: run 'git fetch --unshallow' first" >&2
     exit 3
@@ -10,8 +15,8 @@ rm -rf "$folder"
 git clone -q --shared --no-checkout "$repository" "$folder"
 cd "$folder"
 git checkout -q "$commit"
-case $commit in
-5c19ecf*)
+case $version in
+0.0.1)
     # No package source has Akka.Persistence.Sqlite for this Akka.NET. The commit has an implementation with the same
     # tables; its methods need the parameter that Akka.NET added later.
     plugin=$(echo Akka.*/Akka.Persistence.Sqlite)
@@ -34,5 +39,13 @@ XML
         $plugin/*/Sqlite*.cs
     ;;
 esac
-AkkaVersion=1.5.75 AkkaSource=packages \
-    dotnet build Raft.Host -c Release -v q --nologo -o "$folder/out" -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false -nodeReuse:false
+build() {
+    AkkaVersion=1.5.75 AkkaSource=packages \
+        dotnet build "$1" -c Release -v q --nologo -o "$folder/$2" -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false -nodeReuse:false
+}
+# ApiCompatSpecs compares both packages, from 0.1.0 on. The program comes last, because it shows that the build is complete.
+case $version in
+0.0.*) ;;
+*) build Raft.Specs/TestKit packages ;;
+esac
+build Raft.Host out

@@ -1,17 +1,17 @@
 #!/bin/sh
-# freeze.sh COMMIT: builds a release from the history and makes its frozen files: examples of its formats, lists of its API,
+# freeze.sh VERSION: builds a release from the history and makes its frozen files: examples of its formats, lists of its API,
 # the data of a node in memory and of one on the disk, a backup, a recording, its samples and their data. Run it once for
 # each release, and never change the files afterwards. If the release has a new kind of record, write one here first.
 set -eu
-commit=$1
+version=$1
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
-folder=$here/$commit
+folder=$here/$version
 http=${RAFT_HTTP_PORT:-21881} peers=${RAFT_PEER_PORT:-21882}
 export RAFT_NODES="http://127.0.0.1:$http" RAFT_COMMAND=raft
 work=$(mktemp -d)
 trap 'kill ${node:-} 2>/dev/null || :; rm -rf "$work"' EXIT
-built=${RAFT_RELEASED:-${XDG_DATA_HOME:-$HOME/.local/share}/raft-akka/released}/$commit
-[ -f "$built/out/Raft.Host.dll" ] || sh "$here/build.sh" "$here/../.." "$commit" "$built"
+built=${RAFT_RELEASED:-${XDG_DATA_HOME:-$HOME/.local/share}/raft-akka/released}/$version
+[ -f "$built/out/Raft.Host.dll" ] || sh "$here/build.sh" "$here/../.." "$version" "$built"
 mkdir -p "$folder"
 find "$built/Raft.Specs" \( -path '*/Protocol/golden.txt' -o -path '*/Protocol/plain.txt' -o -path '*/Docs/*.api.txt' \) \
     -not -path '*/bin/*' -exec cp {} "$folder/" \;
@@ -111,7 +111,7 @@ wait $node || :
 for sample in "$built"/Raft.Specs/Embedding/*.cs; do
     ! grep -q '^namespace Shop;' "$sample" || grep -q 'using Xunit\|\[Fact\]' "$sample" || cp "$sample" "$folder/$(basename "$sample").txt"
 done
-cp "$here/66d3b3b/Program.cs.txt" "$folder/"            # runs them
+cp "$here/0.1.0-dev.1/Program.cs.txt" "$folder/"            # runs them
 mkdir "$work/shop"
 cat >"$work/shop/Shop.csproj" <<XML
 <Project Sdk="Microsoft.NET.Sdk">

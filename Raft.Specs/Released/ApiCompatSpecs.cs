@@ -1,0 +1,64 @@
+using System.Diagnostics;
+using Microsoft.AspNetCore.Http;
+using Raft.Specs.Processes;
+using Raft.Specs.Tidy;
+using Raft.Specs.Verbs;
+
+namespace Raft.Specs.Released;
+
+/// <summary>Microsoft's ApiCompat finds no change that breaks a program of the latest release.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class ApiCompatSpecs
+{
+    [Theory]
+    [InlineData("Raft.Actors.dll")]
+    [InlineData("Raft.TestKit.dll")]
+    public async Task A_package_has_the_whole_API_of_the_latest_release(string assembly)
+    {
+        var built = Path.GetDirectoryName(await Release.All[^1].Program())!;
+        var released = Path.Combine(built, "..", "packages", assembly);
+
+        var (exitCode, output) = await Compare(released, Path.Combine(AppContext.BaseDirectory, assembly));
+
+        Assert.True(exitCode == 0, output);
+    }
+
+    [Fact]
+    public async Task A_removed_member_is_found()
+    {
+        var folder = Directory.CreateTempSubdirectory("raft-api-");
+
+        var (exitCode, output) = await Compare(Library("before", "public int Count;"), Library("after", ""));
+
+        folder.Delete(recursive: true);
+        Assert.True(exitCode != 0 && output.Contains("CP0002", StringComparison.Ordinal), output);
+
+        string Library(string name, string member)
+        {
+            var file = Path.Combine(folder.CreateSubdirectory(name).FullName, "Shop.dll");
+            var made = Compiler.Compile("Shop", [$"public class Cart {{ {member} }}"]);
+            using var stream = File.Create(file);
+            Assert.True(made.Emit(stream).Success);
+            return file;
+        }
+    }
+
+    private static async Task<(int ExitCode, string Output)> Compare(string before, string after)
+    {
+        string[] arguments =
+        [
+            "msbuild", Path.Combine(Repository.Root, "Raft.Specs", "Released", "ApiCompat.proj"), "-t:Compare",
+            "-nologo", "-nodeReuse:false", $"-p:Before={before}", $"-p:After={after}",
+            $"-p:References={FolderOf(typeof(ApiCompatSpecs))}", $"-p:Runtime={FolderOf(typeof(object))}",
+            $"-p:AspNetCore={FolderOf(typeof(HttpContext))}",
+        ];
+        using var build = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
+        using var late = new CancellationTokenSource(ProcessCluster.MaxWait);
+        await using var end = late.Token.Register(() => build.Kill(entireProcessTree: true));
+        var output = await build.StandardOutput.ReadToEndAsync(late.Token);
+        await build.WaitForExitAsync(late.Token);
+        return (build.ExitCode, output);
+    }
+
+    private static string? FolderOf(Type type) => Path.GetDirectoryName(type.Assembly.Location);
+}
