@@ -41,7 +41,11 @@ public sealed class RaftGroup : IClientSource
     /// </summary>
     public Leadership Leadership => _leadership.Value;
 
-    /// <summary>The actor that accepts <see cref="Protocol.IClientRequest"/> messages. It answers the sender.</summary>
+    /// <summary>
+    /// The group as an actor. It accepts the commands and queries of a typed machine, <see cref="TypedQuery"/>,
+    /// <see cref="SubscribeToChanges"/>, <see cref="SubscribeToLeadership"/> and <see cref="Protocol.IClientRequest"/>
+    /// messages, and responds to the sender.
+    /// </summary>
     public IActorRef Node { get; }
 
     /// <summary>
@@ -51,6 +55,15 @@ public sealed class RaftGroup : IClientSource
 
     /// <summary>The actor system of the node.</summary>
     public ActorSystem System { get; }
+
+    /// <summary>
+    /// The clock and the timers of the actor system. Pass it to <c>Task.Delay</c> and <c>PeriodicTimer</c>: in a test
+    /// cluster they then run in virtual time. A state machine must not use it.
+    /// </summary>
+    public TimeProvider Time => Client.Time;
+
+    /// <summary>What the node shows to this process.</summary>
+    internal Actors.Node.NodeLink Link => Client.Link!;
 
     /// <summary>
     /// The time limit for the transfer of leadership when the actor system stops. With zero the node does not transfer
@@ -115,8 +128,8 @@ public sealed class RaftGroup : IClientSource
         Node.Tell(PrepareStop.Instance, ActorRefs.NoSender);
         if (timeout <= TimeSpan.Zero || Stopped.IsCompleted || (_leadership.IsValueCreated && !Leadership.IsLeader))
             return null;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(timeout);
+        using var late = new CancellationTokenSource(timeout, Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
         try
         {
             var status = await Client.Status(timeout, limit.Token).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
@@ -37,6 +38,8 @@ public sealed class RaftGroupsExtension : IExtension
 
     private readonly ExtendedActorSystem _system;
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TaskCompletionSource<RaftGroup>> _starts = new(StringComparer.Ordinal);
 
     internal RaftGroupsExtension(ExtendedActorSystem system)
     {
@@ -54,12 +57,44 @@ public sealed class RaftGroupsExtension : IExtension
             () => ForEachRunning(group => group.Node.GracefulStop(StopLimit)));
     }
 
+    /// <summary>The options of the host's first group with members, or null.</summary>
+    internal Config? HostedDefaults { get; set; }
+
+    /// <summary>The configuration of a group that has no members of its own.</summary>
+    internal Config Config => HostedDefaults?.WithFallback(_system.Settings.Config) ?? _system.Settings.Config;
+
     /// <summary>
     /// Returns this process's node of a group, or null if the group does not run in this actor system.
     /// </summary>
     /// <param name="group">The group's name.</param>
     public RaftGroup? Find(string group) =>
         _groups.TryGetValue(group, out var known) && !known.Stopped.IsCompleted ? known : null;
+
+    /// <summary>The last node of a group in this actor system, also if it has stopped; or null.</summary>
+    internal RaftGroup? Latest(string group) => _groups.GetValueOrDefault(group);
+
+    /// <summary>Waits until this process's node of a group runs, and returns it.</summary>
+    /// <param name="group">The group's name.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<RaftGroup> WhenStarted(string group, CancellationToken cancel = default)
+    {
+        lock (_starts)
+        {
+            if (Find(group) is { } running)
+                return Task.FromResult(running);
+            if (!_starts.TryGetValue(group, out var awaited))
+                _starts[group] = awaited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return awaited.Task.WaitAsync(cancel);
+        }
+    }
+
+    /// <summary>
+    /// Returns a client of this process's node that outlives the node. You can get it before the node starts, and keep
+    /// it when the node stops and starts again. Without a node its requests wait until their timeouts.
+    /// </summary>
+    /// <param name="group">The group's name.</param>
+    public RaftClient ClientOf(string group) => _clients.GetOrAdd(group, name => new(() => RaftClient.Through(
+        _system, [_system.ActorOf(NodeRelay.Props(() => Find(name)?.Node))]))).Value;
 
     /// <summary>
     /// Starts this process's node of a group with the settings below <c>raft</c> in the configuration of the actor
@@ -129,6 +164,7 @@ public sealed class RaftGroupsExtension : IExtension
     /// <param name="settings">The node's settings.</param>
     /// <param name="machine">Creates the state machine.</param>
     /// <param name="adjust">Changes the node's dependencies.</param>
+    /// <param name="config">The whole configuration of the group, or null for that of the actor system.</param>
     /// <exception cref="ArgumentException">The group's name is not valid.</exception>
     /// <exception cref="InvalidOperationException">The group runs already.</exception>
     /// <exception cref="RaftConfigException">
@@ -136,12 +172,13 @@ public sealed class RaftGroupsExtension : IExtension
     /// the transport.
     /// </exception>
     internal RaftGroup Start(
-        string group, RaftSettings settings, Func<IStateMachine> machine, Func<NodeSetup, NodeSetup> adjust)
+        string group, RaftSettings settings, Func<IStateMachine> machine, Func<NodeSetup, NodeSetup> adjust,
+        Config? config = null)
     {
         if (!NodeId.IsValid(group))
             throw new ArgumentException(
                 $"'{group}' is not a valid name of a group: use {MemberRules.NameRule}", nameof(group));
-        var autopilot = AutopilotSettings.Create(_system.Settings.Config);
+        var autopilot = AutopilotSettings.Create(config ?? Config);
         var setup = new NodeSetup
         {
             Group = group,
@@ -153,6 +190,8 @@ public sealed class RaftGroupsExtension : IExtension
             Clock = MachineClock.Of(_system),
             Random = new Random(),
         };
+        if (_system.Settings.Setup.Get<NodeSurroundings>() is { HasValue: true } test)
+            setup = test.Value.Adjust(setup);
         setup = adjust(setup);
         const string frame = "akka.remote.dot-netty.tcp.maximum-frame-size";
         var isRemote = _system.Provider.DefaultAddress.HasGlobalScope;
@@ -160,7 +199,7 @@ public sealed class RaftGroupsExtension : IExtension
             throw new RaftConfigException(
                 "akka.actor.provider", _system.Settings.ProviderClass,
                 "raft.members has other nodes, which need Akka.Remote: set remote or cluster, and the address of this "
-                + "node in akka.remote.dot-netty.tcp");
+                + "node in akka.remote.dot-netty.tcp. In a host, call AddAkka before AddRaftGroup");
         if (setup.Peers is RemotePeers && isRemote && _system.Settings.Config.GetByteSize(frame) is { } bytes)
             settings.CheckFrame(bytes);
         var started = Start(setup, settings);
@@ -169,7 +208,7 @@ public sealed class RaftGroupsExtension : IExtension
         return started;
     }
 
-    private RaftSettings Settings() => RaftSettings.Create(_system.Settings.Config.GetConfig("raft"));
+    private RaftSettings Settings() => RaftSettings.Create(Config.GetConfig("raft"));
 
     private void StartAutopilot(RaftGroup group, AutopilotSettings settings)
     {
@@ -192,6 +231,9 @@ public sealed class RaftGroupsExtension : IExtension
         var name = RaftGuardian.NameOf(setup.Group);
         // The name of a stopped node becomes free a moment after the node has stopped.
         SpinWait.SpinUntil(() => _system.Provider.Guardian.GetSingleChild(name).IsNobody(), StopLimit);
+        var (time, create) = (SystemTime.Of(_system), setup.Machine);
+        var link = new NodeLink(time);
+        setup = setup with { Link = link, Machine = () => link.Created(create()) };
         var guardian = _system.ActorOf(RaftGuardian.Props(setup, stopped), name);
         var client = new GatewaySetup
         {
@@ -204,8 +246,16 @@ public sealed class RaftGroupsExtension : IExtension
         };
         var gateway = _system.ActorOf(ClientGateway.Props(client));
         var group = new RaftGroup(
-            _system, setup.Group, settings, guardian, new RaftClient(gateway, client.Ended.Task), stopped.Task);
-        _groups[setup.Group] = group;
+            _system, setup.Group, settings, guardian,
+            new RaftClient(gateway, client.Ended.Task) { Time = time, Link = link }, stopped.Task);
+        link.Front = GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership);
+        lock (_starts)
+        {
+            _groups[setup.Group] = group;
+            if (_starts.Remove(setup.Group, out var awaited))
+                awaited.SetResult(group);
+        }
+
         return group;
     }
 

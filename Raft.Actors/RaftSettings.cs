@@ -19,6 +19,9 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>The secret of the cluster's nodes and clients, or null if there is none.</summary>
     public ClusterSecret? Secret { get; init; }
 
+    /// <summary>The time limit for a command or a query that is sent to the group as an actor.</summary>
+    public TimeSpan AskTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>Settings in an old form, a sentence each. The node logs them when it starts.</summary>
     internal IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -31,13 +34,16 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>Reads the settings below <c>raft</c>. The configuration must include the defaults.</summary>
     /// <param name="raft">The configuration below <c>raft</c>.</param>
     /// <exception cref="RaftConfigException">A setting is not valid.</exception>
-    public static RaftSettings Create(Config raft)
+    public static RaftSettings Create(Config raft) => Create(raft, raft);
+
+    /// <summary>Reads the settings with the members of another configuration, because HOCON would merge them.</summary>
+    internal static RaftSettings Create(Config raft, Config withMembers)
     {
         var read = new SettingsReader(raft, "raft");
         var node = new NodeId(read.Text("node"));
         if (!NodeId.IsValid(node.Value))
             throw read.Bad("node", $"a node's name has {MemberRules.NameRule}");
-        var members = ReadMembers(raft);
+        var members = ReadMembers(withMembers);
         if (members.Count > 0 && members.All(m => m.Node != node))
             throw read.Bad(
                 "node", $"it is not one of raft.members, which are {string.Join(", ", members.Select(m => m.Node))}");
@@ -62,6 +68,7 @@ public sealed record RaftSettings : NodeSettings
             RetainBytes = read.Size("snapshot.retain-size", 0, 64L << 30),
             TransferLogBytes = read.Size("snapshot.transfer-log-size", 0, 64L << 30),
             SessionIdleLimit = read.Span("session-idle-limit", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)),
+            AskTimeout = read.Span("ask-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
             Warnings = read.Warnings,
         };
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
@@ -20,15 +19,18 @@ public sealed class GroupMembers
 
     private readonly Func<TimeSpan, CancellationToken, Task<(NodeStatus? Status, string? Problem)>> _getStatus;
     private readonly Func<ChangeMembership, TimeSpan, CancellationToken, Task<CommandAnswer>> _order;
+    private readonly Func<TimeProvider> _time;
 
     /// <param name="getStatus">
     /// Returns the status of a node that has applied all committed entries, or the reason why there is none.
     /// </param>
     /// <param name="order">Sends a request to the group.</param>
+    /// <param name="time">Returns the time of the actor system.</param>
     internal GroupMembers(
         Func<TimeSpan, CancellationToken, Task<(NodeStatus? Status, string? Problem)>> getStatus,
-        Func<ChangeMembership, TimeSpan, CancellationToken, Task<CommandAnswer>> order) =>
-        (_getStatus, _order) = (getStatus, order);
+        Func<ChangeMembership, TimeSpan, CancellationToken, Task<CommandAnswer>> order,
+        Func<TimeProvider>? time = null) =>
+        (_getStatus, _order, _time) = (getStatus, order, time ?? (() => TimeProvider.System));
 
     /// <summary>Adds a learner: a member that gets all entries and does not vote.</summary>
     public Task<CommandAnswer> AddLearner(
@@ -77,24 +79,24 @@ public sealed class GroupMembers
         if (timeout == Timeout.InfiniteTimeSpan)
             timeout = TimeSpan.MaxValue;
         var call = new MembershipCall(change, expectedIndex);
-        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(Pause, cancel).ConfigureAwait(false))
+        var (time, begun) = (_time(), _time().GetTimestamp());
+        for (; ; await Task.Delay(Pause, time, cancel).ConfigureAwait(false))
         {
-            var (status, problem) = await _getStatus(Left(timeout, clock), cancel).ConfigureAwait(false);
+            var (status, problem) = await _getStatus(Left(), cancel).ConfigureAwait(false);
             if (status is null)
                 return (call.End(new CommandAnswer.NotCommitted(problem!)), call.Members);
             if (call.Next(status, out var end) is not { } order)
                 return (end!, call.Members);
-            var answer = await _order(order, Left(timeout, clock), cancel).ConfigureAwait(false);
-            if (!call.IsOpen(answer) || clock.Elapsed + Pause >= timeout)
+            var answer = await _order(order, Left(), cancel).ConfigureAwait(false);
+            if (!call.IsOpen(answer) || time.GetElapsedTime(begun) + Pause >= timeout)
                 return (call.End(answer), call.Members);
         }
+
+        TimeSpan Left() => timeout - time.GetElapsedTime(begun) is var left && left > Pause ? left : Pause;
     }
 
     private async Task<CommandAnswer> Answer(
         Func<ClusterConfiguration, ChangeMembership?> change, TimeSpan timeout, long? expectedIndex,
         CancellationToken cancel) =>
         (await Change(change, timeout, expectedIndex, cancel).ConfigureAwait(false)).Answer;
-
-    private static TimeSpan Left(TimeSpan timeout, Stopwatch clock) =>
-        timeout > clock.Elapsed + Pause ? timeout - clock.Elapsed : Pause;
 }

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Akka.Actor;
 
 namespace Raft.Actors.Client;
 
 /// <summary>What a <see cref="TypedClient{TCommand, TQuery, TAnswer}"/> needs of a group.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IClientSource
 {
     /// <summary>The client of the group.</summary>

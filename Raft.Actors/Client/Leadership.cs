@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
 
@@ -13,11 +14,12 @@ public sealed class Leadership
 {
     private readonly IActorRef _watch = ActorRefs.Nobody;
     private readonly CancellationToken _ended;      // cancelled when the node has stopped
+    private readonly TimeProvider _time;
     private volatile LeadershipChanged _now;
 
-    internal Leadership(IActorRefFactory system, string group, NodeId node, IActorRef guardian)
+    internal Leadership(ActorSystem system, string group, NodeId node, IActorRef guardian)
     {
-        Node = node;
+        (Node, _time) = (node, SystemTime.Of(system));
         _now = new LeadershipChanged(group, node, NodeRole.Follower, 0, null);
         var ended = new CancellationTokenSource();
         _ended = ended.Token;
@@ -42,6 +44,12 @@ public sealed class Leadership
 
     /// <summary>Whether this node is the leader.</summary>
     public bool IsLeader => _now.Role == NodeRole.Leader;
+
+    /// <summary>The name of the group.</summary>
+    internal string Group => _now.Group;
+
+    /// <summary>Sends the node's role to one actor as soon as it is known, and each change of it.</summary>
+    internal void Follow(IActorRef actor) => _watch.Tell(new Follower(actor), ActorRefs.NoSender);
 
     /// <summary>
     /// Calls a hook each time this node becomes the leader, and at once if it is the leader now. The hooks run one
@@ -91,9 +99,9 @@ public sealed class Leadership
             while (await WaitUntilLeader(Timeout.InfiniteTimeSpan, stop).ConfigureAwait(false))
             {
                 var lost = new CancellationTokenSource();
-                using var stopped = stop.UnsafeRegister(_ => lost.CancelAsync(), null);
-                using var ended = _ended.UnsafeRegister(_ => lost.CancelAsync(), null);
-                using var hook = OnFollower(_ => lost.CancelAsync());
+                using var stopped = stop.UnsafeRegister(_ => _time.CancelSoon(lost), null);
+                using var ended = _ended.UnsafeRegister(_ => _time.CancelSoon(lost), null);
+                using var hook = OnFollower(_ => _time.CancelSoon(lost));
                 if (await IsDone(work(lost.Token), lost.Token).ConfigureAwait(false))
                     return;
             }
@@ -168,13 +176,14 @@ public sealed class Leadership
 
     private async Task<bool> Wait(Func<LeadershipChanged, bool> holds, TimeSpan timeout, CancellationToken cancel)
     {
-        var waiter = new Waiter(
-            holds, new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var waiter = new Waiter(holds, _time.NewSource<bool>());
         _watch.Tell(waiter, ActorRefs.NoSender);
         using var ended = _ended.UnsafeRegister(static one => ((Waiter)one!).Done.TrySetResult(false), waiter);
         try
         {
-            return await waiter.Done.Task.WaitAsync(timeout, cancel).ConfigureAwait(false);
+            var holdsNow = await waiter.Done.Task.WaitAsync(timeout, _time, cancel).ConfigureAwait(false);
+            await _time.Resume();
+            return holdsNow;
         }
         catch (TimeoutException)
         {
@@ -198,6 +207,8 @@ public sealed class Leadership
     private sealed record Waiter(Func<LeadershipChanged, bool> Holds, TaskCompletionSource<bool> Done)
         : INoSerializationVerificationNeeded;
 
+    private sealed record Follower(IActorRef Actor) : INoSerializationVerificationNeeded;
+
     private sealed record Unregister(object What) : INoSerializationVerificationNeeded;
 
     private sealed record Hook(Leadership Of, Action<long> Call, bool IsLeaders)
@@ -219,6 +230,8 @@ public sealed class Leadership
         private readonly List<ChangeHook> _changeHooks = [];
         private readonly List<Waiter> _waiters = [];
         private readonly ILoggingAdapter _log = Context.GetLogger();
+        private IActorRef? _follower;
+        private bool _isKnown;
 
         protected override void PreStart()
         {
@@ -231,6 +244,7 @@ public sealed class Leadership
         protected override void PostStop()
         {
             Context.System.EventStream.Unsubscribe(Self);
+            _follower = null;                       // it has stopped with the node
             LoseLeadership();
             ended.Cancel();
         }
@@ -246,6 +260,11 @@ public sealed class Leadership
                 case NodeSuspended: break;
                 case NodeStatus status:
                     Change(view._now with { Role = status.Role, Term = status.Term, Leader = status.Leader });
+                    break;
+                case Follower one:
+                    _follower = one.Actor;
+                    if (_isKnown)
+                        _follower.Tell(view._now);
                     break;
                 case Hook hook: Add(hook); break;
                 case ChangeHook hook: _changeHooks.Add(hook); break;
@@ -263,7 +282,8 @@ public sealed class Leadership
             var before = view._now;
             if (changed.Group != before.Group || changed.Node != before.Node)
                 return;
-            view._now = changed;
+            (view._now, _isKnown) = (changed, true);
+            _follower?.Tell(changed);
             if (changed.Leader != before.Leader)
                 _changeHooks.ToList().ForEach(hook => Call(() => hook.Call(changed.Leader)));
             if (changed.Role == NodeRole.Leader != (before.Role == NodeRole.Leader))

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Client;
@@ -7,6 +8,7 @@ namespace Raft.Actors.Client;
 /// <param name="Outcome">The outcome of the read.</param>
 /// <param name="Value">The state machine's answer, if there is one.</param>
 [Obsolete("Use TypedReadAnswer.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TypedReading<TAnswer>(ReadAnswer Outcome, TAnswer? Value)
 {
     /// <summary>Whether there is a value.</summary>
@@ -18,6 +20,7 @@ public sealed record TypedReading<TAnswer>(ReadAnswer Outcome, TAnswer? Value)
 }
 
 /// <summary>Members of the first version under their old names.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OldNames
 {
     /// <summary>The backup as bytes. <see cref="Backup.WriteTo"/> needs less memory.</summary>

@@ -10,7 +10,8 @@ namespace Raft.Actors.Client;
 
 /// <summary>
 /// The client of a group. It sends each request to the leader, and tries again until the timeout. A command is never
-/// applied twice, because it has a number in a session. The client is thread-safe.
+/// applied twice, because it has a number in a session. The client is thread-safe. Commands that are in progress at the
+/// same time can be applied in any order: wait for the response to one before you send a command that depends on it.
 /// </summary>
 public sealed class RaftClient
 {
@@ -27,7 +28,7 @@ public sealed class RaftClient
         var source = new CancellationTokenSource();
         (Gateway, _ended, _ending) = (gateway, ended, source.Token);
         ended.ContinueWith(_ => source.Cancel(), TaskScheduler.Default);
-        Members = new GroupMembers(CaughtUpStatus, Order);
+        Members = new GroupMembers(CaughtUpStatus, Order, () => Time);
     }
 
     /// <summary>Changes the members.</summary>
@@ -35,6 +36,12 @@ public sealed class RaftClient
 
     /// <summary>The actor that sends the requests.</summary>
     internal IActorRef Gateway { get; }
+
+    /// <summary>The time of the actor system.</summary>
+    internal TimeProvider Time { get; init; } = MachineClock.Instance;
+
+    /// <summary>The node in this process, or null for a remote client.</summary>
+    internal NodeLink? Link { get; init; }
 
     /// <summary>The reason if the gateway has stopped, or null.</summary>
     internal string? EndedBecause => _ended.IsCompletedSuccessfully ? _ended.Result : null;
@@ -74,7 +81,10 @@ public sealed class RaftClient
             Overdue = Overdue,
             SessionIdleLimit = SessionIdleLimit,
         };
-        return new RaftClient(system.ActorOf(ClientGateway.Props(setup)), setup.Ended.Task);
+        return new RaftClient(system.ActorOf(ClientGateway.Props(setup)), setup.Ended.Task)
+        {
+            Time = SystemTime.Of(system),
+        };
     }
 
     /// <summary>Replicates a command. The state machine applies it once.</summary>
@@ -203,7 +213,7 @@ public sealed class RaftClient
         if (AnswerIfEnded(request) is { } last)
             return Expect(request, last);
 
-        var waiting = new TaskCompletionSource<ClientAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var waiting = Time.NewSource<ClientAnswer>();
         using var traced = RaftTracing.HasListeners ? RaftTracing.StartRequest(request.GetType().Name) : null;
         var submit = new ClientGateway.Submit(request, timeout, waiting, RaftTracing.ParentOf(traced));
         Gateway.Tell(submit, ActorRefs.NoSender);
@@ -222,6 +232,7 @@ public sealed class RaftClient
             throw;
         }
 
+        await Time.Resume();
         traced?.SetTag("raft.outcome", answer.GetType().Name);
         return Expect(request, answer);
     }

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using Akka.Actor;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
 
@@ -12,8 +14,14 @@ namespace Raft.Actors.Client;
 /// <param name="Value">The state machine's answer, if the outcome is <see cref="CommandAnswer.Committed"/>.</param>
 public sealed record TypedAnswer<TAnswer>(CommandAnswer Outcome, TAnswer? Value)
 {
-    /// <summary>Whether the command is committed and applied. Then there is a value.</summary>
+    /// <summary>
+    /// Whether the command is committed and has succeeded. Then there is a value. It is false for
+    /// <see cref="CommandAnswer.Failed"/>.
+    /// </summary>
     public bool IsCommitted => Outcome is CommandAnswer.Committed;
+
+    /// <summary>In the response of the group's actor: the command. Otherwise null.</summary>
+    public object? Request { get; init; }
 
     // The bytes of the answer in the outcome say nothing to a reader.
     private bool PrintMembers(StringBuilder text)
@@ -35,6 +43,9 @@ public sealed record TypedReadAnswer<TAnswer>(ReadAnswer Outcome, TAnswer? Value
     /// <summary>Whether there is a value.</summary>
     public bool IsAnswered => Outcome is ReadAnswer.Value;
 
+    /// <summary>In the response of the group's actor: the query. Otherwise null.</summary>
+    public object? Request { get; init; }
+
     private bool PrintMembers(StringBuilder text)
     {
         text.Append(IsAnswered ? $"Value = {Value}" : $"Outcome = {Outcome}");
@@ -43,7 +54,8 @@ public sealed record TypedReadAnswer<TAnswer>(ReadAnswer Outcome, TAnswer? Value
 }
 
 /// <summary>
-/// The client of a group whose state machine is a <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/>.
+/// The client of a group whose state machine is a <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/>. It is
+/// thread-safe, and creating it costs little.
 /// </summary>
 /// <param name="client">The client of the group.</param>
 /// <param name="system">An actor system with the same serialization settings as the group's nodes.</param>
@@ -52,7 +64,7 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
     where TQuery : notnull
     where TAnswer : notnull
 {
-    private readonly TypedBytes _bytes = new(system);
+    private TypedBytes? _bytes;
 
     /// <summary>Creates the client of a group that has a node in this process.</summary>
     /// <param name="group">A <c>RaftGroup</c>.</param>
@@ -62,37 +74,112 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
     }
 
     /// <summary>
-    /// Replicates a command. The state machine applies it once. See
-    /// <see cref="RaftClient.Execute(ReadOnlyMemory{byte}, TimeSpan, CancellationToken)"/>.
+    /// The JSON options of the state machine, if it has some. A client of a node in this process knows them itself.
+    /// </summary>
+    public JsonSerializerOptions? Json { get; init; }
+
+    /// <summary>
+    /// Replicates a command. The state machine applies it once. A command that does not read back as it was written is
+    /// refused. See <see cref="RaftClient.Execute(ReadOnlyMemory{byte}, TimeSpan, CancellationToken)"/>.
     /// </summary>
     public async Task<TypedAnswer<TAnswer>> Execute(
         TCommand command, TimeSpan timeout, CancellationToken cancel = default)
     {
-        var outcome = await client.Submit(new ClientCommand(_bytes.Write(command)), timeout, cancel)
-            .ConfigureAwait(false);
-        if (outcome is not CommandAnswer.Committed committed)
-            return new TypedAnswer<TAnswer>(outcome, default);
-        if (_bytes.Read(committed.Result, out var problem) is TAnswer answer)
-            return new TypedAnswer<TAnswer>(outcome, answer);
-        return new TypedAnswer<TAnswer>(
-            TypedBytes.IsRefusal(committed.Result)
-                ? new CommandAnswer.Refused(problem)
-                : new CommandAnswer.Unknown($"the command is applied, but its answer cannot be read: {problem}"),
-            default);
+        ArgumentNullException.ThrowIfNull(command);
+        var (bytes, begun) = (_bytes ?? await Prepare(cancel).ConfigureAwait(false), client.Time.GetTimestamp());
+        for (var asJson = bytes.HasJson; ; asJson = false)
+        {
+            if (bytes.TryWrite(command, typeof(TCommand), asJson, out var problem) is not { } written)
+                return new TypedAnswer<TAnswer>(new CommandAnswer.Refused(problem), default);
+            var answer = AnswerOf(
+                await client.Submit(new ClientCommand(written), Left(timeout, begun), cancel).ConfigureAwait(false),
+                bytes);
+            // Both mean that it is not applied. While a cluster moves to JSON, some nodes cannot read it.
+            if (answer.Outcome is not (CommandAnswer.NeedsUpgrade or CommandAnswer.Refused)
+                || !bytes.HasAkkaForm(written))
+                return answer;
+        }
     }
 
     /// <summary>
     /// Queries the state machine. See
     /// <see cref="RaftClient.Read(ReadOnlyMemory{byte}, ReadConsistency, TimeSpan, CancellationToken)"/>.
     /// </summary>
-    public async Task<TypedReadAnswer<TAnswer>> Read(
-        TQuery query, ReadConsistency consistency, TimeSpan timeout, CancellationToken cancel = default)
+    public Task<TypedReadAnswer<TAnswer>> Read(
+        TQuery query, ReadConsistency consistency, TimeSpan timeout, CancellationToken cancel = default) =>
+        Read(query, new ClientRead(default, consistency), timeout, cancel);
+
+    /// <summary>
+    /// Queries the present state of a node as soon as it includes an entry, without a round trip to the leader. So a
+    /// caller reads its own writes on any node.
+    /// </summary>
+    /// <param name="query">The query.</param>
+    /// <param name="index">The <see cref="CommandAnswer.Committed.Index"/> of a command.</param>
+    /// <param name="timeout">The time limit for all tries.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<TypedReadAnswer<TAnswer>> ReadAfter(
+        TQuery query, long index, TimeSpan timeout, CancellationToken cancel = default) =>
+        Read(query, new ClientRead(default, ReadConsistency.Stale) { MinIndex = index }, timeout, cancel);
+
+    /// <summary>
+    /// An actor that accepts commands and queries as <c>RaftGroup.Node</c> does. Use it in an actor system without a
+    /// node, with the client of <see cref="RaftClient.Connect"/>: it finds the leader and survives the loss of a node.
+    /// </summary>
+    /// <param name="timeout">The time limit of each request.</param>
+    public Props ProxyProps(TimeSpan timeout) =>
+        GroupActor.Props(new TypedRequests<TCommand, TQuery, TAnswer>(this), timeout);
+
+    /// <summary>Queries the state machine with the options of a read.</summary>
+    internal async Task<TypedReadAnswer<TAnswer>> Read(
+        TQuery query, ClientRead options, TimeSpan timeout, CancellationToken cancel)
     {
-        var outcome = await client.Read(_bytes.Write(query), consistency, timeout, cancel).ConfigureAwait(false);
-        if (outcome is not ReadAnswer.Value value)
-            return new TypedReadAnswer<TAnswer>(outcome, default);
-        return _bytes.Read(value.Result, out var problem) is TAnswer answer
-            ? new TypedReadAnswer<TAnswer>(outcome, answer)
-            : new TypedReadAnswer<TAnswer>(new ReadAnswer.Unavailable(problem), default);
+        ArgumentNullException.ThrowIfNull(query);
+        var (bytes, begun) = (_bytes ?? await Prepare(cancel).ConfigureAwait(false), client.Time.GetTimestamp());
+        for (var asJson = bytes.HasJson; ; asJson = false)
+        {
+            if (bytes.TryWrite(query, typeof(TQuery), asJson, out var problem) is not { } written)
+                return new TypedReadAnswer<TAnswer>(new ReadAnswer.Unavailable(problem), default);
+            var outcome = await client.Read(options with { Query = written }, Left(timeout, begun), cancel)
+                .ConfigureAwait(false);
+            if (outcome is not ReadAnswer.Value value)
+                return new TypedReadAnswer<TAnswer>(outcome, default);
+            var read = bytes.ReadAnswer(value.Result, typeof(TAnswer));
+            if (read.Value is TAnswer answer)
+                return new TypedReadAnswer<TAnswer>(outcome, answer);
+            if (!asJson || !TypedBytes.IsRefusal(value.Result) || !TypeNames.MovesFromAkka(typeof(TCommand)))
+                return new TypedReadAnswer<TAnswer>(new ReadAnswer.Unavailable(read.Problem), default);
+        }
     }
+
+    private static TypedAnswer<TAnswer> AnswerOf(CommandAnswer outcome, TypedBytes bytes)
+    {
+        if (outcome is not CommandAnswer.Committed committed)
+            return new TypedAnswer<TAnswer>(outcome, default);
+        var read = bytes.ReadAnswer(committed.Result, typeof(TAnswer));
+        if (read.Value is TAnswer answer)
+            return new TypedAnswer<TAnswer>(outcome, answer);
+        return new TypedAnswer<TAnswer>(
+            TypedBytes.IsRefusal(committed.Result)
+                ? new CommandAnswer.Refused(read.Problem)
+                : new CommandAnswer.Unknown($"the command is applied, but its answer cannot be read: {read.Problem}"),
+            default);
+    }
+
+    private async Task<TypedBytes> Prepare(CancellationToken cancel)
+    {
+        var json = Json;
+        if (json is null && client.Link is { } node && TypeNames.Below(typeof(TCommand)).Count > 0)
+        {
+            var isCreated = node.Machine.IsCompleted;
+            json = (await node.Machine.WaitAsync(cancel).ConfigureAwait(false) as ITypedMachine)?.Bytes.Json;
+            if (!isCreated)
+                await client.Time.Resume();
+        }
+
+        return _bytes = TypedBytes.For(typeof(TCommand), system, json);
+    }
+
+    private TimeSpan Left(TimeSpan timeout, long begun) => timeout <= TimeSpan.Zero
+        ? timeout
+        : TimeSpan.FromTicks(Math.Max(1, (timeout - client.Time.GetElapsedTime(begun)).Ticks));
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Consensus;
@@ -6,6 +7,7 @@ namespace Raft.Actors.Consensus;
 /// The log in memory. It has the entries after <see cref="BaseIndex"/>; a snapshot has the entries up to there. It also
 /// has the first index of each term, so that after a conflict the leader can skip a whole term.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EntryLog
 {
     private readonly List<LogEntry> _entries = [];

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Consensus;
@@ -6,6 +7,7 @@ namespace Raft.Actors.Consensus;
 /// The durable state of a node: its identity, term, vote and log. Only <see cref="Apply(RaftEvent)"/> changes it,
 /// before and after a restart, so a restart recovers exactly the same state.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Ledger
 {
     private readonly List<(long Index, ClusterConfiguration Configuration)> _configurations = [];

@@ -39,7 +39,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         TurnObserver? observer = null)
     {
         (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? TurnObserver.None);
-        Applier = new Applier(machine);
+        (Machine, Applier) = (machine, new Applier(machine));
         _restorer = new MachineRestorer(this, this, effects, images);
         _requests = new Requests(settings, _observer);
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer);
@@ -54,6 +54,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public Role Role { get; private set; } = null!;
 
     public Applier Applier { get; }
+
+    public Machines.IStateMachine Machine { get; }
 
     public long Position { get; private set; }
 
@@ -294,12 +296,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             _observer.Applies(entry, ticket);
             if (Applier.TryApply(entry, out var answer) is { } broken)
             {
-                Stop(
-                    broken is TooOldException
-                        ? broken.Message
-                        : $"the state machine cannot apply entry {entry.Index}: {broken.Message}. Fix the state "
-                        + $"machine; or stop all nodes and skip the entry on each: raft recover --skip {entry.Index}",
-                    broken);
+                Stop(ReasonToStop(entry, broken), broken);
                 return false;
             }
 
@@ -311,6 +308,15 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
         return true;
     }
+
+    private string ReasonToStop(LogEntry entry, Exception broken) => broken switch
+    {
+        TooOldException => broken.Message,
+        InvalidDataException when Applier.LevelOf(entry.Payload) > Applier.MachineLevel =>
+            $"the state machine cannot apply entry {entry.Index}: {broken.Message}",
+        _ => $"the state machine cannot apply entry {entry.Index}: {broken.Message}. Fix the state machine; or stop "
+            + $"all nodes and skip the entry on each: raft recover --skip {entry.Index}",
+    };
 
     private void Send(IReadOnlyList<Outbound> messages)
     {

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
 
 /// <summary>The settings of a node. <c>reference.conf</c> gives the reason for each default.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public record NodeSettings
 {
     /// <summary>The node's name.</summary>

@@ -69,6 +69,11 @@ internal abstract class TurnObserver
     {
     }
 
+    /// <summary>The image of a snapshot does not restore the state, so the node keeps its log.</summary>
+    public virtual void CannotRestore(long index, string problem)
+    {
+    }
+
     /// <summary>There is a problem, but the node continues.</summary>
     public virtual void Warns(string what, Exception? cause)
     {

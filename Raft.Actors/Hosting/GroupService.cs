@@ -5,7 +5,7 @@ using Microsoft.Extensions.Hosting;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// A group of <see cref="RaftHosting.AddRaftGroup"/> as a hosted service. Its node starts with the host, and transfers
+/// A group of <c>AddRaftGroup</c> as a hosted service. Its node starts with the host, and transfers
 /// leadership before it stops.
 /// </summary>
 internal sealed class GroupService(IServiceProvider provider, HostedGroup node) : IHostedService
@@ -17,7 +17,7 @@ internal sealed class GroupService(IServiceProvider provider, HostedGroup node) 
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _ = Group;
-        return Task.CompletedTask;
+        return node.WhenRecovered().WaitAsync(cancellationToken);
     }
 
     /// <summary>

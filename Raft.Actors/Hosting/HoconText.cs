@@ -7,7 +7,7 @@ internal static class HoconText
 {
     /// <summary>A text in quotes.</summary>
     public static string Quote(string text) =>
-        $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+        $"\"{string.Concat(text.Select(one => one is '\\' or '"' ? $"\\{one}" : one == '\n' ? "\\n" : $"{one}"))}\"";
 
     /// <summary>A time with its unit.</summary>
     public static string Of(TimeSpan time) =>

@@ -1,22 +1,37 @@
+using System.Security.Cryptography;
+using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Hosting;
 
 /// <summary>This process's node of a group, in an actor system that belongs to a .NET host.</summary>
 /// <param name="name">The group's name.</param>
 /// <param name="options">The options of the node.</param>
+/// <param name="services">Returns the services of the host.</param>
 /// <param name="machine">Creates the state machine.</param>
-internal sealed class HostedGroup(string name, RaftGroupOptions options, Func<ActorSystem, IStateMachine> machine)
+internal sealed class HostedGroup(
+    string name, RaftGroupOptions options, Func<ActorSystem, IServiceProvider> services,
+    Func<IServiceProvider, ActorSystem, IStateMachine> machine)
 {
+    private const string Connection = "connection-string";
+
     private readonly Lock _gate = new();
     private volatile RaftGroup? _group;
 
     /// <summary>The options of the node.</summary>
     public RaftGroupOptions Options => options;
+
+    /// <summary>The options of all groups of <c>AddAkka</c>, or null if the group was not added there.</summary>
+    public IReadOnlyList<RaftGroupOptions>? Neighbours { get; set; }
 
     /// <summary>The group, or null before its start.</summary>
     public RaftGroup? Group => _group;
@@ -29,6 +44,10 @@ internal sealed class HostedGroup(string name, RaftGroupOptions options, Func<Ac
             return _group ??= Start(system);
     }
 
+    /// <summary>Waits until the started node has read its disk. It fails with the reason if the node cannot.</summary>
+    public async Task WhenRecovered() =>
+        await (await Task.WhenAny(_group!.Link.Started, _group.Stopped).ConfigureAwait(false)).ConfigureAwait(false);
+
     /// <summary>Whether the node runs.</summary>
     public HealthCheckResult Live() => _group switch
     {
@@ -39,31 +58,98 @@ internal sealed class HostedGroup(string name, RaftGroupOptions options, Func<Ac
     };
 
     /// <summary>Whether the node can serve requests.</summary>
-    public HealthCheckResult Ready() => Live() is { Status: not HealthStatus.Healthy } dead
-        ? dead
-        : _group!.Leadership.Leader is { } leader
-            ? HealthCheckResult.Healthy($"{leader} is the leader")
-            : HealthCheckResult.Unhealthy("no leader is known");
+    public HealthCheckResult Ready() => Live() is { Status: not HealthStatus.Healthy } dead ? dead : Ready(_group!);
+
+    /// <summary>Whether a running node can serve requests.</summary>
+    public static HealthCheckResult Ready(RaftGroup group) => (group.Leadership.Leader, group.Link) switch
+    {
+        (null, _) => HealthCheckResult.Unhealthy("no leader is known"),
+        (_, { IsBehind: true }) => HealthCheckResult.Unhealthy("the node is catching up with its leader"),
+        (_, { SnapshotProblem: { } problem }) => HealthCheckResult.Degraded(
+            $"the log grows, because a snapshot would not restore the state: {problem}"),
+        var (leader, _) => HealthCheckResult.Healthy($"{leader} is the leader"),
+    };
 
     private RaftGroup Start(ActorSystem system)
     {
-        var config = options.ToConfig().WithFallback(system.Settings.Config).GetConfig("raft");
-        CheckFolder(system.Settings.Config);
-        var group = RaftGroups.Get(system).Start(name, RaftSettings.Create(config), () => machine(system));
+        var groups = RaftGroups.Get(system);
+        groups.HostedDefaults ??= (Neighbours ?? [options]).FirstOrDefault(one => one.IsDefaultOfSystem)?.ToConfig();
+        var own = options.ToConfig();
+        CheckKeys(system);
+        var hasMembers = options.HasMembers;
+        var config = own.WithFallback(
+            hasMembers || options.Section is not null ? system.Settings.Config : groups.Config);
+        var settings = RaftSettings.Create(config.GetConfig("raft"), (hasMembers ? own : config).GetConfig("raft"));
+        if (options.DataFolder is { } folder)
+            Directory.CreateDirectory(folder);
+        settings = settings with
+        {
+            JournalPluginId = PluginFor(settings.JournalPluginId, config, system),
+            SnapshotPluginId = PluginFor(settings.SnapshotPluginId, config, system),
+        };
+        CheckPort(system);
+        var group = groups.Start(name, settings, () => machine(services(system), system), setup => setup, config);
         group.ShutdownTransferLimit = options.TransferTimeout;
         _ = group.Leadership;                   // the health checks need the leader
         return group;
     }
 
-    private void CheckFolder(Config system)
+    /// <summary>Refuses unknown keys. A program that has run with them gets a warning, and they stay unused.</summary>
+    private void CheckKeys(ActorSystem system)
     {
-        if (options.DataFolder is not { } folder)
+        foreach (var (key, problem) in SettingsSection.UnknownIn(options.Hocon))
+        {
+            if (options.Section is not null)
+                throw new RaftConfigException(key, "…", problem);
+            system.Log.Warning("Group {0} ignores {1} in the option Hocon: {2}", name, key, problem);
+        }
+
+        if (options.Section is not null || services(system).GetService<IConfiguration>() is not { } all)
             return;
-        const string key = "raft.journal.connection-string";
-        var (wanted, used) = (options.ToConfig().GetString(key), system.GetString(key));
-        if (wanted != used)
-            throw new RaftConfigException(key, used, $"the group {name} has {folder}, and the groups of one actor "
-                + "system share their files: set the same folder, or none");
-        Directory.CreateDirectory(folder);
+        var complete = (Neighbours ?? []).Select(one => one.Section?.Path).OfType<string>().ToList();
+        if (SettingsSection.Dropped(all, options, complete).ToList() is [_, ..] dropped)
+            system.Log.Warning(
+                "Group {0} runs WITHOUT these settings, because Bind drops them: {1}. To use them, pass the section "
+                + "itself: WithRaftGroup(name, configuration.GetSection(…)). In a running cluster, first remove a "
+                + "clusterId, and add a secret with secret:required = false on all nodes",
+                name, string.Join(", ", dropped));
+    }
+
+    private void CheckPort(ActorSystem system)
+    {
+        var listens = ((ExtendedActorSystem)system).Provider.DefaultAddress;
+        if (options.Node is { } node && options.Members.TryGetValue(node, out var member)
+            && MemberRules.EndPoint(member) is { } address && listens.Port is { } port && port != address.Port)
+            system.Log.Warning(
+                "The members of group {0} have {1} at {2}, but this actor system has the address {3}. The others "
+                + "cannot reach it there: use the port of WithRemoting in the members", name, node, member, listens);
+    }
+
+    /// <summary>
+    /// The plug-in for the group's file. A file has only one plug-in, so the groups with the same file share it.
+    /// </summary>
+    private string PluginFor(string id, Config config, ActorSystem system)
+    {
+        if (config.GetConfig(id) is not { } plugin)
+            throw new RaftConfigException(id, "(not set)", "the configuration has no such plug-in");
+        var isOurs = plugin.GetString("class", "").StartsWith("Raft.Actors.Storage.", StringComparison.Ordinal);
+        var wanted = plugin.GetString(Connection, "");
+        if (isOurs && wanted.Length == 0)
+            throw new RaftConfigException(
+                "dataFolder", "(not set)", $"the group {name} needs a folder for its data, or {id}.{Connection}");
+        var used = system.Settings.Config.GetConfig(id);
+        if (used is not null && Place(used) == Place(plugin))
+            return id;
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(Place(plugin)));
+        var own = $"raft-plugin-{Convert.ToHexStringLower(hash, 0, 8)}";
+        var nested = ConfigurationFactory.ParseString($"{own} {{}}");
+        nested.Root.GetObject().Items[own] = plugin.Root;
+        system.Settings.InjectTopLevelFallback(nested);
+        return own;
+
+        string Place(Config one) => one.GetString(Connection, "") is var text && text.Length > 0 && isOurs
+            && one.GetString("class", "") == plugin.GetString("class") && SqliteFile.PathOf(one, id) is { } file
+                ? Path.GetFullPath(file)
+                : $"{one.GetString("class", "")} {text}";
     }
 }

@@ -20,8 +20,8 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
     {
         if (provider.GetService<ActorSystem>() is { } theirs)
         {
-            _ = RaftGroups.Get(theirs);         // first the defaults, so that the options override them
-            theirs.Settings.InjectTopLevelFallback(options.ToConfig());
+            var groups = RaftGroups.Get(theirs);        // first the defaults, so that the options override them
+            theirs.Settings.InjectTopLevelFallback(options.ToSystemConfig(groups.HostedDefaults is null));
             return theirs;
         }
 
@@ -47,9 +47,10 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
             """);
         var system = ActorSystem.Create(
             "raft",
-            options.ToConfig().WithFallback(options.ToRemoteConfig()).WithFallback(own)
+            options.ToSystemConfig(isFirst: true).WithFallback(options.ToRemoteConfig()).WithFallback(own)
                 .WithFallback(RaftSettings.DefaultConfig()));
-        system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log");
+        system.EventStream.Subscribe(
+            system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log"), typeof(LogEvent));
         return system;
     }
 
@@ -58,8 +59,6 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
     /// </summary>
     private sealed class LogForwarder(ILoggerFactory loggers) : UntypedActor
     {
-        protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(LogEvent));
-
         protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
         protected override void OnReceive(object message)

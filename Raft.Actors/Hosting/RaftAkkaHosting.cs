@@ -1,15 +1,42 @@
+using System.Runtime.CompilerServices;
 using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// Raft groups in Akka.Hosting: <c>services.AddAkka("shop", akka =&gt; akka.WithRaftGroup&lt;Bank&gt;("bank", options
-/// =&gt; …))</c>.
+/// Raft groups in Akka.Hosting: <c>services.AddAkka("shop", akka =&gt; akka.WithRaftGroup&lt;Bank&gt;("bank",
+/// configuration.GetSection("raft")))</c>.
 /// </summary>
 public static class RaftAkkaHosting
 {
+    private static readonly ConditionalWeakTable<AkkaConfigurationBuilder, List<RaftGroupOptions>> Groups = [];
+
+    /// <summary>
+    /// Adds this process's node of a group, with the settings in a section of the host's configuration: <c>node</c>,
+    /// <c>members</c>, <c>dataFolder</c>, and each key below <c>raft</c> in <c>reference.conf</c>, such as
+    /// <c>heartbeatInterval</c> or <c>secret:file</c>.
+    /// </summary>
+    /// <remarks>
+    /// See <see cref="WithRaftGroup{TMachine}(AkkaConfigurationBuilder, string, Action{RaftGroupOptions}?)"/>.
+    /// </remarks>
+    /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
+    /// <param name="akka">The configuration of the actor system.</param>
+    /// <param name="group">The group's name, the same on all its nodes.</param>
+    /// <param name="settings">The section.</param>
+    /// <param name="configure">Changes the options afterwards, or null.</param>
+    /// <exception cref="RaftConfigException">The section is missing, or has an unknown key.</exception>
+    public static AkkaConfigurationBuilder WithRaftGroup<TMachine>(
+        this AkkaConfigurationBuilder akka, string group, IConfigurationSection settings,
+        Action<RaftGroupOptions>? configure = null)
+        where TMachine : class, IStateMachine => akka.WithRaftGroup<TMachine>(group, options =>
+        {
+            SettingsSection.Read(settings, options);
+            configure?.Invoke(options);
+        });
+
     /// <summary>
     /// Adds this process's node of a group to the actor system. The node starts with the system, before the actors that
     /// are added after it. CoordinatedShutdown stops it, after it has transferred its leadership.
@@ -19,8 +46,8 @@ public static class RaftAkkaHosting
     /// brings for Akka.Remote. Without them, the node listens at its own address in <see
     /// cref="RaftGroupOptions.Members"/>. <c>IRequiredActor&lt;TMachine&gt;</c> is the node; see <see
     /// cref="GetRaftGroup"/>. If a setting is not valid, the start of the host fails with a <see
-    /// cref="RaftConfigException"/>. There are two health checks, <c>raft-NAME-live</c> with the tag "live" and
-    /// <c>raft-NAME-ready</c> with the tag "ready".
+    /// cref="RaftConfigException"/>. It also fails if the node cannot read its disk. There are two health checks,
+    /// <c>raft-NAME-live</c> with the tag "live" and <c>raft-NAME-ready</c> with the tag "ready".
     /// </remarks>
     /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
     /// <param name="akka">The configuration of the actor system.</param>
@@ -47,8 +74,10 @@ public static class RaftAkkaHosting
         this AkkaConfigurationBuilder akka, string group, RaftGroupOptions options)
         where TMachine : class, IStateMachine
     {
-        var node = new HostedGroup(group, options, system => MachineServices.Create<TMachine>(
-            Akka.DependencyInjection.DependencyResolver.For(system).Resolver.GetService<IServiceProvider>(), system));
+        var node = new HostedGroup(
+            group, options,
+            system => Akka.DependencyInjection.DependencyResolver.For(system).Resolver.GetService<IServiceProvider>(),
+            MachineServices.Create<TMachine>);
         return akka.With<TMachine>(node)
             .WithHealthCheck($"raft-{group}-live", (_, _, _) => Task.FromResult(node.Live()), tags: ["live"])
             .WithHealthCheck($"raft-{group}-ready", (_, _, _) => Task.FromResult(node.Ready()), tags: ["ready"]);
@@ -76,11 +105,19 @@ public static class RaftAkkaHosting
 
     /// <summary>Adds a node, and the settings that it needs when the actor system starts.</summary>
     internal static AkkaConfigurationBuilder With<TMachine>(this AkkaConfigurationBuilder akka, HostedGroup node)
-        where TMachine : class, IStateMachine => akka
-        .AddHocon(node.Options.ToConfig(), HoconAddMode.Prepend)
-        .AddHocon(node.Options.ToRemoteConfig(), HoconAddMode.Append)
-        .AddHocon(new RaftLeaseOption().ToConfig(), HoconAddMode.Append)
-        .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append)
-        // Of several groups with the same state machine, the first one is in the registry.
-        .WithActors((system, registry) => registry.TryRegister<TMachine>(node.StartIn(system).Node));
+        where TMachine : class, IStateMachine
+    {
+        var all = Groups.GetOrCreateValue(akka);
+        var isFirst = !all.Exists(other => other.IsDefaultOfSystem);
+        all.Add(node.Options);
+        node.Neighbours = all;
+        return akka
+            .AddHocon(node.Options.ToSystemConfig(isFirst), HoconAddMode.Prepend)
+            .AddHocon(node.Options.ToRemoteConfig(), HoconAddMode.Append)
+            .AddHocon(new RaftLeaseOption().ToConfig(), HoconAddMode.Append)
+            .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append)
+            // Of several groups with the same state machine, the first one is in the registry.
+            .WithActors((system, registry) => registry.TryRegister<TMachine>(node.StartIn(system).Node))
+            .AddStartup((_, _) => node.WhenRecovered());
+    }
 }

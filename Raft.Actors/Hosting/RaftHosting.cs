@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -44,7 +46,7 @@ public static class RaftHosting
 
         services.AddKeyedSingleton(group, (provider, _) => new HostedGroup(
             group, provider.GetRequiredService<IOptionsMonitor<RaftGroupOptions>>().Get(group),
-            system => MachineServices.Create<TMachine>(provider, system)));
+            _ => provider, MachineServices.Create<TMachine>));
         services.AddKeyedSingleton(group, (provider, _) => new GroupService(provider, NodeOf(provider, group)));
         services.AddKeyedSingleton(group, (provider, _) => ServiceOf(provider, group).Group);
         services.TryAddSingleton(provider => ServiceOf(provider, group).Group);
@@ -55,6 +57,26 @@ public static class RaftHosting
         PrepareAkka<TMachine>(services, group);
         return services;
     }
+
+    /// <summary>Adds this process's node of a group, with all settings of a section of the configuration.</summary>
+    /// <remarks>
+    /// See <see cref="AddRaftGroup{TMachine}(IServiceCollection, string, Action{RaftGroupOptions}?)"/>. An unknown key
+    /// fails the start of the host.
+    /// </remarks>
+    /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
+    /// <param name="services">The host's services.</param>
+    /// <param name="group">The group's name, the same on all its nodes.</param>
+    /// <param name="settings">The section.</param>
+    /// <param name="configure">Changes the options afterwards, or null.</param>
+    [OverloadResolutionPriority(-1)]
+    public static IServiceCollection AddRaftGroup<TMachine>(
+        this IServiceCollection services, string group, IConfigurationSection settings,
+        Action<RaftGroupOptions>? configure = null)
+        where TMachine : class, IStateMachine => services.AddRaftGroup<TMachine>(group, options =>
+        {
+            SettingsSection.Read(settings, options);
+            configure?.Invoke(options);
+        });
 
     /// <summary>
     /// Adds the health check <c>raft-NAME-leader</c> with the tag "leader", which is healthy only on the leader. Use it

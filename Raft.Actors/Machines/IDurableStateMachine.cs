@@ -8,6 +8,8 @@ namespace Raft.Actors.Machines;
 /// </summary>
 /// <remarks>
 /// The node disposes the machine when it stops. The machine then closes its files and changes nothing in them.
+/// Implement <see cref="IStateMachine.Restore(Stream, long)"/> for the image of a leader or a backup. A restart can
+/// offer an image again: if its index is the one that <see cref="Open"/> returned, the disk has that state already.
 /// </remarks>
 public interface IDurableStateMachine : IStateMachine, IDisposable
 {
@@ -25,6 +27,14 @@ public interface IDurableStateMachine : IStateMachine, IDisposable
     /// refused until all members know that level. This may take as long as the command.
     /// </summary>
     internal bool NeedsWantedLevel(ReadOnlyMemory<byte> command) => false;
+
+    /// <summary>Only a machine whose <see cref="CaptureChanges"/> can return null needs this method.</summary>
+    IMachineImage IStateMachine.Capture() => throw new NotSupportedException(
+        "the state machine has no Capture: it needs the default snapshot plug-in, and CaptureChanges must not be null");
+
+    /// <summary>The node does not call this if the machine has the method with an index.</summary>
+    void IStateMachine.Restore(Stream image) =>
+        throw new NotSupportedException("the state machine must implement Restore(Stream, long)");
 
     /// <summary>Opens the state on the disk. The node calls this once, before all other methods.</summary>
     /// <param name="folder">A folder that only this state machine uses. It may not exist.</param>

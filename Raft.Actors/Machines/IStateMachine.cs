@@ -31,6 +31,14 @@ public interface IStateMachine
     ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query);
 
     /// <summary>
+    /// Prepares a slow query, which would delay writes and heartbeats. Take an immutable view of the state, and return
+    /// a function that answers from it. Another thread calls the function, while the state machine applies commands.
+    /// </summary>
+    /// <param name="query">The query as bytes.</param>
+    /// <returns>The function, or null to answer with <see cref="Query"/>.</returns>
+    Func<ReadOnlyMemory<byte>>? QueryInBackground(ReadOnlyMemory<byte> query) => null;
+
+    /// <summary>
     /// Captures the state. This must be fast: return an immutable root, or a copy of a small state. Another thread
     /// writes its bytes later, while the state machine applies more commands.
     /// </summary>
@@ -46,6 +54,13 @@ public interface IStateMachine
     /// <param name="image">The image as bytes.</param>
     /// <param name="index">The position of the last entry that the image covers.</param>
     void Restore(Stream image, long index) => Restore(image);
+
+    /// <summary>
+    /// Returns a new, empty state machine without side effects, or null. With one, the node restores each whole image
+    /// into it, and lets the snapshot replace the log only if it then writes the same image. This needs the memory of a
+    /// second state. Another thread calls this method.
+    /// </summary>
+    IStateMachine? CreateEmpty() => null;
 
     /// <summary>
     /// The approximate size of the state in bytes, or 0 if the state machine does not measure it. The node reads it
@@ -97,6 +112,13 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
     /// needed a level above 1.
     /// </summary>
     public int Level { get; init; }
+
+    /// <summary>
+    /// How often the cluster was restored from a backup or recovered from the loss of its majority. Commands can be
+    /// lost then, so a counter in the state can repeat its values: combine it with this number to keep it unique.
+    /// <see cref="Index"/> includes it already.
+    /// </summary>
+    public int Epoch => (int)(Index >> 40);
 }
 
 /// <summary>The captured state of a state machine. It must be immutable.</summary>
@@ -114,3 +136,6 @@ public interface IMachineImage
 /// </summary>
 /// <param name="reason">The reason for the client, as a sentence.</param>
 public sealed class CommandFailedException(string reason) : Exception(reason);
+
+/// <summary>An image does not restore the state that it was written from, so it must not replace the log.</summary>
+internal sealed class UnrestorableStateException(string problem) : Exception(problem);

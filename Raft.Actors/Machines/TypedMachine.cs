@@ -1,33 +1,83 @@
+using System.Text.Json;
 using Akka.Actor;
 
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The base class of a state machine with your own types. Akka's serialization writes them: bind a serializer to the
-/// types as for any message, or use Akka's JSON. Commands stay in logs and states in snapshots for years, so your next
-/// versions must be able to read them. During an upgrade the nodes have different versions: give each new type of
-/// command a <see cref="LevelOf(TCommand)"/>, and raise <see cref="Level"/>. The leader refuses a command that it
-/// cannot read. A node that cannot read a committed command stops, because its state would differ from the others.
+/// The base class of a state machine with your own types. It stores them with System.Text.Json, under the names of
+/// their <see cref="RaftTypeAttribute"/>. Commands stay in the log and states in snapshots for years, and each new
+/// version applies them again: mark what you add with <see cref="SinceAttribute"/> or a
+/// <see cref="RaftTypeAttribute.Version"/>. The leader refuses a command that it cannot read. A node that cannot read a
+/// committed command stops, because its state would differ from the others.
 /// </summary>
-/// <typeparam name="TCommand">The type of the commands.</typeparam>
-/// <typeparam name="TQuery">The type of the queries.</typeparam>
-/// <typeparam name="TAnswer">The type of the answers.</typeparam>
+/// <typeparam name="TCommand">The type of the commands, or their base type.</typeparam>
+/// <typeparam name="TQuery">The type of the queries, or their base type.</typeparam>
+/// <typeparam name="TAnswer">The type of the responses, or their base type.</typeparam>
 /// <typeparam name="TState">The type of the whole state in snapshots.</typeparam>
-/// <param name="system">The actor system of the node.</param>
-public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState>(ActorSystem system) : IStateMachine
+public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMachine
     where TCommand : notnull
     where TQuery : notnull
     where TAnswer : notnull
     where TState : notnull
 {
-    private readonly TypedBytes _bytes = new(system);
-    private (ReadOnlyMemory<byte> Bytes, object? Command, string Problem, bool IsUnknown) _last;
+    private const string Remedy = "The data is not damaged: start a version that can read it. A new version must keep "
+        + "all stored types and members under their names";
 
-    /// <summary>Writes and reads the types.</summary>
-    internal TypedBytes Bytes => _bytes;
+    private readonly TypedBytes _bytes;
+    private readonly int _formatLevel;
+    private (ReadOnlyMemory<byte> Bytes, Decoded Command) _last;
+    private (ReadOnlyMemory<byte> Bytes, Decoded Query) _asked;
+    private bool _capturesJson;
 
-    /// <summary>The captured state.</summary>
-    internal TState State => Capture();
+    /// <summary>Creates a state machine that stores its types with System.Text.Json.</summary>
+    /// <param name="json">
+    /// Your converters, or the options of a <c>JsonSerializerContext</c>; null for none. Use one static instance.
+    /// </param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored. The message has the remedy.</exception>
+    protected TypedMachine(JsonSerializerOptions? json = null)
+        : this(TypedBytes.ForJson(json))
+    {
+    }
+
+    /// <summary>
+    /// Creates a state machine that stores its types with Akka's serialization. If its commands have a
+    /// <see cref="RaftTypeAttribute"/>, it reads both formats, and the cluster moves to System.Text.Json when all nodes
+    /// can read it.
+    /// </summary>
+    /// <param name="system">The actor system of the node.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored. The message has the remedy.</exception>
+    protected TypedMachine(ActorSystem system)
+        : this(TypedBytes.For(typeof(TCommand), system, null))
+    {
+    }
+
+    /// <summary>Creates a state machine that moves from Akka's serialization, with options for its JSON.</summary>
+    /// <param name="system">The actor system of the node.</param>
+    /// <param name="json">Your converters, or the options of a <c>JsonSerializerContext</c>.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored. The message has the remedy.</exception>
+    protected TypedMachine(ActorSystem system, JsonSerializerOptions json)
+        : this(TypedBytes.For(typeof(TCommand), system, json))
+    {
+    }
+
+    private TypedMachine(TypedBytes bytes)
+    {
+        _bytes = bytes;
+        _capturesJson = !bytes.HasAkka;
+        _formatLevel = bytes.Check(typeof(TCommand), typeof(TQuery), typeof(TAnswer), typeof(TState));
+    }
+
+    /// <summary>
+    /// The highest feature level that this version knows. Only a machine with Akka's serialization needs to override
+    /// it: see <see cref="IStateMachine.Level"/>. With System.Text.Json the versions of the types decide.
+    /// </summary>
+    public virtual int Level => 2;
+
+    TypedBytes ITypedMachine.Bytes => _bytes;
+
+    int IStateMachine.Level => Math.Max(Level, _formatLevel);
+
+    object ITypedMachine.State => Capture();
 
     /// <summary>
     /// Applies a command. It must be deterministic: see <see cref="IStateMachine"/>. An exception other than
@@ -36,9 +86,6 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState>(ActorSyste
     /// <param name="context">The command's position in the log, and the cluster's time.</param>
     /// <param name="command">The command.</param>
     protected abstract TAnswer Apply(CommandContext context, TCommand command);
-
-    /// <inheritdoc cref="IStateMachine.Level"/>
-    public virtual int Level => 2;
 
     /// <summary>
     /// The feature level that a command needs: 0, or the first <see cref="Level"/> with this type of command.
@@ -49,57 +96,111 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState>(ActorSyste
     protected abstract TAnswer Query(TQuery query);
 
     /// <summary>
-    /// Captures the state. Return an immutable object or a copy, because another thread writes it while the state
-    /// machine applies more commands.
+    /// Prepares a slow query: see <see cref="IStateMachine.QueryInBackground"/>. The function must use only an
+    /// immutable view of the state, which this method takes. With null, <see cref="Query"/> answers.
+    /// </summary>
+    protected virtual Func<TAnswer>? QueryInBackground(TQuery query) => null;
+
+    /// <summary>
+    /// Captures the state. Return a copy, or an immutable object, because another thread writes it while the state
+    /// machine applies more commands. The snapshot replaces the log only if it reads back as an equal state.
     /// </summary>
     protected abstract TState Capture();
 
     /// <summary>Replaces the whole state.</summary>
     protected abstract void Restore(TState state);
 
-    int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) =>
-        Read(command) is TCommand known ? LevelOf(known) : _last.IsUnknown ? int.MaxValue : 0;
+    T ITypedMachine.Accept<T>(ITypedMachine.IVisitor<T> visitor) => visitor.Visit<TCommand, TQuery, TAnswer>();
+
+    int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => Read(command) switch
+    {
+        { Value: TCommand known } read => Math.Max(LevelOf(known), read.Level),
+        { Level: var level } when level > _formatLevel && level > Level => level,
+        { IsUnknown: true } => int.MaxValue,
+        _ => 0,
+    };
 
     /// <exception cref="InvalidDataException">
-    /// This version does not have the command's type. Nodes of another version have applied it.
+    /// This version cannot read the command. Nodes of another version have applied it.
     /// </exception>
     ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        if (Read(command) is TCommand known)
-            return _bytes.Write(Apply(context, known));
-        return _last.IsUnknown
-            ? throw new InvalidDataException($"this version of the node cannot read it: {_last.Problem}")
-            : TypedBytes.Refusal(_last.Problem);
+        var read = Read(command);
+        if (read.Value is not TCommand known)
+            return read.IsUnknown
+                ? throw new InvalidDataException($"this version of the node cannot read it: {read.Problem}. {Remedy}")
+                : TypedBytes.Refusal(read.Problem);
+        _last = default;                        // the state may keep the command, and change it
+        _capturesJson |= read.IsJson;           // the log has its level now, so all nodes read this format
+        return _bytes.WriteAnswer(Apply(context, known), typeof(TAnswer), read.IsJson);
     }
 
-    /// <summary>Reads a command once for its level and for its execution.</summary>
-    private object? Read(ReadOnlyMemory<byte> command)
+    ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query)
     {
-        if (_last.Bytes.IsEmpty || !_last.Bytes.Equals(command))
-        {
-            var read = _bytes.Read(command, out var problem, out var isUnknown);
-            _last = (command, read, problem, isUnknown || read is not (null or TCommand));
-        }
-
-        return _last.Command;
+        var read = _asked.Bytes.Equals(query) && !query.IsEmpty ? _asked.Query : _bytes.Read(query, typeof(TQuery));
+        _asked = default;
+        return read.Value is TQuery known
+            ? _bytes.WriteQueryAnswer(Query(known), typeof(TAnswer), read.IsJson)
+            : TypedBytes.Refusal(read.Problem);
     }
 
-    ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query) =>
-        _bytes.Read(query, out var problem) is TQuery known ? _bytes.Write(Query(known)) : TypedBytes.Refusal(problem);
+    Func<ReadOnlyMemory<byte>>? IStateMachine.QueryInBackground(ReadOnlyMemory<byte> query)
+    {
+        var read = _bytes.Read(query, typeof(TQuery));
+        if (read.Value is TQuery known && QueryInBackground(known) is { } answer)
+            return () => _bytes.WriteQueryAnswer(answer(), typeof(TAnswer), read.IsJson);
+        _asked = (query, read);                 // Query follows at once
+        return null;
+    }
 
-    IMachineImage IStateMachine.Capture() => new Image(_bytes, Capture());
+    IMachineImage IStateMachine.Capture() => new Image(_bytes, Capture(), _capturesJson);
 
     void IStateMachine.Restore(Stream image)
     {
         using var copy = new MemoryStream();
         image.CopyTo(copy);
-        Restore(_bytes.Read(copy.ToArray(), out var problem) is TState state
+        var read = _bytes.ReadStored(copy.GetBuffer().AsMemory(0, (int)copy.Length), typeof(TState));
+        Restore(read.Value is TState state
             ? state
-            : throw new InvalidDataException($"the snapshot has no {typeof(TState).Name}: {problem}"));
+            : throw new InvalidDataException($"this version cannot read its state: {read.Problem}. {Remedy}"));
+        _capturesJson = read.IsJson || !_bytes.HasAkka;
     }
 
-    private sealed class Image(TypedBytes bytes, TState state) : IMachineImage
+    /// <summary>Reads a command once for its level and for its execution.</summary>
+    private Decoded Read(ReadOnlyMemory<byte> command)
     {
-        public void WriteTo(Stream target) => target.Write(bytes.Write(state).Span);
+        if (_last.Bytes.IsEmpty || !_last.Bytes.Equals(command))
+            _last = (command, _bytes.ReadStored(command, typeof(TCommand)));
+        return _last.Command;
+    }
+
+    private sealed class Image(TypedBytes bytes, TState state, bool asJson) : IMachineImage
+    {
+        public void WriteTo(Stream target) =>
+            target.Write(bytes.TryWrite(state, typeof(TState), asJson, out var problem) is { } written
+                ? written.Span
+                : throw new UnrestorableStateException(problem));
+    }
+}
+
+/// <summary>A <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/> of any types.</summary>
+internal interface ITypedMachine : IStateMachine
+{
+    /// <summary>Writes and reads the types. It is thread-safe.</summary>
+    TypedBytes Bytes { get; }
+
+    /// <summary>The captured state.</summary>
+    object State { get; }
+
+    /// <summary>Calls the visitor with the types of the machine.</summary>
+    T Accept<T>(IVisitor<T> visitor);
+
+    /// <summary>Gets the types of a machine without reflection.</summary>
+    internal interface IVisitor<out T>
+    {
+        T Visit<TCommand, TQuery, TAnswer>()
+            where TCommand : notnull
+            where TQuery : notnull
+            where TAnswer : notnull;
     }
 }

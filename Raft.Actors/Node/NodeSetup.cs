@@ -40,6 +40,15 @@ internal sealed record NodeSetup
     /// <summary>The source of random election timeouts and of the disk's incarnation.</summary>
     public required Random Random { get; init; }
 
+    /// <summary>What the node shows to its process.</summary>
+    public NodeLink Link { get; init; } = new(TimeProvider.System);
+
     /// <summary>Observes the node's turns, or null.</summary>
     public INodeObserver? Observer { get; init; }
+}
+
+/// <summary>Replaces the network, the disk and the random numbers of all nodes of an actor system in a test.</summary>
+internal sealed class NodeSurroundings(Func<NodeSetup, NodeSetup> adjust) : Akka.Actor.Setup.Setup
+{
+    public NodeSetup Adjust(NodeSetup setup) => adjust(setup);
 }

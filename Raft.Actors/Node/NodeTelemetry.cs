@@ -14,6 +14,9 @@ namespace Raft.Actors.Node;
 /// </summary>
 internal sealed class NodeTelemetry : TurnObserver
 {
+    /// <summary>More entries than a node applies within an election timeout.</summary>
+    private const long FarBehind = 100_000;
+
     private readonly NodeSetup _setup;
     private readonly EventStream _events;
     private readonly Action<Role> _enter;
@@ -26,6 +29,8 @@ internal sealed class NodeTelemetry : TurnObserver
     private NodeDriver _driver = null!;
     private (NodeRole, bool, long, NodeId? Leader, bool, bool)? _published;
     private ClusterConfiguration? _members;
+    private (long Index, TimeSpan At) _goal;
+    private bool _hasCaughtUp;                  // since its start
 
     /// <summary>Creates the telemetry of a node.</summary>
     /// <param name="setup">The node's dependencies.</param>
@@ -47,6 +52,8 @@ internal sealed class NodeTelemetry : TurnObserver
         _driver = driver;
         _enter(driver.Role);
         Publish();
+        _setup.Link.Changes.Replaced();
+        _setup.Link.HasStarted();
         if (driver.Ledger.Configuration.Members.Count == 0)
             _log.Warning(
                 "{0} has no members and waits until a cluster adds it, or until autopilot starts the group. To start a "
@@ -87,6 +94,10 @@ internal sealed class NodeTelemetry : TurnObserver
     {
         _applyTimes.Applied(entry);
         _traces.Applied();
+        // A command that was sent again has the answer of its first entry.
+        if (entry.Kind == EntryKind.Command && answer is CommandAnswer.Committed done
+            && done.Index == _driver.Applier.Position)
+            _setup.Link.Changes.Applied(entry.Payload, done);
     }
 
     public override void Ends(Turn turn)
@@ -116,6 +127,7 @@ internal sealed class NodeTelemetry : TurnObserver
             ReportApplied(applied.Took, applied.SlowestIndex, applied.Slowest);
         _traces.TurnEnded();
         Publish();
+        _setup.Link.IsBehind = IsBehind(turn.Role.Replica);
         _metrics.Show(_driver);
         Draw(turn);
     }
@@ -133,6 +145,10 @@ internal sealed class NodeTelemetry : TurnObserver
     public override void Saved(LedgerSnapshot snapshot, bool isInstalled)
     {
         _metrics.SavedSnapshot(snapshot.Snapshot.SizeBytes);
+        if (isInstalled)
+            _setup.Link.Changes.Replaced();
+        else
+            _setup.Link.SnapshotProblem = null;
         _log.Info(
             "{0} snapshot up to entry {1}: {2} bytes", isInstalled ? "Received" : "Took", snapshot.Snapshot.Index,
             snapshot.Snapshot.SizeBytes);
@@ -140,6 +156,30 @@ internal sealed class NodeTelemetry : TurnObserver
 
     public override void Warns(string what, Exception? cause) =>
         _log.Warning("{0}", cause is null ? what : $"{what}: {cause.Message}");
+
+    public override void CannotRestore(long index, string problem)
+    {
+        _setup.Link.SnapshotProblem = problem;
+        _log.Error(
+            "Group {0} keeps its log, because the snapshot up to entry {1} would not restore the state: {2}. No data "
+            + "is lost, but the log grows on disk and in memory until you correct the state machine",
+            _setup.Group, index, problem);
+    }
+
+    /// <summary>
+    /// Whether the node has not applied what its leader had committed an election timeout ago. A count of entries
+    /// would not do: under load a healthy follower lacks thousands.
+    /// </summary>
+    private bool IsBehind(Replica replica)
+    {
+        if (replica.Installing)
+            return true;
+        var (now, applied) = (_setup.Clock(), _driver.Applier.AppliedIndex);
+        if (applied >= _goal.Index)
+            (_goal, _hasCaughtUp) = ((replica.AnnouncedCommit, now), _hasCaughtUp || _goal.Index > 0);
+        return applied < _goal.Index && (!_hasCaughtUp || replica.AnnouncedCommit - applied > FarBehind
+            || now - _goal.At > _setup.Settings.Consensus.ElectionTimeoutMax);
+    }
 
     private void Draw(Turn turn)
     {

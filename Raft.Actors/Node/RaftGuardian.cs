@@ -20,6 +20,7 @@ internal sealed class RaftGuardian : UntypedActor
     private readonly TaskCompletionSource _stopped;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private IActorRef _node = ActorRefs.Nobody;
+    private IActorRef? _front;
     private NodeFailed? _failure;
 
     public RaftGuardian(NodeSetup setup, TaskCompletionSource stopped)
@@ -46,6 +47,7 @@ internal sealed class RaftGuardian : UntypedActor
     {
         Context.System.EventStream.Unsubscribe(Self);
         _stopped.TrySetResult();
+        _setup.Link.HasStopped();
     }
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(Decide, loggingEnabled: false);
@@ -66,13 +68,28 @@ internal sealed class RaftGuardian : UntypedActor
             case DeadLetter late when IsForFormerNode(late): _node.Tell(late.Message, late.Sender); break;
             case DeadLetter: break;
             case IClientRequest: _node.Forward(message); break;
-            default: Unhandled(message); break;
+            default: ToFront(message); break;
         }
     }
 
-    /// <summary>Restarts the actor to resume a suspended node. Any other exception stops the node.</summary>
+    /// <summary>Passes on a message of the application. Most groups never get one, and need no actor for it.</summary>
+    private void ToFront(object message)
+    {
+        if (_setup.Link.Front is { } front)
+            (_front ??= Context.ActorOf(front, "front")).Forward(message);
+        else
+            Unhandled(message);
+    }
+
+    /// <summary>Restarts the actor to resume a suspended node. Any other exception of it stops the node.</summary>
     private Directive Decide(Exception failure)
     {
+        if (Sender.Equals(_front))
+        {
+            _log.Error(failure, "Group {0} failed to handle a message of the application", _setup.Group);
+            return Directive.Resume;
+        }
+
         if (failure is RaftNode.ResumeException)
             return Directive.Restart;
         _failure ??= new NodeFailed(failure.GetBaseException().Message, failure);

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Raft.Actors.Protocol;
 
 /// <summary>
 /// An event in a node's journal. The node's ledger is the result of all its events in order, before and after a
 /// restart.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record RaftEvent;
 
 /// <summary>A node used a new disk for the first time. This is the first event of each journal.</summary>
@@ -11,16 +14,19 @@ public abstract record RaftEvent;
 /// <param name="Node">The node's name.</param>
 /// <param name="Incarnation">The incarnation of the disk: a random number.</param>
 /// <param name="Configuration">The first members; empty for a node that joins an existing cluster.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeBootstrapped(
     string ClusterId, NodeId Node, long Incarnation, ClusterConfiguration Configuration) : RaftEvent;
 
 /// <summary>The node's term has increased. The node has not voted in the new term yet.</summary>
 /// <param name="Term">The new term.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TermStarted(long Term) : RaftEvent;
 
 /// <summary>The node voted in its current term.</summary>
 /// <param name="Term">The node's current term.</param>
 /// <param name="Candidate">The candidate that the node voted for.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VoteCast(long Term, NodeId Candidate) : RaftEvent;
 
 /// <summary>
@@ -28,6 +34,7 @@ public sealed record VoteCast(long Term, NodeId Candidate) : RaftEvent;
 /// </summary>
 /// <param name="After">The last index that was not deleted.</param>
 /// <param name="Entries">Consecutive entries from <c>After + 1</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntriesAppended(long After, IReadOnlyList<LogEntry> Entries) : RaftEvent
 {
     /// <summary>
@@ -56,6 +63,7 @@ public sealed record EntriesAppended(long After, IReadOnlyList<LogEntry> Entries
 /// </summary>
 /// <param name="Configuration">The new configuration.</param>
 /// <param name="Note">The user and the reason, for the journal.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecoveryForced(ClusterConfiguration Configuration, string Note) : RaftEvent;
 
 /// <summary>
@@ -64,6 +72,7 @@ public sealed record RecoveryForced(ClusterConfiguration Configuration, string N
 /// </summary>
 /// <param name="Index">The entry's index.</param>
 /// <param name="Note">The user and the reason, for the journal.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntrySkipped(long Index, string Note) : RaftEvent;
 
 /// <summary>

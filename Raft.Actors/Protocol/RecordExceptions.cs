@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.Serialization;
 
 namespace Raft.Actors.Protocol;
@@ -6,6 +7,7 @@ namespace Raft.Actors.Protocol;
 /// This version cannot read a message or a record: it is not from a Raft node, or it has a newer format. Akka.Remote
 /// drops such a message with a warning. If a journal or a snapshot store has such a record, the node does not start.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UnreadableMessageException : SerializationException
 {
     /// <summary>Creates the exception.</summary>
@@ -20,6 +22,7 @@ public sealed class UnreadableMessageException : SerializationException
 }
 
 /// <summary>A record of the journal or of the snapshot store is damaged: its checksum is wrong.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CorruptRecordException : SerializationException
 {
     /// <summary>Creates the exception.</summary>

@@ -1,3 +1,5 @@
+using Raft.Actors.Timing;
+
 namespace Raft.Actors.Replicated;
 
 /// <summary>
@@ -64,7 +66,7 @@ public sealed class HeldLock : IAsyncDisposable
     public Task<Client.TypedAnswer<bool>> Release(CancellationToken cancel = default)
     {
         _of.Renewer.Remove(this);
-        _ended.CancelAsync();
+        _of.Renewer.Time.CancelSoon(_ended);
         return _of.Release(_grant, cancel);
     }
 
@@ -80,6 +82,6 @@ public sealed class HeldLock : IAsyncDisposable
     internal void Lose(string reason)
     {
         LostBecause = reason;
-        _ended.CancelAsync();
+        _of.Renewer.Time.CancelSoon(_ended);
     }
 }

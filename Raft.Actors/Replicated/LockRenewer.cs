@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
-using Raft.Actors.Timing;
 
 namespace Raft.Actors.Replicated;
 
@@ -33,12 +32,15 @@ internal sealed class LockRenewer
         _timer = time.CreateTimer(_ => Turn(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    /// <summary>The clock and the timers.</summary>
+    public TimeProvider Time => _time;
+
     /// <summary>The time, on a monotonic clock.</summary>
     public TimeSpan Now => _time.GetElapsedTime(0);
 
     /// <summary>Returns the instance of a client. All users of the client have the same one.</summary>
     public static LockRenewer Of(RaftClient client) => Instances.GetValue(client, static one =>
-        new LockRenewer((command, timeout) => one.Execute(command, timeout), MachineClock.Instance));
+        new LockRenewer((command, timeout) => one.Execute(command, timeout), one.Time));
 
     /// <summary>Starts to renew a lock.</summary>
     public void Add(HeldLock held)

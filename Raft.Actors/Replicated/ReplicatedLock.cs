@@ -168,7 +168,7 @@ public sealed class ReplicatedLock
     {
         for (var reads = 0; reads < ReadsPerRequest; reads++)
         {
-            await Task.Delay(ReadInterval, cancel).ConfigureAwait(false);
+            await Task.Delay(ReadInterval, Renewer.Time, cancel).ConfigureAwait(false);
             var holder = await Holder(cancel).ConfigureAwait(false);
             if (holder.IsAnswered && (holder.Value is null || holder.Value.Owner == Owner))
                 return;

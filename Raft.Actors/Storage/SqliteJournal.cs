@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
@@ -16,6 +17,7 @@ namespace Raft.Actors.Storage;
 /// A failed write is always a failure and never a rejection, so the persistent actor stops. When it starts again, it
 /// recovers from the file.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteJournal : ActorBase
 {
     private const string Section = "raft.journal";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
@@ -9,6 +10,7 @@ namespace Raft.Actors.Storage;
 /// The snapshot plug-in for nodes: one SQLite file. It replaces Akka.Persistence.Sqlite, like
 /// <see cref="SqliteJournal"/>, and uses the same table.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteSnapshotStore : ActorBase
 {
     private const string Section = "raft.snapshots";

@@ -35,8 +35,11 @@ internal sealed class MachineClock : TimeProvider
     public TimeSpan Now => GetElapsedTime(0);
 
     /// <summary>The clock for the actors of a system. A system with virtual time has its own.</summary>
-    public static Func<TimeSpan> Of(ActorSystem system) =>
-        system.Scheduler is HashedWheelTimerScheduler ? () => Instance.Now : () => system.Scheduler.MonotonicClock;
+    public static Func<TimeSpan> Of(ActorSystem system)
+    {
+        var time = SystemTime.Of(system);
+        return () => time.GetElapsedTime(0);
+    }
 
     public override long GetTimestamp() =>
         _isAvailable && TryRead(out var time)

@@ -131,7 +131,7 @@ public static class CommandLine
     };
 
     private static string Meant(string word, IEnumerable<string> known) =>
-        Spelling.Nearest(word, known) is { } meant ? $"; did you mean {meant}?" : "";
+        Actors.Configuration.Spelling.Nearest(word, known) is { } meant ? $"; did you mean {meant}?" : "";
 
     /// <summary>The names of the verb and of the verb above it, such as lab and election.</summary>
     private static Stack<string> Path(ParseResult line)

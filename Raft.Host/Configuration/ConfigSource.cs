@@ -47,16 +47,11 @@ public sealed class ConfigSource
     public void Check(Config reference)
     {
         var known = new KnownSettings(reference);
-        foreach (var key in _written.Values)
+        foreach (var key in _written.Values.Where(key => !OldSettings.HasNoEffect(key.Name)))
         {
-            try
-            {
-                known.Check(key);
-            }
-            catch (RaftConfigException wrong)
-            {
-                throw Explain(wrong);
-            }
+            var canBeSection = key.Value.StartsWith('{') || key.Value.StartsWith("${", StringComparison.Ordinal);
+            if (known.ProblemOf(key.Path, key.IsSection ? true : canBeSection ? null : false) is { } problem)
+                throw Explain(new RaftConfigException(key.Name, key.Value, problem));
         }
     }
 

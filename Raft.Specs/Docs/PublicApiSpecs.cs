@@ -16,7 +16,10 @@ public sealed class PublicApiSpecs
     public void The_samples_in_the_documents_use_only_the_public_API()
     {
         string[] samples =
-            ["Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs"];
+        [
+            "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
+            "JobSpecs.cs", "Catalog.cs", "Maintenance.cs", "Fragments.cs",
+        ];
 
         var problems = Compiler.Compile("Samples", [.. samples.Select(EmbeddingSpecs.Text)]).GetDiagnostics();
 

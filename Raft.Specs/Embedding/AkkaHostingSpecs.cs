@@ -42,7 +42,7 @@ public sealed class AkkaHostingSpecs : IDisposable
             StringComparison.Ordinal);
         using var host = Hosted.Build(
         [
-            "--raft:node=node-1", "--raft:members:node-1=127.0.0.1:9101",
+            "--raft:node=node-1", $"--raft:members:node-1=127.0.0.1:{_port}",
             $"--raft:dataFolder={Path.Combine(_folder, "new; in quotes")}",
         ]);
         await host.StartAsync();

@@ -32,7 +32,24 @@ public sealed class EmbeddingSpecs : IDisposable
         var sample = Text("Sample.cs");
 
         Assert.Contains($"```csharp\n{sample}```\n", Document("README.md"), StringComparison.Ordinal);
-        Assert.InRange(sample.TrimEnd().Split('\n').Length, 1, 39);
+        Assert.InRange(sample.TrimEnd().Split('\n').Length, 1, 40);
+    }
+
+    [Fact]
+    public void All_code_in_the_documents_of_the_library_is_compiled()
+    {
+        var code = Tidy.Repository.Files("Raft.Specs/Embedding", ".cs")
+            .Concat(Tidy.Repository.Files("Raft.Actors/samples", ".cs")).Select(file => Plain(file.Lines)).ToList();
+        var blocks = Tidy.Repository.Files("Raft.Actors", ".md")
+            .Concat(Tidy.Repository.Files("Raft.Specs/TestKit", ".md"))
+            .Where(page => page.Path != "Raft.Actors/DESIGN.md")
+            .SelectMany(page => Plain(page.Lines).Split("```csharp\n").Skip(1)).Select(rest => rest.Split("\n```")[0])
+            .ToList();
+
+        Assert.True(blocks.Count > 15, $"only {blocks.Count} blocks were found");
+        Assert.All(blocks, block => Assert.Contains(code, file => file.Contains(block, StringComparison.Ordinal)));
+
+        static string Plain(string[] lines) => string.Join('\n', lines.Select(line => line.Trim()));
     }
 
     [Fact]
@@ -73,7 +90,7 @@ public sealed class EmbeddingSpecs : IDisposable
         RaftGroups.Get(system).Start("leases", () => new ContainerMachine());
         var worked = 0;
 
-        Assert.True(await ExclusiveWork.Run(system, () => Task.FromResult(worked++)));
+        Assert.True(await ExclusiveWork.Run(system, _ => Task.FromResult(worked++)));
 
         Assert.Equal(1, worked);
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
@@ -94,14 +111,14 @@ public sealed class EmbeddingSpecs : IDisposable
         };
 
         var bank = new TypedClient<Deposit, BalanceOf, Balance>(
-            groups.Start("bank", first, () => new Bank(system)).Client, system);
+            groups.Start("bank", first, () => new Bank()).Client, system);
         var store = new KeyValueStore(groups.Start("kv", second, () => new KeyValueMachine()).Client);
         var deposited = await bank.Execute(new Deposit("ana", 4), MaxWait);
         var stored = await store.Put("ana", new byte[] { 8 }, null, null, MaxWait);
 
         Assert.Equal((true, 4), (deposited.IsCommitted, deposited.Value!.Amount));
         Assert.IsType<KeyValueReply.Written>(stored);
-        Assert.Throws<InvalidOperationException>(() => groups.Start("bank", first, () => new Bank(system)));
+        Assert.Throws<InvalidOperationException>(() => groups.Start("bank", first, () => new Bank()));
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
         Assert.Equal(["theirs"], WritersOf("own.db"));
         Assert.Equal(["raft-bank-a"], WritersOf("first.db"));
@@ -117,7 +134,7 @@ public sealed class EmbeddingSpecs : IDisposable
         for (var expected = 4; expected <= 8; expected += 4)
         {
             var system = ActorSystem.Create("theirs", config);
-            var group = RaftGroups.For(system).Start("bank", settings, () => new Bank(system));
+            var group = RaftGroups.For(system).Start("bank", settings, () => new Bank());
             var bank = new TypedClient<Deposit, BalanceOf, Balance>(group.Client, system);
 
             Assert.Equal(expected, (await bank.Execute(new Deposit("ana", 4), MaxWait)).Value!.Amount);
@@ -134,7 +151,7 @@ public sealed class EmbeddingSpecs : IDisposable
         var system = ActorSystem.Create("theirs", config);
         var settings = RaftSettings.Create(
             ConfigurationFactory.ParseString(Node("a")).WithFallback(config.GetConfig("raft")));
-        var client = RaftGroups.For(system).Start("bank", settings, () => new Bank(system)).Client;
+        var client = RaftGroups.For(system).Start("bank", settings, () => new Bank()).Client;
 
         var strange = await new TypedClient<string, string, Balance>(client, system).Execute("give me all", MaxWait);
         var question = await new TypedClient<string, string, Balance>(client, system)
@@ -144,7 +161,9 @@ public sealed class EmbeddingSpecs : IDisposable
 
         var refused = Assert.IsType<CommandAnswer.Refused>(strange.Outcome);
         Assert.StartsWith("the leader, a, cannot read this command", refused.Reason, StringComparison.Ordinal);
-        Assert.Equal(new ReadAnswer.Unavailable("the type String is not expected"), question.Outcome);
+        Assert.StartsWith(
+            "Akka's serialization wrote it", Assert.IsType<ReadAnswer.Unavailable>(question.Outcome).Reason,
+            StringComparison.Ordinal);
         Assert.Equal(4, good.Value!.Amount);
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
     }
@@ -158,7 +177,7 @@ public sealed class EmbeddingSpecs : IDisposable
         var settings = RaftSettings.Create(members.WithFallback(config.GetConfig("raft")));
 
         var wrong = Assert.Throws<RaftConfigException>(
-            () => RaftGroups.For(system).Start("bank", settings, () => new Bank(system)));
+            () => RaftGroups.For(system).Start("bank", settings, () => new Bank()));
 
         Assert.Equal("akka.actor.provider", wrong.Key);
     }
@@ -169,7 +188,8 @@ public sealed class EmbeddingSpecs : IDisposable
 
     /// <summary>A sample that a document includes.</summary>
     internal static string Text(string file) =>
-        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Embedding", file)).ReplaceLineEndings("\n");
+        File.ReadAllText(Path.Combine(Tidy.Repository.Root, "Raft.Specs", "Embedding", file))
+            .ReplaceLineEndings("\n");
 
     private static string Node(string name) => $"node = {name}, members {{ {name} = \"127.0.0.1:9101\" }}";
 

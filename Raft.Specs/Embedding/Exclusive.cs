@@ -16,7 +16,7 @@ public static class Exclusive
             SeedNodes = settings.GetSection("seeds").Get<string[]>(),
             SplitBrainResolver = new LeaseMajorityOption { LeaseImplementation = new RaftLeaseOption() },
         })
-        .WithRaftGroup<ContainerMachine>("leases", options => settings.Bind("raft", options))
+        .WithRaftGroup<ContainerMachine>("leases", settings.GetSection("raft"))
         .WithSingleton<Reports>("reports", Props.Create<Reports>(), new ClusterSingletonOptions
         {
             LeaseImplementation = new RaftLeaseOption(),

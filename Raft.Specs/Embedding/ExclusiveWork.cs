@@ -5,12 +5,20 @@ namespace Shop;
 
 public static class ExclusiveWork
 {
-    public static async Task<bool> Run(ActorSystem system, Func<Task> work)
+    public static async Task<bool> Run(ActorSystem system, Func<CancellationToken, Task> work)
     {
         var lease = LeaseProvider.Get(system).GetLease("reports", "akka.coordination.lease.raft", "node-1");
-        if (!await lease.Acquire(reason => Console.WriteLine($"another node may work now: {reason.Message}")))
+        var lost = new CancellationTokenSource();
+        if (!await lease.Acquire(_ => lost.Cancel()))
             return false;
-        await work();
-        return await lease.Release();
+        try
+        {
+            await work(lost.Token);
+            return true;
+        }
+        finally
+        {
+            await lease.Release();
+        }
     }
 }

@@ -1,5 +1,4 @@
 using Akka.Hosting;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Client;
@@ -13,7 +12,7 @@ public static class Hosted
     {
         var builder = Host.CreateApplicationBuilder(args);
         builder.Services.AddAkka("shop", akka => akka
-            .WithRaftGroup<Bank>("bank", options => builder.Configuration.Bind("raft", options)));
+            .WithRaftGroup<Bank>("bank", builder.Configuration.GetSection("raft")));
         builder.Services.AddHostedService<Teller>();
         return builder.Build();
     }

@@ -88,10 +88,8 @@ public sealed class HostingSpecs : IDisposable
     public async Task A_state_machine_without_its_service_is_reported_with_the_name_of_the_service()
     {
         using var host = Build(services => services.AddRaftGroup<NeedyMachine>("shared", Settle));
-        await host.StartAsync();
-        var stopped = host.Services.GetRequiredService<RaftGroup>().Stopped;
 
-        var reason = (await Assert.ThrowsAsync<RaftNodeFailedException>(() => stopped.WaitAsync(MaxWait))).Message;
+        var reason = (await Assert.ThrowsAsync<RaftNodeFailedException>(() => host.StartAsync())).Message;
 
         Assert.Contains(nameof(IFormatProvider), reason, StringComparison.Ordinal);
         await host.StopAsync();

@@ -1,5 +1,4 @@
 using System.Runtime.Loader;
-using Akka.TestKit.Xunit2;
 using Raft.Specs.Verbs;
 using Raft.Testing;
 
@@ -26,7 +25,7 @@ public sealed class PlantedBugSpecs
     {
         var bank = EmbeddingSpecs.Text("Sample.cs");
         Assert.Contains(original, bank, StringComparison.Ordinal);
-        using var specs = Compile(bank.Replace(original, bug, StringComparison.Ordinal), name);
+        var specs = Compile(bank.Replace(original, bug, StringComparison.Ordinal), name);
 
         var test = specs.GetType().GetMethods().Single(method => method.IsDefined(typeof(FactAttribute), false));
         var failure = Assert.Throws<RaftSimulationException>(test.CreateDelegate<Action>(specs));
@@ -35,15 +34,14 @@ public sealed class PlantedBugSpecs
     }
 
     /// <summary>Compiles the sample's specs with another state machine.</summary>
-    private static TestKit Compile(string bank, string name)
+    private static object Compile(string bank, string name)
     {
         var compilation = Compiler.Compile(name, bank, EmbeddingSpecs.Text("BankSpecs.cs"));
         using var image = new MemoryStream();
         var emitted = compilation.Emit(image);
         Assert.True(emitted.Success, string.Join('\n', emitted.Diagnostics));
         image.Position = 0;
-        // Akka's serialization finds types by name only in the default context.
         var assembly = AssemblyLoadContext.Default.LoadFromStream(image);
-        return (TestKit)Activator.CreateInstance(assembly.GetType("Shop.BankSpecs", throwOnError: true)!)!;
+        return Activator.CreateInstance(assembly.GetType("Shop.BankSpecs", throwOnError: true)!)!;
     }
 }

@@ -6,11 +6,12 @@ using Raft.Actors.Protocol;
 
 namespace Shop;
 
+[RaftType("deposit")]
 public sealed record Deposit(string Account, long Amount);
 public sealed record BalanceOf(string Account);
 public sealed record Balance(long Amount);
 
-public sealed class Bank(ActorSystem akka) : TypedMachine<Deposit, BalanceOf, Balance, Dictionary<string, long>>(akka)
+public sealed class Bank : TypedMachine<Deposit, BalanceOf, Balance, Dictionary<string, long>>
 {
     private Dictionary<string, long> _balances = [];
 
@@ -26,7 +27,7 @@ public static class Embedded
     public static async Task<long> Run(string hocon)
     {
         using var system = ActorSystem.Create("shop", hocon);
-        var group = RaftGroups.Get(system).Start("bank", () => new Bank(system));
+        var group = RaftGroups.Get(system).Start("bank", () => new Bank());
         var bank = new TypedClient<Deposit, BalanceOf, Balance>(group);
         var written = await bank.Execute(new Deposit("ana", 4), TimeSpan.FromSeconds(30));
         var read = await bank.Read(new BalanceOf("ana"), ReadConsistency.Linearizable, TimeSpan.FromSeconds(30));

@@ -30,7 +30,7 @@ public sealed class UnreadableCommandSpecs : IDisposable
     public void A_node_that_cannot_read_a_committed_command_stops()
     {
         var (upgraded, behind) = (new Account(_new), new Account(_old));
-        var command = new TypedBytes(_new).Write(new Deposit(5));
+        var command = Written(new Deposit(5));
 
         ((IStateMachine)upgraded).Apply(new CommandContext(1, 1, 0), command);
         var stops = Record.Exception(() => ((IStateMachine)behind).Apply(new CommandContext(1, 1, 0), command));
@@ -42,12 +42,15 @@ public sealed class UnreadableCommandSpecs : IDisposable
     [Fact]
     public void A_leader_refuses_a_command_that_it_cannot_read()
     {
-        var command = new TypedBytes(_new).Write(new Deposit(5));
+        var command = Written(new Deposit(5));
 
         Assert.Equal(0, ((IStateMachine)new Account(_new)).LevelOf(command));
         Assert.Equal(int.MaxValue, ((IStateMachine)new Account(_old)).LevelOf(command));
         Assert.Equal(0, ((IStateMachine)new Account(_old)).LevelOf("damaged"u8.ToArray()));
     }
+
+    private ReadOnlyMemory<byte> Written(Deposit command) =>
+        TypedBytes.For(typeof(Deposit), _new, null).TryWrite(command, typeof(Deposit), asJson: false, out _)!.Value;
 
     public sealed record Deposit(int Amount);
 

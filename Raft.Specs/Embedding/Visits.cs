@@ -6,7 +6,7 @@ namespace Shop;
 /// <summary>Counts visits of pages. A database has the counts, and the memory only the latest ones.</summary>
 public sealed class Visits : IDurableStateMachine
 {
-    private string _file = "";                              // stays empty if the node has no folder for the state
+    private string _file = "";
     private long _position;                                 // of the last commit
     private Dictionary<string, long> _new = [];
     private Dictionary<string, long> _captured = [];        // in a snapshot, and not in the database yet
@@ -26,14 +26,13 @@ public sealed class Visits : IDurableStateMachine
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         var page = System.Text.Encoding.UTF8.GetString(command.Span);
+        if (page.Length == 0)
+            throw new CommandFailedException("a page needs a name");
         return BitConverter.GetBytes(_new[page] = CountOf(page) + 1);
     }
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>
         BitConverter.GetBytes(CountOf(System.Text.Encoding.UTF8.GetString(query.Span)));
-
-    // Only for a node that did not call Open: then all counts are in memory.
-    public IMachineImage Capture() => new Counts(new(_new));
 
     public IStateChanges? CaptureChanges(long index)
     {
@@ -43,18 +42,14 @@ public sealed class Visits : IDurableStateMachine
 
     public IMachineView OpenView() => new View(Connect());
 
-    public void Restore(Stream image) => _new = Counts.Read(image);
-
     public void Restore(Stream image, long index)
     {
-        Restore(image);
-        if (_file == "")
-            return;
-        Save(_new, index, "DELETE FROM visits");
+        if (index != _position)                             // a restart offers the image that the database has
+            Save(Read(image), index, "DELETE FROM visits");
         _new = [];
     }
 
-    public void Resume(Stream changes, long index) => Save(Counts.Read(changes), index);
+    public void Resume(Stream changes, long index) => Save(Read(changes), index);
 
     public void Dispose()
     {
@@ -62,13 +57,13 @@ public sealed class Visits : IDurableStateMachine
 
     private long CountOf(string page)
     {
-        if (_new.TryGetValue(page, out var count) || _captured.TryGetValue(page, out count) || _file == "")
+        if (_new.TryGetValue(page, out var count) || _captured.TryGetValue(page, out count))
             return count;
         using var file = Connect();
         return CountOf(file, page) ?? 0;
     }
 
-    private void Save(Dictionary<string, long> counts, long position, string first = "")
+    private void Save(IEnumerable<KeyValuePair<string, long>> counts, long position, string first = "")
     {
         using var file = Connect();
         using var all = file.BeginTransaction();            // the counts and their position, or nothing
@@ -99,12 +94,31 @@ public sealed class Visits : IDurableStateMachine
         return command.ExecuteScalar();
     }
 
+    private static void Write(Stream target, IEnumerable<KeyValuePair<string, long>> counts)
+    {
+        using var writer = new BinaryWriter(target, System.Text.Encoding.UTF8, leaveOpen: true);
+        foreach (var (page, count) in counts.Append(new("", 0)))    // an empty page ends the list
+        {
+            writer.Write(page);
+            writer.Write(count);
+        }
+    }
+
+    // One row at a time, because the whole image may not fit into memory.
+    private static IEnumerable<KeyValuePair<string, long>> Read(Stream source)
+    {
+        using var reader = new BinaryReader(source, System.Text.Encoding.UTF8, leaveOpen: true);
+        while ((reader.ReadString(), reader.ReadInt64()) is (not "" and var page, var count))
+            yield return new(page, count);
+    }
+
     private sealed class Changes(Visits visits, Dictionary<string, long> counts, long since, long index)
         : IStateChanges
     {
         public long Since => since;
 
-        public void WriteTo(Stream target) => new Counts(counts).WriteTo(target);
+        public void WriteTo(Stream target) =>
+            Write(target, counts.OrderBy(one => one.Key, StringComparer.Ordinal));
 
         public void Commit()
         {
@@ -130,41 +144,18 @@ public sealed class Visits : IDurableStateMachine
             Run(file, "BEGIN; SELECT count FROM visits LIMIT 1");   // later commits do not change what this one reads
         }
 
-        public void WriteTo(Stream target)
-        {
-            using var command = _file.CreateCommand();
-            command.CommandText = "SELECT page, count FROM visits WHERE page <> ''";
-            using var row = command.ExecuteReader();
-            var counts = new Dictionary<string, long>();
-            while (row.Read())
-                counts[row.GetString(0)] = row.GetInt64(1);
-            new Counts(counts).WriteTo(target);
-        }
+        public void WriteTo(Stream target) => Write(target, Rows());
 
         public void Dispose() => _file.Dispose();
-    }
 
-    /// <summary>Pages and their counts as bytes, in the order of the pages: all nodes write the same.</summary>
-    private sealed class Counts(Dictionary<string, long> counts) : IMachineImage
-    {
-        public void WriteTo(Stream target)
+        // In the order of the pages, so that all nodes write the same bytes.
+        private IEnumerable<KeyValuePair<string, long>> Rows()
         {
-            using var writer = new BinaryWriter(target, System.Text.Encoding.UTF8, leaveOpen: true);
-            writer.Write(counts.Count);
-            foreach (var (page, count) in counts.OrderBy(one => one.Key, StringComparer.Ordinal))
-            {
-                writer.Write(page);
-                writer.Write(count);
-            }
-        }
-
-        public static Dictionary<string, long> Read(Stream source)
-        {
-            using var reader = new BinaryReader(source, System.Text.Encoding.UTF8, leaveOpen: true);
-            var counts = new Dictionary<string, long>();
-            for (var left = reader.ReadInt32(); left > 0; left--)
-                counts.Add(reader.ReadString(), reader.ReadInt64());
-            return counts;
+            using var command = _file.CreateCommand();
+            command.CommandText = "SELECT page, count FROM visits WHERE page <> '' ORDER BY page";
+            using var row = command.ExecuteReader();
+            while (row.Read())
+                yield return new(row.GetString(0), row.GetInt64(1));
         }
     }
 }

@@ -81,7 +81,7 @@ public sealed class WorkerSpecs : IDisposable
             builder.Services.AddAkka("shop", akka =>
             {
                 Exclusive.AddReports(akka, builder.Configuration);
-                akka.WithRaftGroup<Bank>("bank", options => builder.Configuration.Bind("raft", options));
+                akka.WithRaftGroup<Bank>("bank", builder.Configuration.GetSection("raft"));
                 // The spec does not wait for the usual 20 s, and an election can take long on a busy machine.
                 akka.AddHocon(
                     "akka.cluster.split-brain-resolver { stable-after = 3s, down-all-when-unstable = 60s }",

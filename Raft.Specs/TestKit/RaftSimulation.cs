@@ -18,6 +18,7 @@ namespace Raft.Testing;
 public static class RaftSimulation
 {
     private const int DefaultSeeds = 200;
+    private const int DefaultUpgrades = 10;
 
     /// <summary>Tests a state machine with your own types.</summary>
     /// <param name="machine">Returns a new, empty state machine each time. Called on several threads.</param>
@@ -39,24 +40,19 @@ public static class RaftSimulation
         where TAnswer : notnull
         where TState : notnull
     {
-        var bytes = machine().Bytes;
+        var bytes = ((ITypedMachine)machine()).Bytes;
         Run(
             new TestedMachine(
                 machine,
                 random => Write<TCommand>(command(random)),
                 random => query is null ? default : Write<TQuery>(query(random)),
-                tested => invariant?.Invoke(((TypedMachine<TCommand, TQuery, TAnswer, TState>)tested).State),
-                written => bytes.Read(written, out var problem)?.ToString() ?? problem),
+                tested => invariant?.Invoke((TState)((ITypedMachine)tested).State),
+                written => BytesText.Of(bytes, written, typeof(TCommand), typeof(TQuery), typeof(TAnswer))),
             seeds,
             firstSeed);
 
-        ReadOnlyMemory<byte> Write<T>(object value)
-        {
-            var written = bytes.Write(value);
-            return bytes.Read(written, out var problem) is T
-                ? written
-                : throw new MachineFault($"Akka's serialization writes {value} and does not read it again: {problem}");
-        }
+        ReadOnlyMemory<byte> Write<T>(object value) =>
+            bytes.TryWrite(value, typeof(T), bytes.HasJson, out var problem) ?? throw new MachineFault(problem);
     }
 
     /// <summary>Tests a state machine that reads and writes bytes.</summary>
@@ -86,6 +82,48 @@ public static class RaftSimulation
             seeds,
             firstSeed);
 
+    /// <summary>
+    /// Tests a rolling upgrade from one version of a state machine to the next. Three nodes get the new version one by
+    /// one, while clients write through all of them, and nodes crash and exchange snapshots. No node may stop, both
+    /// versions must give each command the same response, and the new one must accept all its commands in the end.
+    /// Keep a copy of the old version's source in your tests, in another namespace.
+    /// </summary>
+    /// <param name="oldMachine">Returns a new, empty state machine of the old version each time.</param>
+    /// <param name="oldCommand">Creates a command of the old version with only these random numbers.</param>
+    /// <param name="newMachine">Returns a new, empty state machine of the new version each time.</param>
+    /// <param name="newCommand">Creates a command of the new version in the same way.</param>
+    /// <param name="seeds">The number of simulated upgrades, at least 1.</param>
+    /// <param name="firstSeed">The first seed. To repeat a failed seed, pass it together with <c>seeds: 1</c>.</param>
+    /// <exception cref="RaftSimulationException">A seed failed. The message has the reason.</exception>
+    public static void Upgrade<TOld, TOldQuery, TOldAnswer, TOldState, TNew, TNewQuery, TNewAnswer, TNewState>(
+        Func<TypedMachine<TOld, TOldQuery, TOldAnswer, TOldState>> oldMachine, Func<Random, TOld> oldCommand,
+        Func<TypedMachine<TNew, TNewQuery, TNewAnswer, TNewState>> newMachine, Func<Random, TNew> newCommand,
+        int seeds = DefaultUpgrades, int firstSeed = 1)
+        where TOld : notnull
+        where TOldQuery : notnull
+        where TOldAnswer : notnull
+        where TOldState : notnull
+        where TNew : notnull
+        where TNewQuery : notnull
+        where TNewAnswer : notnull
+        where TNewState : notnull
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(seeds, 1);
+        var old = MachineVersion.Of("old", oldMachine, oldCommand);
+        var next = MachineVersion.Of("new", newMachine, newCommand);
+        foreach (var seed in Enumerable.Range(firstSeed, seeds))
+        {
+            try
+            {
+                new UpgradeRun(old, next, seed).Run();
+            }
+            catch (MachineFault fault)
+            {
+                throw new RaftSimulationException(seed, fault.Message);
+            }
+        }
+    }
+
     private static void Run(TestedMachine machine, int seeds, int firstSeed)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(seeds, 1);
@@ -95,17 +133,15 @@ public static class RaftSimulation
         batch.Run(seeds);
         if (batch.Failed is not { } failed)
             return;
-        var seed = failed.Plan.Seed;
-        throw new RaftSimulationException($"Seed {seed} fails. {Shrinker.Shrink(failed).Failure}\n"
-            + $"To repeat it, pass firstSeed: {seed}, seeds: 1.");
+        throw new RaftSimulationException(failed.Plan.Seed, Shrinker.Shrink(failed).Failure);
     }
 }
 
 /// <summary>A simulated cluster failed. The message has the reason and the seed.</summary>
 public sealed class RaftSimulationException : Exception
 {
-    internal RaftSimulationException(string message)
-        : base(message)
+    internal RaftSimulationException(int seed, string? failure)
+        : base($"Seed {seed} fails. {failure}\nTo repeat it, pass firstSeed: {seed}, seeds: 1.")
     {
     }
 }

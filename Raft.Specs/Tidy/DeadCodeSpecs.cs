@@ -30,6 +30,7 @@ public sealed partial class DeadCodeSpecs
             .SelectMany(File.ReadAllLines).SelectMany(line => Word().Matches(line)).Select(word => word.Value)
             .ToHashSet();
         var declared = roots.Where(file => Products.Any(file.Path.StartsWith))
+            .Where(file => !file.Path.StartsWith("Raft.Actors/samples/"))
             .SelectMany(file => file.Root.DescendantNodes().OfType<MemberDeclarationSyntax>()
                 .SelectMany(NamesOf).Select(name => (name, file.Path)))
             .ToLookup(one => one.name, one => one.Path);

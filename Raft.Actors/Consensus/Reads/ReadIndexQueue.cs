@@ -14,6 +14,7 @@ namespace Raft.Actors.Consensus;
 internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIndex)
 {
     private readonly Queue<WaitingRead> _waiting = new();
+    private readonly List<(Read Read, TimeSpan Until)> _early = [];     // for entries that the log does not have yet
     private readonly BatchPace _pace = new();
     private long _newest;                       // the round that the latest read waits for
 
@@ -30,17 +31,19 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
     public bool NeedsRound => _newest > rounds.Latest && _waiting.TryPeek(out var next)
         && (next.Round > rounds.Latest || rounds.Confirmed == rounds.Latest);
 
-    private bool IsFull => _waiting.Count >= replica.Settings.MaxPendingReads;
+    private bool IsFull => _waiting.Count + _early.Count >= replica.Settings.MaxPendingReads;
+
+    private ReadAnswer.Busy Busy => new($"{_waiting.Count + _early.Count} reads are waiting already");
 
     /// <summary>Answers a read of this node's clients, or keeps it until it is confirmed.</summary>
     public void Add(Read read, bool holdsLease, Turn turn)
     {
         if (read.Consistency == ReadConsistency.Stale && IsRecentEnough(read, turn.Now))
             turn.Grant(read.Ticket, replica.CommitIndex);
-        else if (read.MinIndex > replica.Ledger.Log.LastIndex)
-            turn.Answer(read.Ticket, new ReadAnswer.Unavailable($"the log has no entry {read.MinIndex} yet"));
         else if (IsFull)
-            turn.Answer(read.Ticket, new ReadAnswer.Busy($"{_waiting.Count} reads are waiting already"));
+            turn.Answer(read.Ticket, Busy);
+        else if (read.MinIndex > replica.Ledger.Log.LastIndex)
+            _early.Add((read, turn.Now + replica.Settings.ElectionTimeoutMax));
         else if (read.Consistency == ReadConsistency.Lease && holdsLease)
             turn.Grant(read.Ticket, replica.CommitIndex);
         else
@@ -62,6 +65,8 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
     /// <summary>Answers the reads whose round a majority has answered.</summary>
     public void Release(Turn turn)
     {
+        if (_early.Count > 0)
+            _early.RemoveAll(early => EndsWait(early.Read, early.Until, turn));
         var before = _waiting.Count;
         while (_waiting.TryPeek(out var read) && read.Round <= rounds.Confirmed && read.Index <= replica.CommitIndex)
         {
@@ -89,6 +94,19 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
         }
 
         _waiting.Clear();
+        _early.RemoveAll(early => EndsWait(early.Read, turn.Now, turn, canEnqueue: false));
+    }
+
+    /// <summary>A read waits for its entry as long as on a follower.</summary>
+    private bool EndsWait(Read read, TimeSpan until, Turn turn, bool canEnqueue = true)
+    {
+        if (canEnqueue && read.MinIndex <= replica.Ledger.Log.LastIndex)
+            Enqueue(read.Ticket, null, read.MinIndex);
+        else if (turn.Now >= until)
+            turn.Answer(read.Ticket, new ReadAnswer.Unavailable($"the log has no entry {read.MinIndex} yet"));
+        else
+            return false;
+        return true;
     }
 
     /// <summary>

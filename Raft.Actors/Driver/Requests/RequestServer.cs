@@ -9,6 +9,8 @@ namespace Raft.Actors.Driver;
 internal sealed class RequestServer(
     INodeState node, INodeEffects effects, Requests requests, SnapshotManager snapshots, MachineRestorer restorer)
 {
+    private readonly BackgroundQueries _slow = new(node, effects, requests);
+
     private Replica Replica => node.Role.Replica;
 
     /// <summary>Handles a request, forwards it to the leader, or keeps it until there is a leader.</summary>
@@ -32,7 +34,7 @@ internal sealed class RequestServer(
     /// <summary>Answers a confirmed read from the state machine.</summary>
     public void AnswerRead(long ticket)
     {
-        if (requests.QueryOf(ticket) is not { } query)
+        if (requests.QueryOf(ticket) is not { } query || (!restorer.IsBusy && _slow.Take(ticket, query)))
             return;
         requests.Answer(
             ticket,

@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -152,7 +153,7 @@ internal sealed class SnapshotManager
         var (image, written) = (_changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
         var taken = Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);
         _thread.Background(
-            () => written = _images.Write(taken.Snapshot.ImageNumber, image.WriteTo),
+            () => written = ImageCheck.Write(_images, taken.Snapshot, image, _node.Machine),
             failure => Written(taken, written, failure));
     }
 
@@ -217,7 +218,9 @@ internal sealed class SnapshotManager
     {
         _isWritingImage = false;
         var (snapshot, header) = (taken.Snapshot, taken.Snapshot.Snapshot);
-        if (failure is IOException or UnauthorizedAccessException)
+        if (failure is UnrestorableStateException)
+            _observer.CannotRestore(header.Index, failure.Message);
+        if (failure is IOException or UnauthorizedAccessException or UnrestorableStateException)
         {
             _savingSince = _node.Now;
             return NotSaved(snapshot, failure);
@@ -358,8 +361,9 @@ internal sealed class SnapshotManager
     {
         _changes.Discard();
         Report($"the snapshot was not saved: {failure.Message}");
-        _warnings.Warn(
-            $"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);
+        if (failure is not UnrestorableStateException)
+            _warnings.Warn(
+                $"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);
         _numbers.Delete(snapshot.ImageNumber);
         BeginNext();
         return null;

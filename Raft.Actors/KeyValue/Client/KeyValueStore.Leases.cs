@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
@@ -11,7 +10,7 @@ public sealed partial class KeyValueStore
     // Negative ids need feature level 4. Until the log has it, their command is refused, so they share none with
     // others.
     private readonly LeaseRenewals _renewals = new(client), _negativeRenewals = new(client);
-    private readonly Stopwatch _running = Stopwatch.StartNew();
+    private readonly long _begun = client.Time.GetTimestamp();
     private readonly LeaseClock _clock = new();
 
     /// <inheritdoc/>
@@ -74,7 +73,7 @@ public sealed partial class KeyValueStore
                 return Reply(answer);
             long? leftMs;
             lock (_clock)
-                leftMs = _clock.LeftMs(time, _running.Elapsed, isJustWritten: hasWritten);
+                leftMs = _clock.LeftMs(time, client.Time.GetElapsedTime(_begun), isJustWritten: hasWritten);
             if (leftMs > 0 || hasWritten)
                 return ReplyOf(time.Lease with { LeftMs = Math.Max(0, leftMs ?? 0) }, time.Revision);
             var ended = await Execute(new KeyValueCommand.EndLeases(), null, timeout, cancel).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
@@ -17,7 +16,7 @@ internal sealed class LeaseKeeper(RaftClient client, Leadership leadership)
     /// <summary>Runs while this node is the leader.</summary>
     public async Task Run(CancellationToken stop)
     {
-        var (clock, running) = (new LeaseClock(), Stopwatch.StartNew());
+        var (clock, begun) = (new LeaseClock(), client.Time.GetTimestamp());
         var (query, end) = (KeyValueCodec.Encode(new KeyValueQuery.NextEnd()),
             KeyValueCodec.Encode(new KeyValueCommand.EndLeases()));
         while (true)
@@ -26,11 +25,11 @@ internal sealed class LeaseKeeper(RaftClient client, Leadership leadership)
             // One entry may not have room for all leases that are over, so the next one follows at once.
             var hasEnded = answer is ReadAnswer.Value { Result: var result }
                 && KeyValueCodec.DecodeAnswer(result) is KeyValueAnswer.NextEnd next
-                && clock.IsEntryDue(next, leadership.Term, running.Elapsed)
+                && clock.IsEntryDue(next, leadership.Term, client.Time.GetElapsedTime(begun))
                 && await client.Execute(end, RequestTimeout, stop).ConfigureAwait(false) is CommandAnswer.Committed
                 && next.EndMs <= next.ClockMs;
             if (!hasEnded)
-                await Task.Delay(Interval, stop).ConfigureAwait(false);
+                await Task.Delay(Interval, client.Time, stop).ConfigureAwait(false);
         }
     }
 }

@@ -34,7 +34,7 @@ internal sealed class LeaseRenewals(RaftClient client)
         try
         {
             var wait = TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, LongestWait.Ticks));
-            return await answer.WaitAsync(timeout == Timeout.InfiniteTimeSpan ? timeout : wait, cancel)
+            return await answer.WaitAsync(timeout == Timeout.InfiniteTimeSpan ? timeout : wait, client.Time, cancel)
                 .ConfigureAwait(false) switch
             {
                 CommandAnswer.Committed done => ReplyOf(lease, place, KeyValueCodec.DecodeAnswer(done.Result)),

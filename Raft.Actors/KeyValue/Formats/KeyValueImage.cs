@@ -1,4 +1,5 @@
 using System.Collections;
+using System.ComponentModel;
 using System.Text;
 using System.Text.Unicode;
 using Raft.Actors.Store;
@@ -11,6 +12,7 @@ namespace Raft.Actors.Machines;
 /// states have equal bytes on all nodes. The image of a large store reads from its disk: dispose it, because until then
 /// the store's file grows with each snapshot.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KeyValueImage : IMachineView, IReadOnlyCollection<KeyValueItem>
 {
     private readonly StoreCapture _store;

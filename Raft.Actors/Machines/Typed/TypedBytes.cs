@@ -1,88 +1,206 @@
 using System.Buffers.Binary;
+using System.Text.Json;
 using Akka.Actor;
-using Akka.Serialization;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>
-/// Writes and reads objects with Akka's serialization, as bytes: the version of the format, the serializer's id, the
-/// manifest, and the serializer's bytes.
-/// </summary>
-internal sealed class TypedBytes(ActorSystem system)
+/// <summary>The result of a read.</summary>
+/// <param name="Value">The object, or null if there is none of the expected type.</param>
+/// <param name="Problem">The reason why there is none.</param>
+internal readonly record struct Decoded(object? Value, string Problem)
 {
-    private const byte Version = 1;
+    /// <summary>Whether the bytes are sound, and only this version of the program cannot read them.</summary>
+    public bool IsUnknown { get; init; }
+
+    /// <summary>Whether System.Text.Json wrote the bytes.</summary>
+    public bool IsJson { get; init; }
+
+    /// <summary>The feature level that the writer has put into the bytes, or 0.</summary>
+    public int Level { get; init; }
+}
+
+/// <summary>What bytes are read for.</summary>
+internal enum Purpose
+{
+    Other,
+
+    /// <summary>A command of the log or the state of a snapshot. It can be years old.</summary>
+    Stored,
+
+    /// <summary>An answer. It changes no state.</summary>
+    Answer,
+}
+
+/// <summary>
+/// Writes and reads the objects of a typed machine as bytes: the version of the format, the serializer's id, the
+/// manifest, and the serializer's bytes. <see cref="JsonFormat"/> has an id like a serializer of Akka, so a node that
+/// does not know it refuses the command. Its bytes begin with the feature level that they need: the level then depends
+/// only on the command, and not on the version that reads it.
+/// </summary>
+internal sealed class TypedBytes
+{
+    /// <summary>Version n of a machine has this level plus n. Levels that users chose are below it.</summary>
+    private const int LevelBase = 1000;
+
+    private const int JsonId = 732;
     private const byte RefusalVersion = 0;
+    private const byte Version = 1;
+    private const byte LostAnswerVersion = 2;
 
-    private readonly Serialization _serialization = system.Serialization;
+    private readonly AkkaFormat? _akka;
+    private readonly JsonFormat? _json;
 
-    /// <summary>Writes an object.</summary>
-    public ReadOnlyMemory<byte> Write(object value)
-    {
-        var serializer = _serialization.FindSerializerFor(value);
-        var bytes = _serialization.Serialize(value);
-        Span<byte> id = stackalloc byte[sizeof(int)];
-        BinaryPrimitives.WriteInt32LittleEndian(id, serializer.Identifier);
-        return new CompactWriter(bytes.Length + 64)
-            .Byte(Version).Blob(id).Text(Serialization.ManifestFor(serializer, value)).Blob(bytes).Written;
-    }
+    private TypedBytes(AkkaFormat? akka, JsonFormat? json) => (_akka, _json) = (akka, json);
+
+    /// <summary>Whether it knows Akka's serialization.</summary>
+    public bool HasAkka => _akka is not null;
+
+    /// <summary>Whether it knows System.Text.Json.</summary>
+    public bool HasJson => _json is not null;
+
+    /// <summary>The options that the user gave, or null.</summary>
+    public JsonSerializerOptions? Json => _json?.Given;
+
+    /// <summary>Uses only System.Text.Json.</summary>
+    public static TypedBytes ForJson(JsonSerializerOptions? json) => new(null, JsonFormat.Of(json));
+
+    /// <summary>Uses Akka's serialization, and also System.Text.Json if the commands have names.</summary>
+    public static TypedBytes For(Type command, ActorSystem system, JsonSerializerOptions? json) =>
+        new(AkkaFormat.Of(system), TypeNames.Below(command).Count > 0 ? JsonFormat.Of(json) : null);
 
     /// <summary>Writes the answer of a state machine that cannot read a command or a query.</summary>
     public static ReadOnlyMemory<byte> Refusal(string problem) =>
         new CompactWriter().Byte(RefusalVersion).Text(problem).Written;
 
     /// <summary>Whether the bytes are a <see cref="Refusal"/>. Then the state machine did nothing.</summary>
-    public static bool IsRefusal(ReadOnlyMemory<byte> written) =>
-        written.Span is [RefusalVersion, ..];
+    public static bool IsRefusal(ReadOnlyMemory<byte> written) => written.Span is [RefusalVersion, ..];
 
-    /// <summary>Reads an object. If the bytes are not valid, or are a refusal, returns null and the reason.</summary>
-    public object? Read(ReadOnlyMemory<byte> written, out string problem) => Read(written, out problem, out _);
-
-    /// <summary>As <see cref="Read(ReadOnlyMemory{byte}, out string)"/>.</summary>
-    /// <param name="written">The bytes.</param>
-    /// <param name="problem">The reason why the result is null.</param>
-    /// <param name="isUnknown">
-    /// Whether the bytes are sound, and only this process has no serializer or no type for them.
-    /// </param>
-    public object? Read(ReadOnlyMemory<byte> written, out string problem, out bool isUnknown)
+    /// <summary>Checks that the types of a machine can be stored. Returns its feature level, or 0.</summary>
+    /// <exception cref="InvalidOperationException">A type cannot be stored.</exception>
+    public int Check(Type command, params Type[] others)
     {
-        isUnknown = false;
-        var reader = new CompactReader(written);
-        switch (reader.Byte())
-        {
-            case Version:
-                break;
-            case RefusalVersion:
-                problem = reader.Text();
-                return null;
-            case var version:
-                problem = $"the format version is {version}, but this node reads version {Version}";
-                return null;
-        }
-
-        var (id, manifest, bytes) = (reader.Blob(), reader.Text(), reader.Blob());
-        if (!reader.Complete || id.Length != sizeof(int))
-        {
-            problem = "the bytes are damaged";
-            return null;
-        }
-
-        var value = Read(BinaryPrimitives.ReadInt32LittleEndian(id.Span), manifest, bytes, out problem);
-        isUnknown = value is null;
-        return value;
+        if (_json is null)
+            return 0;
+        var named = TypeNames.Below(command);
+        if (named.Count == 0)
+            throw new InvalidOperationException(
+                $"The command {TypeNames.Show(command)} has no name. Give each command a record with "
+                + "[RaftType(\"its-name\")], in the assembly of its base type");
+        if (HasAkka && named.Values.FirstOrDefault(type => TypeNames.Of(type) is { Version: 1, FromAkka: false })
+            is { } first)
+            throw new InvalidOperationException(
+                $"The state machine passes an ActorSystem to TypedMachine, so older nodes may not read {first.Name}. "
+                + "In a new cluster, remove this argument. In a cluster that has used Akka's serialization, set "
+                + "FromAkka = true in the [RaftType] of each old command, and a Version in that of each new one");
+        Array.ForEach(others, type => _json.Check(type));
+        return LevelBase + _json.Check(command);
     }
 
-    private object? Read(int serializer, string manifest, ReadOnlyMemory<byte> bytes, out string problem)
+    /// <summary>
+    /// Writes an object, and checks that it reads back as an equal one. Otherwise returns null and the reason.
+    /// </summary>
+    public ReadOnlyMemory<byte>? TryWrite(object value, Type declared, bool asJson, out string problem) =>
+        TryWrite(value, declared, asJson, isAnswer: false, out problem);
+
+    /// <summary>Whether older nodes can get in Akka's format what these bytes of a command have as JSON.</summary>
+    public bool HasAkkaForm(ReadOnlyMemory<byte> command) =>
+        HasAkka && Open(command) is { Id: JsonId } frame && new CompactReader(frame.Bytes).Number() == LevelBase + 1;
+
+    /// <summary>Writes the answer to a command. The command is applied, also if its answer cannot be written.</summary>
+    public ReadOnlyMemory<byte> WriteAnswer(object answer, Type declared, bool asJson) => asJson
+        ? TryWrite(answer, declared, asJson, isAnswer: true, out var problem)
+            ?? new CompactWriter().Byte(LostAnswerVersion).Text(problem).Written
+        : Write(answer, declared, asJson, isAnswer: true);      // all versions must answer with the same bytes
+
+    /// <summary>Writes the answer to a query, or the reason why it cannot be written.</summary>
+    public ReadOnlyMemory<byte> WriteQueryAnswer(object answer, Type declared, bool asJson) =>
+        TryWrite(answer, declared, asJson, isAnswer: true, out var problem) ?? Refusal(problem);
+
+    /// <summary>Reads a command of the log or the state of a snapshot.</summary>
+    public Decoded ReadStored(ReadOnlyMemory<byte> written, Type expected) => Read(written, expected, Purpose.Stored);
+
+    /// <summary>Reads an answer.</summary>
+    public Decoded ReadAnswer(ReadOnlyMemory<byte> written, Type expected) => Read(written, expected, Purpose.Answer);
+
+    /// <summary>Reads an object. Invalid bytes and a refusal give the reason.</summary>
+    public Decoded Read(ReadOnlyMemory<byte> written, Type expected) => Read(written, expected, Purpose.Other);
+
+    private static (int Id, string Manifest, ReadOnlyMemory<byte> Bytes)? Open(ReadOnlyMemory<byte> written)
+    {
+        var reader = new CompactReader(written);
+        var (version, id, manifest, bytes) = (reader.Byte(), reader.Blob(), reader.Text(), reader.Blob());
+        return version == Version && reader.Complete && id.Length == sizeof(int)
+            ? (BinaryPrimitives.ReadInt32LittleEndian(id.Span), manifest, bytes)
+            : null;
+    }
+
+    private static ReadOnlyMemory<byte> Frame(int serializer, string manifest, ReadOnlySpan<byte> bytes)
+    {
+        Span<byte> id = stackalloc byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(id, serializer);
+        return new CompactWriter(bytes.Length + 64).Byte(Version).Blob(id).Text(manifest).Blob(bytes).Written;
+    }
+
+    private ReadOnlyMemory<byte>? TryWrite(object value, Type declared, bool asJson, bool isAnswer, out string problem)
     {
         try
         {
-            var value = _serialization.Deserialize(bytes.ToArray(), serializer, manifest);
-            problem = $"the type {value?.GetType().Name ?? "null"} is not expected";
-            return value;
+            var written = Write(value, declared, asJson, isAnswer);
+            var read = Read(written, declared);
+            var difference = read.Value is null ? read.Problem
+                : asJson ? ValueComparer.OfAllFields(value, read.Value)
+                : _akka!.IsJson(value) ? ValueComparer.OfPublicMembers(value, read.Value)
+                : null;                         // a serializer of the user may leave out what it can compute again
+            if (difference is null)
+            {
+                problem = "";
+                return written;
+            }
+
+            problem = $"{TypeNames.Show(value.GetType())} does not read back as it was written: {difference}";
         }
-        catch (Exception broken)
+        catch (Exception broken) when (broken is not OutOfMemoryException)
         {
-            problem = $"serializer {serializer} cannot read '{manifest}': {broken.Message}";
-            return null;
+            problem = $"{TypeNames.Show(value?.GetType() ?? declared)} cannot be written: {broken.Message}";
         }
+
+        if (!asJson)
+            problem += ". Akka's serialization writes it; with [RaftType], System.Text.Json does";
+        return null;
+    }
+
+    private ReadOnlyMemory<byte> Write(object value, Type declared, bool asJson, bool isAnswer)
+    {
+        if (!asJson)
+        {
+            var (serializer, manifest, bytes) = _akka!.Write(value, isAnswer);
+            return Frame(serializer, manifest, bytes);
+        }
+
+        var (name, version, json) = _json!.Write(value, declared);
+        var level = version > 1 || TypeNames.Of(value.GetType()) is { FromAkka: true } ? LevelBase + version : 0;
+        return Frame(JsonId, name, new CompactWriter(json.Length + 16).Number(level).Blob(json.Span).Written.Span);
+    }
+
+    private Decoded Read(ReadOnlyMemory<byte> written, Type expected, Purpose purpose)
+    {
+        if (Open(written) is not var (id, manifest, bytes))
+            return new Decoded(null, written.Span switch
+            {
+                [] or [Version, ..] => "the bytes are damaged",
+                [RefusalVersion or LostAnswerVersion, ..] => new CompactReader(written[1..]).Text(),
+                [var other, ..] => $"the format version is {other}, but this node reads version {Version}",
+            });
+        var inner = new CompactReader(bytes);
+        var level = id == JsonId ? (int)Math.Min(inner.Number(), int.MaxValue) : 0;
+        var (value, problem) = id switch
+        {
+            JsonId when _json is null => (null, $"'{manifest}' has a [RaftType], and this version has none"),
+            JsonId => _json.Read(manifest, inner.Blob(), expected),
+            _ when _akka is null => (null, "Akka's serialization wrote it. To read it, pass the ActorSystem to the "
+                + "constructor of TypedMachine, and set FromAkka = true in the [RaftType] of each old command"),
+            _ => _akka.Read(id, manifest, bytes, expected, purpose),
+        };
+        return new Decoded(value, problem) { IsUnknown = value is null, IsJson = id == JsonId, Level = level };
     }
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Serialization;
 using Raft.Actors.Security;
@@ -5,6 +6,7 @@ using Raft.Actors.Security;
 namespace Raft.Actors.Protocol.Serialization;
 
 /// <summary>The Akka serializer for all messages and records of Raft.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <summary>The serializer's id in messages and in rows of the journal. It never changes.</summary>

@@ -20,7 +20,7 @@ internal sealed class SingleNode : IDisposable
         Audit = new VirtualAudit(World);
         var all = Enumerable.Range(1, Members).Select(i => new Member(new NodeId($"n{i}"), $"host{i}:1")).ToList();
         var settings = VirtualRaft.SettingsOf(all[0].Node, ClusterConfiguration.Of(all));
-        Node = new VirtualNode(World, Audit, tune is null ? settings : tune(settings));
+        Node = new VirtualNode(new Testing.RaftTestCluster(World), Audit, tune is null ? settings : tune(settings));
         for (var i = 2; i <= Members; i++)
         {
             _peers[i] = (spec.Probe($"n{i}"), []);

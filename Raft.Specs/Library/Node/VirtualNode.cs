@@ -4,12 +4,13 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Testing;
 using Raft.Testing.Simulation;
 using Raft.Testing.VirtualTime;
 
 namespace Raft.Specs.Library.Node;
 
-/// <summary>A real node with its guardian and its client gateway, in its own ActorSystem in virtual time.</summary>
+/// <summary>A process of a <see cref="RaftTestCluster"/> with one node, whose messages and state are checked.</summary>
 internal sealed class VirtualNode
 {
     /// <summary>The name of the group in these specs.</summary>
@@ -18,28 +19,30 @@ internal sealed class VirtualNode
     /// <summary>The reference.conf of the library.</summary>
     public static readonly string Defaults = ReadDefaults();
 
+    private readonly RaftTestCluster _cluster;
     private readonly VirtualWorld _world;
     private readonly VirtualAudit _audit;
     private readonly Func<IStateMachine>? _machine;
     private readonly List<LeadershipChanged> _views = [];
-    private ActorSystem? _system;
     private RaftGroup? _group;
     private Recorder? _asker;
-    private int _lives;
     private int _asked;
 
     public VirtualNode(
-        VirtualWorld world, VirtualAudit audit, RaftSettings settings, Func<IStateMachine>? machine = null)
+        RaftTestCluster cluster, VirtualAudit audit, RaftSettings settings, Func<IStateMachine>? machine = null)
     {
-        _world = world;
+        (_cluster, _world) = (cluster, cluster.World);
         _audit = audit;
         _machine = machine;
         Settings = settings;
+        Process = cluster.Add(Id.Value, Run);
         Start();
     }
 
     /// <summary>The settings. A spec can change them between a crash and the next start.</summary>
     public RaftSettings Settings { get; set; }
+
+    public TestNode Process { get; }
 
     public NodeId Id => Settings.Node;
 
@@ -47,12 +50,12 @@ internal sealed class VirtualNode
     public string PersistenceId => $"raft-{GroupName}-{Id}";
 
     /// <summary>The files of the node's large snapshots.</summary>
-    public MemoryImages Images { get; } = new();
+    public MemoryImages Images => Process.ImagesOf(GroupName);
 
     /// <summary>Whether the process runs. The node actor in it can be stopped.</summary>
-    public bool IsUp => _system is not null;
+    public bool IsUp => Process.IsUp;
 
-    public ActorSystem System => _system ?? throw new InvalidOperationException($"{Id} is down");
+    public ActorSystem System => Process.System;
 
     /// <summary>The state machine since the last start.</summary>
     public AuditedMachine Machine { get; private set; } = null!;
@@ -86,41 +89,21 @@ internal sealed class VirtualNode
     /// <summary>Starts the node. It recovers from its disk.</summary>
     public void Start()
     {
-        _lives++;
         View = null;
         if (_world.Disk.HighestSequenceNr(PersistenceId) == 0)
             Images.Clear();
-        _system = _world.StartSystem(Id.Value, Defaults);
-        _audit.Promises.Watch(Id, _system, PersistenceId);
-        _world.Spawn(_system, Props.Create(() => new Witness(this)), "witness");
-        _asker = _world.Record(_system, "asker");
-        var setup = new NodeSetup
-        {
-            Group = GroupName,
-            Settings = Settings,
-            Machine = () => Machine = new AuditedMachine(Id, _audit.Agreement, _machine?.Invoke()),
-            Peers = Peers = new VirtualPeers(_world, Id, _audit.Promises),
-            Clock = () => _world.Now,
-            Background = (work, to) => to.Tell(work(), ActorRefs.NoSender),
-            ShortTimers = new VirtualTimers(_world.Clock),
-            Images = Images,
-            Random = new Random(HashOf(_world.Seed, Id.Value, _lives)),
-            Observer = Observer,
-        };
-        _group = RaftGroups.For(_system).Start(setup, Settings);
-        _world.Queue.Drain();
-        var node = ((ExtendedActorSystem)_system).Provider.ResolveActorRef(
-            $"akka://{Id}{RemotePeers.LocalPath(GroupName)}");
-        _world.Network.Register(Id.Value, _system, node);
+        _cluster.Restart(Process);
+        // Probes send to the node by its name alone.
+        _world.Network.Register(Id.Value, System, ((IInternalActorRef)Group.Node).GetChild([RaftGuardian.NodeName]));
     }
 
     /// <summary>Crashes the process. The disk still completes pending writes, unless the machine crashes too.</summary>
     public void Crash(bool machine = false)
     {
-        if (_system is not { } system)
+        if (!IsUp)
             return;
-        (_system, _group, View) = (null, null, null);
-        _world.Abort(system);
+        (_group, View) = (null, null);
+        _cluster.Crash(Process);
         if (machine)
             _world.Disk.LosePending(PersistenceId);
     }
@@ -171,7 +154,16 @@ internal sealed class VirtualNode
 
     public override string ToString() => Id.Value;
 
-    private static int HashOf(int seed, string name, int life) => unchecked((((seed * 31) + name[^1]) * 31) + life);
+    private void Run(TestNode process)
+    {
+        var system = process.System;
+        _audit.Promises.Watch(Id, system, PersistenceId);
+        _world.Spawn(system, Props.Create(() => new Witness(this)), "witness");
+        _asker = _world.Record(system, "asker");
+        _group = RaftGroups.Get(system).Start(
+            GroupName, Settings, () => Machine = new AuditedMachine(Id, _audit.Agreement, _machine?.Invoke()),
+            setup => setup with { Peers = Peers = new VirtualPeers(_world, Id, _audit.Promises), Observer = Observer });
+    }
 
     private static string ReadDefaults()
     {

@@ -3,12 +3,13 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.Processes.Scenarios;
+using Raft.Testing;
 using Raft.Testing.VirtualTime;
 
 namespace Raft.Specs.Library.Node;
 
 /// <summary>
-/// A cluster of real nodes in virtual time, each with its own ActorSystem. Journals answer at once or as the fault plan
+/// A <see cref="RaftTestCluster"/> with the checks of these specs. Journals answer at once or as the fault plan
 /// says. Messages cross a virtual network as bytes. One seed decides all random values.
 /// </summary>
 internal sealed class VirtualRaft : IScenarioCluster
@@ -16,7 +17,7 @@ internal sealed class VirtualRaft : IScenarioCluster
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     private readonly List<VirtualNode> _nodes = [];
-    private readonly HashSet<int> _isolated = [];
+    private readonly RaftTestCluster _cluster;
 
     /// <summary>Starts the nodes <c>n1</c> to <c>nK</c>.</summary>
     /// <param name="nodes">The number of nodes.</param>
@@ -31,13 +32,13 @@ internal sealed class VirtualRaft : IScenarioCluster
         Func<IStateMachine>? machine = null)
     {
         World = world ?? new VirtualWorld(seed, shuffle: true);
-        World.Disk.Serializes = true;
+        _cluster = new RaftTestCluster(World);
         World.Network.Describe = PeerMessageText.Of;
         Audit = new VirtualAudit(World);
         var settle = tune ?? (s => s);
         var members = ClusterConfiguration.Of(Enumerable.Range(1, nodes).Select(MemberOf));
         for (var i = 1; i <= nodes; i++)
-            _nodes.Add(new VirtualNode(World, Audit, settle(SettingsOf(MemberOf(i).Node, members)), machine));
+            _nodes.Add(new VirtualNode(_cluster, Audit, settle(SettingsOf(MemberOf(i).Node, members)), machine));
     }
 
     /// <summary>The clock, disks, network and trace.</summary>
@@ -90,19 +91,11 @@ internal sealed class VirtualRaft : IScenarioCluster
 
     public IReadOnlyDictionary<string, string> Content(int node) => this[node].Content();
 
-    public void Isolate(int node)
-    {
-        _isolated.Add(node);
-        World.Network.Isolate(this[node].Id.Value);
-    }
+    public void Isolate(int node) => _cluster.Isolate(this[node].Process);
 
     public void Isolate(VirtualNode node) => Isolate(NumberOf(node));
 
-    public void Heal()
-    {
-        _isolated.Clear();
-        World.Network.Heal();
-    }
+    public void Heal() => _cluster.Heal();
 
     public void Crash(int node) => this[node].Crash();
 
@@ -111,11 +104,11 @@ internal sealed class VirtualRaft : IScenarioCluster
     public void HangDisk(int node) =>
         World.Disk.Faults.Next(this[node].PersistenceId, DiskOperation.Write, FaultKind.Never);
 
-    public void Run(TimeSpan time) => World.Run(time);
+    public void Run(TimeSpan time) => _cluster.Advance(time);
 
     /// <summary>Advances the time until a condition holds.</summary>
     public void RunUntil(Func<bool> holds, string reason, TimeSpan? limit = null) =>
-        World.RunUntil(holds, limit ?? MaxWait, reason);
+        _cluster.AdvanceUntil(holds, limit ?? MaxWait, reason);
 
     /// <summary>
     /// Waits until each running node has applied all entries of the leader. Then compares the state machines.
@@ -130,7 +123,7 @@ internal sealed class VirtualRaft : IScenarioCluster
 
     public void Dispose()
     {
-        World.Dispose();
+        _cluster.Dispose();
         Audit.Check();
     }
 
@@ -149,7 +142,7 @@ internal sealed class VirtualRaft : IScenarioCluster
 
 
     private VirtualNode Via(int number) =>
-        number > 0 ? this[number] : _nodes.First(n => n.IsUp && !_isolated.Contains(NumberOf(n)));
+        number > 0 ? this[number] : _nodes.First(n => n.IsUp && !_cluster.IsIsolated(n.Process));
 
     private VirtualNode? Confirmed(VirtualNode? but) =>
         Leader is { } leader && leader != but && leader.Status() is { } status && status.CommitIndex > 0

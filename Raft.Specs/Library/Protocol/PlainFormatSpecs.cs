@@ -238,7 +238,9 @@ public sealed class PlainFormatSpecs
     {
         using var system = ActorSystem.Create("plain");
         SystemDefaults.AddTo(system);
-        yield return (TypedValue.Descriptor, new TypedBytes(system).Write(new Actors.Protocol.TimeoutNow(7)).ToArray());
+        var written = TypedBytes.For(typeof(string), system, null)
+            .WriteAnswer(new Actors.Protocol.TimeoutNow(7), typeof(object), asJson: false);
+        yield return (TypedValue.Descriptor, written.ToArray());
         yield return (TypedRefusal.Descriptor, TypedBytes.Refusal("no such type").ToArray());
     }
 

@@ -100,7 +100,8 @@ public sealed class StaleReadSpecs
         var round = asks.Sent<AppendEntries>(Other).Round;
 
         Assert.Single(leader.Receive(Other, new AppendReply(1, true, 1, 0, 0, round, 2), Start + Ms(5310)).Reads);
-        Assert.IsType<ReadAnswer.Unavailable>(
-            Assert.Single(leader.On(AtLeast(99), Start + Ms(5320)).Answers).Outcome);
+        Assert.Empty(leader.On(AtLeast(99), Start + Ms(5320)).Answers);
+        var late = leader.Receive(Other, new AppendReply(1, true, 1, 0, 0, round, 2), Start + Ms(6320));
+        Assert.IsType<ReadAnswer.Unavailable>(Assert.Single(late.Answers).Outcome);
     }
 }

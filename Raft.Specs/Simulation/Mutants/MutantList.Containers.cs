@@ -84,7 +84,7 @@ internal static partial class MutantList
         new("renews any number of locks with one command", nameof(HeldLocks), ".Take(MaxBatch)", ""),
         new("a lost lock says that it is valid", nameof(HeldLock), "!_ended.IsCancellationRequested &&", ""),
         new("the owner of a lock does not hear that it is lost", nameof(HeldLock),
-            "LostBecause = reason;\n        _ended.CancelAsync();", "LostBecause = reason;"),
+            "LostBecause = reason;\n        _of.Renewer.Time.CancelSoon(_ended);", "LostBecause = reason;"),
         new("counts the time of a lock from the answer", nameof(LockRenewer),
             "_locks.Answered(batch, held, askedAt, Now)", "_locks.Answered(batch, held, Now, Now)"),
         new("does not end a lock that was not renewed in time", nameof(LockRenewer),

@@ -22,7 +22,7 @@ internal class MemoryImages : IImageStore
 
     public long FirstNumber => 1;
 
-    public string StateFolder => "state";
+    public string StateFolder { get; init; } = "state";
 
     public Stream Create(long image, SnapshotHeader? header)
     {

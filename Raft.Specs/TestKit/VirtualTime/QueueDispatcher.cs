@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 
@@ -32,6 +33,14 @@ internal sealed class QueueDispatcher : MessageDispatcher
         Id = id;
         Throughput = 1;
         ThroughputDeadlineTime = 1; // in the past: without a deadline Akka handles one message more than the throughput
+    }
+
+    /// <summary>Notices the request of an <c>Ask</c>. The code after its response runs on the thread pool.</summary>
+    public override void Dispatch(ActorCell cell, Envelope envelope)
+    {
+        if (envelope.Sender is MinimalActorRef { Path.Elements: ["temp", ..] } asker)
+            _queue.Pool?.ExpectWhile(() => asker.Provider.TempContainer.GetChild([asker.Path.Name]).Equals(asker));
+        base.Dispatch(cell, envelope);
     }
 
     /// <inheritdoc />

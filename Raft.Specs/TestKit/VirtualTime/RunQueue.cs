@@ -25,6 +25,9 @@ internal sealed class RunQueue
     /// </summary>
     public long LivelockBound { get; set; } = 5_000_000;
 
+    /// <summary>The work of the thread pool for this queue. If it is null, other threads must not add items.</summary>
+    public PoolWork? Pool { get; init; }
+
     /// <summary>The number of items so far.</summary>
     public long Runs { get; private set; }
 
@@ -45,7 +48,7 @@ internal sealed class RunQueue
     /// <summary>Notices calls from another thread, because they would make the order random.</summary>
     public void CheckThread()
     {
-        if (Environment.CurrentManagedThreadId != _ownThread)
+        if (Pool is null && Environment.CurrentManagedThreadId != _ownThread)
             Interlocked.CompareExchange(ref _foreignWork, Environment.StackTrace, null);
     }
 
@@ -55,7 +58,7 @@ internal sealed class RunQueue
     /// </exception>
     public void Drain()
     {
-        for (var left = LivelockBound; RunOne(); left--)
+        for (var left = LivelockBound; RunOne() || RunOneFromPool(); left--)
         {
             if (left == 0)
                 throw new VirtualTimeException($"Livelock: {LivelockBound} runs at one virtual instant, and no end.");
@@ -99,6 +102,12 @@ internal sealed class RunQueue
 
     /// <summary>Ends <see cref="BeginInline"/>.</summary>
     public void EndInline() => _inline--;
+
+    private bool RunOneFromPool()
+    {
+        Pool?.Wait();
+        return Pool is not null && RunOne();
+    }
 
     private bool RunOne()
     {

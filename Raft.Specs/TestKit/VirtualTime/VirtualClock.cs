@@ -38,9 +38,8 @@ internal sealed class VirtualClock
     /// </summary>
     public bool FireNext(TimeSpan limit)
     {
-        while (_items.TryPeek(out var item, out _) && item.Due <= limit.Ticks)
+        while (TakeDue(limit) is { } item)
         {
-            _items.Dequeue();
             if (item.IsCancelled)
                 continue;
             MoveTo(item.Due);
@@ -55,7 +54,17 @@ internal sealed class VirtualClock
         return false;
     }
 
-    private void Enqueue(Item item) => _items.Enqueue(item, (item.Due, _order++));
+    private Item? TakeDue(TimeSpan limit)
+    {
+        lock (_items)
+            return _items.TryPeek(out var item, out _) && item.Due <= limit.Ticks ? _items.Dequeue() : null;
+    }
+
+    private void Enqueue(Item item)
+    {
+        lock (_items)
+            _items.Enqueue(item, (item.Due, _order++));
+    }
 
     private void MoveTo(long instant)
     {

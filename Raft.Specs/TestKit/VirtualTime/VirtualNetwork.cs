@@ -65,8 +65,9 @@ internal sealed class VirtualNetwork
 
     /// <summary>
     /// Gives an actor a name on the network. If the name exists, it now means this actor, as after a restart.
+    /// Without an actor, each message goes to the path that its sender gives.
     /// </summary>
-    public void Register(string name, ActorSystem system, IActorRef actor)
+    public void Register(string name, ActorSystem system, IActorRef? actor)
     {
         _names.Add(name);
         _endpoints[name] = new Endpoint(system, actor);
@@ -78,8 +79,8 @@ internal sealed class VirtualNetwork
     /// <summary>
     /// Sends a message. It can be lost. If there is a sender, the receiver's answers use the same network.
     /// </summary>
-    public void Send(string from, string to, object message, IActorRef? sender = null) =>
-        Post(new Letter(from, to, message, sender));
+    public void Send(string from, string to, object message, IActorRef? sender = null, string? path = null) =>
+        Post(new Letter(from, to, message, sender) { Path = path });
 
     /// <summary>
     /// Cuts the link between two endpoints in one or both directions. Messages on the way are lost too.
@@ -153,7 +154,9 @@ internal sealed class VirtualNetwork
         Delivered++;
         Note(from, "->", to, message);
         var answersTo = sender is null ? ActorRefs.NoSender : new ReturnAddress(this, letter, sender, receiver.System);
-        (letter.Receiver ?? receiver.Actor).Tell(frozen is null ? message : frozen.Thaw(receiver.System), answersTo);
+        var actor = letter.Receiver ?? receiver.Actor
+            ?? ((ExtendedActorSystem)receiver.System).Provider.RootGuardian.GetChild(letter.Path!.Split('/')[1..]);
+        actor.Tell(frozen is null ? message : frozen.Thaw(receiver.System), answersTo);
     }
 
     private void Lose(string from, string to, object message)
@@ -168,7 +171,7 @@ internal sealed class VirtualNetwork
             _world.Trace.Note($"{from} {arrow} {to} {describe(message)}");
     }
 
-    private sealed record Endpoint(ActorSystem System, IActorRef Actor);
+    private sealed record Endpoint(ActorSystem System, IActorRef? Actor);
 
     private sealed record Letter(string From, string To, object Message, IActorRef? Sender)
     {
@@ -176,6 +179,9 @@ internal sealed class VirtualNetwork
         /// The sender of the request, if this is an answer. The answer goes to it and not to the endpoint's actor.
         /// </summary>
         public IActorRef? Receiver { get; init; }
+
+        /// <summary>The path of the receiver, if its endpoint has no actor.</summary>
+        public string? Path { get; init; }
 
         /// <summary>Akka delivers each message at most once, and code that counts answers needs this.</summary>
         public bool IsPartOfRequest => Sender is not null || Receiver is not null;

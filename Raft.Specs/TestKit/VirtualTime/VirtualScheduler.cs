@@ -2,17 +2,24 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
+using Raft.Actors.Timing;
 
 namespace Raft.Testing.VirtualTime;
 
 /// <summary>Akka's scheduler with a <see cref="VirtualClock"/>. All its clocks are virtual.</summary>
-internal sealed class VirtualScheduler : SchedulerBase
+internal sealed class VirtualScheduler : SchedulerBase, IVirtualScheduler
 {
     private readonly VirtualClock _clock;
 
     /// <summary>Called by Akka while <see cref="VirtualWorld"/> creates an ActorSystem.</summary>
     public VirtualScheduler(Config scheduler, ILoggingAdapter log)
-        : base(scheduler, log) => _clock = VirtualWorld.UnderConstruction.Clock;
+        : base(scheduler, log) =>
+        (_clock, Timers) = (VirtualWorld.UnderConstruction.Clock, new VirtualTimers(VirtualWorld.UnderConstruction));
+
+    /// <summary>The timers of .NET for the process of this system.</summary>
+    public VirtualTimers Timers { get; }
+
+    TimeProvider IVirtualScheduler.Time => Timers;
 
     /// <inheritdoc />
     public override TimeSpan MonotonicClock => _clock.Now;

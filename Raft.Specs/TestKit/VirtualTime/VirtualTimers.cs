@@ -1,29 +1,53 @@
+using Akka.Dispatch;
+using Raft.Actors.Timing;
+
 namespace Raft.Testing.VirtualTime;
 
-/// <summary>The timers of .NET with a <see cref="VirtualClock"/>. They fire once after each change.</summary>
-internal sealed class VirtualTimers(VirtualClock clock) : TimeProvider
+/// <summary>The clock and the timers of .NET in one process of a world.</summary>
+internal sealed class VirtualTimers(VirtualWorld world) : ManualTime
 {
-    /// <inheritdoc />
+    private volatile bool _hasEnded;
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
+
+    /// <summary>The process has crashed, so its timers do not fire any more.</summary>
+    public void End() => _hasEnded = true;
+
+    public override long GetTimestamp() => world.Now.Ticks;
+
+    public override DateTimeOffset GetUtcNow() => VirtualClock.Epoch + world.Now;
+
+    public override void Post(Action work) => world.Queue.Post(new ActionRunnable(work));
+
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        var timer = new OneShot(clock, () => callback(state));
+        var timer = new Timer(this, world, () => callback(state));
         timer.Change(dueTime, period);
         return timer;
     }
 
-    private sealed class OneShot(VirtualClock clock, Action fire) : ITimer
+    private sealed class Timer(VirtualTimers process, VirtualWorld world, Action fire) : ITimer
     {
         private int _changes;
+        private volatile bool _isArmed;
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            var change = ++_changes;
-            if (dueTime != Timeout.InfiniteTimeSpan)
-                clock.Schedule(dueTime, () => Fire(change));
+            var change = Interlocked.Increment(ref _changes);
+            _isArmed = dueTime != Timeout.InfiniteTimeSpan;
+            if (_isArmed)
+                world.Clock.Schedule(dueTime, () => Fire(change, period));
             return true;
         }
 
-        public void Dispose() => _changes++;
+        public void Dispose()
+        {
+            Interlocked.Increment(ref _changes);
+            if (_isArmed)
+                world.Queue.Pool?.Expect();     // the code after a cancelled Task.Delay runs on the thread pool
+        }
 
         public ValueTask DisposeAsync()
         {
@@ -31,10 +55,14 @@ internal sealed class VirtualTimers(VirtualClock clock) : TimeProvider
             return default;
         }
 
-        private void Fire(int change)
+        private void Fire(int change, TimeSpan period)
         {
-            if (change == _changes)
-                fire();
+            if (change != Volatile.Read(ref _changes) || process._hasEnded)
+                return;
+            _isArmed = period > TimeSpan.Zero;
+            if (_isArmed)
+                world.Clock.Schedule(period, () => Fire(change, period));
+            fire();
         }
     }
 }

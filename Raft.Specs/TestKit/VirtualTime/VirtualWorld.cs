@@ -15,18 +15,22 @@ internal sealed class VirtualWorld : IDisposable
 {
     private static readonly Config Base = ConfigurationFactory.ParseString(VirtualConfig.Hocon);
 
+    private static readonly TimeSpan SettleEvery = TimeSpan.FromMilliseconds(100);
+
     [ThreadStatic]
     private static VirtualWorld? _underConstruction;
 
     private readonly List<ActorSystem> _systems = [];
     private readonly List<string> _log = [];
+    private TimeSpan _settledAt;
 
     /// <param name="seed">The seed of the random numbers, of the network and of the shuffle.</param>
     /// <param name="shuffle">Whether actors run in a random order from the seed.</param>
-    public VirtualWorld(int seed = 0, bool shuffle = false)
+    /// <param name="pool">Lets the world accept work from other threads, and wait for it; or null.</param>
+    public VirtualWorld(int seed = 0, bool shuffle = false, PoolWork? pool = null)
     {
         Seed = seed;
-        Queue = new RunQueue(shuffle ? seed : null);
+        Queue = new RunQueue(shuffle ? seed : null) { Pool = pool };
         Clock = new VirtualClock(Queue);
         Trace = new Trace(Clock);
         Random = new Random(seed);
@@ -76,9 +80,13 @@ internal sealed class VirtualWorld : IDisposable
     /// HOCON with a higher priority than that of the world. It must not configure other dispatchers.
     /// </param>
     /// <param name="setups">More setups for the system.</param>
-    public ActorSystem StartSystem(string name, string config = "", params Setup[] setups)
+    public ActorSystem StartSystem(string name, string config = "", params Setup[] setups) =>
+        StartSystem(name, ConfigurationFactory.ParseString(config), setups);
+
+    /// <summary>Starts the ActorSystem of a node with a configuration that is parsed already.</summary>
+    public ActorSystem StartSystem(string name, Config config, params Setup[] setups)
     {
-        var full = ConfigurationFactory.ParseString(config).WithFallback(Base);
+        var full = config.WithFallback(Base);
         var setup = ActorSystemSetup.Create([new VirtualWorldSetup(this), .. setups])
             .WithSetup(BootstrapSetup.Create().WithConfig(full));
         var outer = _underConstruction;
@@ -104,6 +112,7 @@ internal sealed class VirtualWorld : IDisposable
     {
         _systems.Remove(system);
         Network.Disconnect(system);
+        ((VirtualScheduler)system.Scheduler).Timers.End();
         ((ExtendedActorSystem)system).Abort();
         Queue.Drain();
     }
@@ -123,9 +132,10 @@ internal sealed class VirtualWorld : IDisposable
     public void Run(TimeSpan duration)
     {
         var end = Now + duration;
-        Queue.Drain();
+        Settle();
         while (Clock.FireNext(end))
-            Queue.Drain();
+            Step();
+        Settle();
     }
 
     /// <summary>
@@ -135,12 +145,12 @@ internal sealed class VirtualWorld : IDisposable
     public void RunUntil(Func<bool> condition, TimeSpan limit, string reason)
     {
         var end = Now + limit;
-        Queue.Drain();
+        Settle();
         while (!condition())
         {
             if (!Clock.FireNext(end))
                 throw new VirtualTimeException($"After {limit} of waiting for: {reason}\n{Trace.Tail()}\n{LogTail()}");
-            Queue.Drain();
+            Step();
         }
     }
 
@@ -154,8 +164,26 @@ internal sealed class VirtualWorld : IDisposable
 
     internal void Logged(LogEvent entry)
     {
-        if (entry.LogLevel() >= LogLevel.WarningLevel)
+        if (entry.LogLevel() < LogLevel.WarningLevel)
+            return;
+        lock (_log)
             _log.Add($"{Now.TotalSeconds:0.000000} {entry.LogLevel()} {entry.LogSource} {entry.Message} {entry.Cause}");
+    }
+
+    // Work of the thread pool that nothing has announced is late by at most this virtual time.
+    private void Step()
+    {
+        if (Now - _settledAt >= SettleEvery && ThreadPool.PendingWorkItemCount > 0)
+            Settle();
+        else
+            Queue.Drain();
+    }
+
+    private void Settle()
+    {
+        _settledAt = Now;
+        Queue.Pool?.Expect();
+        Queue.Drain();
     }
 
     private string LogTail() => string.Join('\n', _log.TakeLast(10));

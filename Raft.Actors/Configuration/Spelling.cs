@@ -1,4 +1,4 @@
-namespace Raft.Host.Configuration;
+namespace Raft.Actors.Configuration;
 
 /// <summary>Finds the word that the user probably meant.</summary>
 internal static class Spelling

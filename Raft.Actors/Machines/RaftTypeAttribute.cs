@@ -1,0 +1,40 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The name under which a <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/> stores a type. Each command
+/// needs one, and so does each subclass of an abstract type in a query, an answer or the state. The name must never
+/// change; the class, its namespace and its project can. Subclasses must be in the assembly of their base type.
+/// </summary>
+/// <param name="name">The name, such as <c>deposit</c>: 1 to 64 letters, digits, '-', '_' or '.'.</param>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct, Inherited = false)]
+public sealed class RaftTypeAttribute(string name) : Attribute
+{
+    /// <summary>The stored name.</summary>
+    public string Name => name;
+
+    /// <summary>
+    /// The version of your state machine that has added this type, 1 to 1,000,000. One number counts for the whole
+    /// machine: each release with a new command or member takes the next one. The cluster refuses the command until
+    /// all nodes have this version. Two classes can have the same name and different versions.
+    /// </summary>
+    public int Version { get; init; } = 1;
+
+    /// <summary>
+    /// Whether the cluster has stored this command with Akka's serialization before. Clients then keep that format
+    /// until all nodes can read the new one.
+    /// </summary>
+    public bool FromAkka { get; init; }
+}
+
+/// <summary>
+/// Marks a member or an enum value that a later version of your state machine has added. A member needs a default
+/// value, which must never change: older data gets it, and it is not stored. So nodes of older versions can apply a
+/// command that leaves the member at its default. Any other command is refused until all nodes have this version.
+/// </summary>
+/// <param name="version">The version, 2 to 1,000,000: see <see cref="RaftTypeAttribute.Version"/>.</param>
+[AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property | AttributeTargets.Field)]
+public sealed class SinceAttribute(int version) : Attribute
+{
+    /// <summary>The version that has added the member.</summary>
+    public int Version => version;
+}

@@ -1,0 +1,227 @@
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Collections.ObjectModel;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The converters of dictionaries, sets and stacks. Each is an array, and a dictionary one of pairs, so a key can have
+/// any type. A string comparer is stored before the array: <c>{"Ordinal":[…]}</c>.
+/// </summary>
+internal sealed class JsonCollections : JsonConverterFactory
+{
+    private static readonly Type[] MapTypes =
+    [
+        typeof(Dictionary<,>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>), typeof(SortedDictionary<,>),
+        typeof(SortedList<,>), typeof(OrderedDictionary<,>), typeof(ConcurrentDictionary<,>),
+        typeof(ReadOnlyDictionary<,>), typeof(ImmutableDictionary<,>), typeof(IImmutableDictionary<,>),
+        typeof(ImmutableSortedDictionary<,>), typeof(FrozenDictionary<,>),
+    ];
+
+    private static readonly Type[] SetTypes =
+    [
+        typeof(HashSet<>), typeof(ISet<>), typeof(IReadOnlySet<>), typeof(SortedSet<>), typeof(ImmutableHashSet<>),
+        typeof(IImmutableSet<>), typeof(ImmutableSortedSet<>), typeof(FrozenSet<>), typeof(Stack<>),
+        typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>),
+    ];
+
+    private static readonly Dictionary<string, StringComparer> Comparers = new(StringComparer.Ordinal)
+    {
+        ["Ordinal"] = StringComparer.Ordinal,
+        ["OrdinalIgnoreCase"] = StringComparer.OrdinalIgnoreCase,
+        ["InvariantCulture"] = StringComparer.InvariantCulture,
+        ["InvariantCultureIgnoreCase"] = StringComparer.InvariantCultureIgnoreCase,
+    };
+
+    /// <summary>A converter of this class. The type arguments of its collection are the types of the items.</summary>
+    internal interface IConverter;
+
+    public override bool CanConvert(Type typeToConvert) =>
+        typeToConvert.IsGenericType && MapTypes.Concat(SetTypes).Contains(typeToConvert.GetGenericTypeDefinition());
+
+    public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
+    {
+        var items = typeToConvert.GetGenericArguments();
+        var converter = items.Length == 2 ? typeof(MapConverter<,,>) : typeof(SetConverter<,>);
+        return (JsonConverter)Activator.CreateInstance(converter.MakeGenericType([typeToConvert, .. items]))!;
+    }
+
+    private static JsonTypeInfo<T> Contract<T>(JsonSerializerOptions options) =>
+        (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
+
+    private static void Next(ref Utf8JsonReader reader, JsonTokenType expected)
+    {
+        if (!reader.Read() || reader.TokenType != expected)
+            throw new JsonException();
+    }
+
+    private abstract class Converter<TAll, TKey, TItem> : JsonConverter<TAll>, IConverter
+        where TAll : IEnumerable<TItem>
+    {
+        public override TAll Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            StringComparer? comparer = null;
+            if (reader.TokenType == JsonTokenType.StartObject)
+            {
+                Next(ref reader, JsonTokenType.PropertyName);
+                comparer = Comparers.GetValueOrDefault(reader.GetString()!) ?? throw new JsonException();
+                reader.Read();
+            }
+
+            if (reader.TokenType != JsonTokenType.StartArray)
+                throw new JsonException();
+            var items = new List<TItem>();
+            while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+                items.Add(ReadItem(ref reader, options));
+            if (comparer is not null)
+                Next(ref reader, JsonTokenType.EndObject);
+            return (TAll)Create(
+                typeof(TAll).Name, items, comparer as IEqualityComparer<TKey>, comparer as IComparer<TKey>);
+        }
+
+        public override void Write(Utf8JsonWriter writer, TAll value, JsonSerializerOptions options)
+        {
+            var comparer = NameOf(ComparerOf(value));
+            if (comparer is not null)
+            {
+                writer.WriteStartObject();
+                writer.WritePropertyName(comparer);
+            }
+
+            // The hash code of a string differs from process to process, and all nodes must write the same bytes.
+            var items = HasHashOrder(value)
+                ? value.OrderBy(
+                    item => JsonSerializer.Serialize(KeyOf(item), Contract<TKey>(options)), StringComparer.Ordinal)
+                : (IEnumerable<TItem>)value;
+            writer.WriteStartArray();
+            foreach (var item in items)
+                WriteItem(writer, item, options);
+            writer.WriteEndArray();
+            if (comparer is not null)
+                writer.WriteEndObject();
+        }
+
+        protected abstract TItem ReadItem(ref Utf8JsonReader reader, JsonSerializerOptions options);
+
+        protected abstract void WriteItem(Utf8JsonWriter writer, TItem item, JsonSerializerOptions options);
+
+        protected abstract TKey KeyOf(TItem item);
+
+        protected abstract object? ComparerOf(TAll all);
+
+        protected abstract bool HasHashOrder(TAll all);
+
+        protected abstract object Create(
+            string kind, List<TItem> items, IEqualityComparer<TKey>? equal, IComparer<TKey>? order);
+
+        private static string? NameOf(object? comparer) =>
+            comparer is null || comparer.Equals(EqualityComparer<TKey>.Default)
+            || comparer.Equals(Comparer<TKey>.Default)
+                ? null
+                : Comparers.FirstOrDefault(known => known.Value.Equals(comparer)).Key
+                    ?? throw new NotSupportedException(
+                        $"the comparer {comparer.GetType().Name} of a {TypeNames.Show(typeof(TAll))} cannot be stored. "
+                        + "Let Capture return a collection without it, and set it again in Restore");
+    }
+
+    private sealed class MapConverter<TAll, TKey, TValue> : Converter<TAll, TKey, KeyValuePair<TKey, TValue>>
+        where TAll : IEnumerable<KeyValuePair<TKey, TValue>>
+        where TKey : notnull
+    {
+        protected override KeyValuePair<TKey, TValue> ReadItem(ref Utf8JsonReader reader, JsonSerializerOptions options)
+        {
+            if (reader.TokenType != JsonTokenType.StartArray || !reader.Read())
+                throw new JsonException();
+            var key = JsonSerializer.Deserialize(ref reader, Contract<TKey>(options));
+            reader.Read();
+            var value = JsonSerializer.Deserialize(ref reader, Contract<TValue>(options));
+            Next(ref reader, JsonTokenType.EndArray);
+            return new(key!, value!);
+        }
+
+        protected override void WriteItem(
+            Utf8JsonWriter writer, KeyValuePair<TKey, TValue> item, JsonSerializerOptions options)
+        {
+            writer.WriteStartArray();
+            JsonSerializer.Serialize(writer, item.Key, Contract<TKey>(options));
+            JsonSerializer.Serialize(writer, item.Value, Contract<TValue>(options));
+            writer.WriteEndArray();
+        }
+
+        protected override TKey KeyOf(KeyValuePair<TKey, TValue> item) => item.Key;
+
+        protected override object? ComparerOf(TAll all) => all switch
+        {
+            Dictionary<TKey, TValue> map => map.Comparer,
+            SortedDictionary<TKey, TValue> map => map.Comparer,
+            SortedList<TKey, TValue> map => map.Comparer,
+            OrderedDictionary<TKey, TValue> map => map.Comparer,
+            ConcurrentDictionary<TKey, TValue> map => map.Comparer,
+            ImmutableDictionary<TKey, TValue> map => map.KeyComparer,
+            ImmutableSortedDictionary<TKey, TValue> map => map.KeyComparer,
+            FrozenDictionary<TKey, TValue> map => map.Comparer,
+            _ => null,
+        };
+
+        protected override bool HasHashOrder(TAll all) => all
+            is ImmutableDictionary<TKey, TValue> or ConcurrentDictionary<TKey, TValue>
+            or FrozenDictionary<TKey, TValue>;
+
+        protected override object Create(
+            string kind, List<KeyValuePair<TKey, TValue>> items, IEqualityComparer<TKey>? equal,
+            IComparer<TKey>? order) => kind switch
+            {
+                "SortedDictionary`2" => new SortedDictionary<TKey, TValue>(items.ToDictionary(equal), order),
+                "SortedList`2" => new SortedList<TKey, TValue>(items.ToDictionary(equal), order),
+                "OrderedDictionary`2" => new OrderedDictionary<TKey, TValue>(items, equal),
+                "ConcurrentDictionary`2" => new ConcurrentDictionary<TKey, TValue>(items, equal),
+                "ReadOnlyDictionary`2" => items.ToDictionary(equal).AsReadOnly(),
+                "ImmutableDictionary`2" or "IImmutableDictionary`2" => items.ToImmutableDictionary(equal),
+                "ImmutableSortedDictionary`2" => items.ToImmutableSortedDictionary(order),
+                "FrozenDictionary`2" => items.ToFrozenDictionary(equal),
+                _ => items.ToDictionary(equal),
+            };
+    }
+
+    private sealed class SetConverter<TAll, T> : Converter<TAll, T, T>
+        where TAll : IEnumerable<T>
+    {
+        protected override T ReadItem(ref Utf8JsonReader reader, JsonSerializerOptions options) =>
+            JsonSerializer.Deserialize(ref reader, Contract<T>(options))!;
+
+        protected override void WriteItem(Utf8JsonWriter writer, T item, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, item, Contract<T>(options));
+
+        protected override T KeyOf(T item) => item;
+
+        protected override object? ComparerOf(TAll all) => all switch
+        {
+            HashSet<T> set => set.Comparer,
+            SortedSet<T> set => set.Comparer,
+            ImmutableHashSet<T> set => set.KeyComparer,
+            ImmutableSortedSet<T> set => set.KeyComparer,
+            FrozenSet<T> set => set.Comparer,
+            _ => null,
+        };
+
+        protected override bool HasHashOrder(TAll all) => all is ImmutableHashSet<T> or FrozenSet<T>;
+
+        // A stack lists its top first.
+        protected override object Create(string kind, List<T> items, IEqualityComparer<T>? equal, IComparer<T>? order)
+            => kind switch
+            {
+                "SortedSet`1" => new SortedSet<T>(items, order),
+                "ImmutableHashSet`1" or "IImmutableSet`1" => items.ToImmutableHashSet(equal),
+                "ImmutableSortedSet`1" => items.ToImmutableSortedSet(order),
+                "FrozenSet`1" => items.ToFrozenSet(equal),
+                "Stack`1" => new Stack<T>(Enumerable.Reverse(items)),
+                "ConcurrentStack`1" => new ConcurrentStack<T>(Enumerable.Reverse(items)),
+                "ImmutableStack`1" or "IImmutableStack`1" => ImmutableStack.CreateRange(Enumerable.Reverse(items)),
+                _ => items.ToHashSet(equal),
+            };
+    }
+}

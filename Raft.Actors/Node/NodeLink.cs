@@ -1,0 +1,50 @@
+using Akka.Actor;
+using Raft.Actors.Machines;
+
+namespace Raft.Actors.Node;
+
+/// <summary>What a node shows to the other threads of its process. Reading it sends no message.</summary>
+/// <param name="time">The time of the actor system.</param>
+internal sealed class NodeLink(TimeProvider time)
+{
+    private readonly TaskCompletionSource<IStateMachine?> _created = Timing.SystemTime.NewSource<IStateMachine?>(time);
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile string? _snapshotProblem;
+    private volatile bool _isBehind;
+
+    /// <summary>The first state machine of the node, or null if the node has stopped without one.</summary>
+    public Task<IStateMachine?> Machine => _created.Task;
+
+    /// <summary>Completes when the node has read its disk. It never completes if the node cannot.</summary>
+    public Task Started => _started.Task;
+
+    /// <summary>Why the last snapshot could not replace the log, or null.</summary>
+    public string? SnapshotProblem
+    {
+        get => _snapshotProblem;
+        set => _snapshotProblem = value;
+    }
+
+    /// <summary>Whether the node lacks so many committed entries that a linearizable read would not wait.</summary>
+    public bool IsBehind
+    {
+        get => _isBehind;
+        set => _isBehind = value;
+    }
+
+    /// <summary>The applied commands, for subscribers.</summary>
+    public ChangeFeed Changes { get; } = new();
+
+    /// <summary>The actor for the messages of the application, or null before the group exists.</summary>
+    public Props? Front { get; set; }
+
+    public IStateMachine Created(IStateMachine machine)
+    {
+        _created.TrySetResult(machine);
+        return machine;
+    }
+
+    public void HasStopped() => _created.TrySetResult(null);
+
+    public void HasStarted() => _started.TrySetResult();
+}

@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+
+// The parts of programs in the documents.
+namespace Shop.Fragments;
+
+public abstract record Command;
+
+[RaftType("deposit")]
+public sealed record Deposit(string Account, long Amount, [Since(2)] long Times = 1) : Command;
+
+[RaftType("transfer", Version = 3)]
+public sealed record Transfer(string From, string To, long Amount) : Command;
+
+// Version 4 counts in cents. The first class stays, because the log has its commands.
+[RaftType("deposit", Version = 4)]
+public sealed record DepositCents(string Account, long Cents) : Command;
+
+public static class Moved
+{
+    [RaftType("deposit", FromAkka = true)]
+    public sealed record Deposit(string Account, long Amount);
+}
+
+public static class Calls
+{
+    public static async Task<long?> Ask(IRequiredActor<Bank> group)
+    {
+        var bank = await group.GetAsync();
+        var written = await bank.Ask<TypedAnswer<Balance>>(new Shop.Deposit("ana", 4), TimeSpan.FromSeconds(15));
+        var read = await bank.Ask<TypedReadAnswer<Balance>>(new BalanceOf("ana"), TimeSpan.FromSeconds(15));
+        return (written.Value ?? read.Value)?.Amount;
+    }
+
+    public static IActorRef Proxy(ActorSystem system)
+    {
+        var client = RaftClient.Connect(system, "bank", Address.Parse("akka.tcp://shop@10.0.0.1:9101"));
+        var typed = new TypedClient<Shop.Deposit, BalanceOf, Balance>(client, system);
+        var bank = system.ActorOf(typed.ProxyProps(TimeSpan.FromSeconds(10)));
+        return bank;
+    }
+
+    public static void Checks(WebApplicationBuilder builder)
+    {
+        builder.Services.AddHealthChecks().AddRaftLeader("bank");
+        var app = builder.Build();
+        foreach (var tag in (string[])["live", "ready", "leader"])
+            app.MapHealthChecks($"/health/{tag}", new() { Predicate = check => check.Tags.Contains(tag) });
+    }
+
+    public static RaftGroup Autopilot(ActorSystem system)
+    {
+        var group = RaftGroups.Get(system).Start("bank", () => new Bank());
+        return group;
+    }
+
+    public static void Lease(AkkaConfigurationBuilder akka) =>
+        akka.WithRaftLease(new RaftLeaseOption
+        {
+            Group = "kv",
+            Nodes = { "akka.tcp://raft@10.0.0.1:9001", "akka.tcp://raft@10.0.0.2:9001" },
+        });
+}

@@ -1,0 +1,169 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.TestKit.Xunit2;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+using Raft.Testing;
+using Shop;
+
+namespace Raft.Specs.Embedding.Typed;
+
+/// <summary>Actors use a group as an actor.</summary>
+public sealed class GroupActorSpecs : TestKit
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    [Fact]
+    public void The_requests_of_one_sender_keep_their_order_through_a_change_of_the_leader()
+    {
+        using var cluster = Banks();
+        var leader = cluster.WaitForLeader();
+        var bank = cluster.Nodes.First(node => node != leader).Group().Node;
+
+        for (var i = 0; i < 20; i++)
+            bank.Tell(new Deposit("ana", 1), TestActor);
+        bank.Tell(new BalanceOf("ana"), TestActor);
+        cluster.Advance(TimeSpan.FromMilliseconds(15));
+        cluster.Crash(leader);
+        cluster.Advance(Second * 9);
+
+        for (var i = 1; i <= 20; i++)
+            Assert.Equal(new Balance(i), ExpectMsg<TypedAnswer<Balance>>().Value);
+        var read = ExpectMsg<TypedReadAnswer<Balance>>();
+        Assert.Equal((new Balance(20), new BalanceOf("ana")), (read.Value, read.Request));
+        Assert.Equal(bank, LastSender);
+    }
+
+    [Fact]
+    public void Without_a_majority_each_request_gets_an_outcome_at_its_time_limit()
+    {
+        using var cluster = Banks();
+        cluster.Isolate(cluster.Nodes[0]);
+
+        for (var i = 0; i <= GroupActor.MaxPending; i++)
+            cluster.Nodes[0].Group().Node.Tell(new Deposit("ana", 1), TestActor);
+        cluster.Advance(Second * 11);
+
+        var outcomes = ReceiveN(GroupActor.MaxPending + 1).Select(answer => ((TypedAnswer<Balance>)answer).Outcome);
+        Assert.Equal(["Busy", "NotCommitted"], outcomes.Select(outcome => outcome.GetType().Name).Distinct());
+    }
+
+    [Fact]
+    public void Another_message_fails_and_one_that_is_a_command_and_a_query_needs_an_envelope()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("one", () => new Holder<int>(7)), nodes: 1);
+        var group = cluster.Nodes[0].Group().Node;
+
+        Assert.Contains("not this String", Failure("hello"), StringComparison.Ordinal);
+        Assert.Contains("both a command and a query", Failure(new Go()), StringComparison.Ordinal);
+        Assert.Equal(7, cluster.Wait(group.Ask<TypedAnswer<int>>(new TypedCommand(new Go()))).Value);
+        Assert.Equal(7, cluster.Wait(group.Ask<TypedReadAnswer<int>>(new TypedQuery(new Go(), default))).Value);
+
+        string Failure(object message) =>
+            Assert.Throws<ArgumentException>(() => cluster.Wait(group.Ask<TypedAnswer<int>>(message))).Message;
+    }
+
+    [Fact]
+    public void A_subscriber_gets_each_command_of_any_node_and_hears_of_a_snapshot()
+    {
+        using var cluster = Banks("raft.snapshot.retain-entries = 0");
+        var leader = cluster.WaitForLeader();
+        var follower = cluster.Nodes.First(node => node != leader);
+        follower.Group().Node.Tell(new SubscribeToChanges(TestActor));
+        cluster.Advance(Second);
+        ExpectMsg(new ChangesMissed("bank"));
+
+        var index = ((CommandAnswer.Committed)Deposit(cluster, leader).Outcome).Index;
+        cluster.Advance(Second);
+        ExpectMsg(new CommandApplied("bank", index, new Deposit("ana", 1), new Balance(1)));
+
+        cluster.Isolate(follower);
+        Deposit(cluster, leader);
+        cluster.Snapshot(leader);
+        cluster.Heal();
+        cluster.Advance(Second * 2);
+        ExpectMsg(new ChangesMissed("bank"));
+
+        follower.Group().Node.Tell(new UnsubscribeFromGroup(TestActor));
+        Deposit(cluster, leader);
+        cluster.Advance(Second);
+        TestActor.Tell("nothing else");
+        ExpectMsg("nothing else");
+    }
+
+    [Fact]
+    public void A_subscriber_gets_the_present_role_first_and_no_leader_when_the_node_stops()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("bank", () => new Bank()), nodes: 1);
+        var group = cluster.Nodes[0].Group();
+        cluster.Advance(Second * 2);
+
+        group.Node.Tell(new SubscribeToLeadership(TestActor));
+        cluster.Advance(Second);
+        cluster.Wait(group.Stop());
+
+        Assert.Equal(NodeRole.Leader, ExpectMsg<LeadershipChanged>().Role);
+        Assert.Null(ExpectMsg<LeadershipChanged>().Leader);
+    }
+
+    [Fact]
+    public void The_actor_of_the_document_pays_once_a_minute_on_whichever_node_leads()
+    {
+        using var cluster = new RaftTestCluster(node =>
+        {
+            var registry = ActorRegistry.For(node.System);
+            registry.Register<Bank>(node.Start("bank", () => new Bank()).Node);
+            node.System.ActorOf(Props.Create<Clerk>(new RequiredActor<Bank>(registry)));
+        });
+
+        cluster.Advance(Second * 65);
+        cluster.Isolate(cluster.WaitForLeader());
+        cluster.Advance(Second * 65);
+
+        Assert.Equal(new Balance(3), Deposit(cluster, cluster.WaitForLeader()).Value);
+    }
+
+    [Fact]
+    public void A_read_on_the_leader_waits_for_an_entry_that_comes_later()
+    {
+        using var cluster = Banks();
+        var leader = cluster.WaitForLeader();
+        var next = ((CommandAnswer.Committed)Deposit(cluster, leader).Outcome).Index + 1;
+
+        leader.Group().Node.Tell(new ClientRead(default, ReadConsistency.Stale) { MinIndex = next }, TestActor);
+        cluster.Advance(Second / 2);
+        Deposit(cluster, leader);
+        cluster.Advance(Second / 2);
+
+        Assert.Equal(next, ExpectMsg<ReadAnswer.Value>().AppliedIndex);
+    }
+
+    [Fact]
+    public void A_client_of_the_extension_outlives_its_node()
+    {
+        using var cluster = new RaftTestCluster(_ => { }, nodes: 1);
+        var node = cluster.Nodes[0];
+        var groups = RaftGroups.Get(node.System);
+        var bank = new TypedClient<Deposit, BalanceOf, Balance>(groups.ClientOf("bank"), node.System);
+        for (var life = 1; life <= 2; life++)
+        {
+            var (early, started) = (bank.Execute(new Deposit("ana", 1), Calls.Limit), groups.WhenStarted("bank"));
+            cluster.Advance(Second);
+            var group = node.Start("bank", () => new Bank());
+
+            Assert.Same(group, cluster.Wait(started));
+            Assert.Equal(new Balance(life), cluster.Wait(early).Value);
+            cluster.Wait(group.Stop());
+            cluster.Advance(Second);
+        }
+    }
+
+    private static RaftTestCluster Banks(string hocon = "") =>
+        new(node => node.Start("bank", () => new Bank()), hocon: hocon);
+
+    private static TypedAnswer<Balance> Deposit(RaftTestCluster cluster, TestNode node) =>
+        cluster.Wait(node.Group().Node.Ask<TypedAnswer<Balance>>(new Deposit("ana", 1)));
+}

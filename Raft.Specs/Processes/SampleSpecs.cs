@@ -1,0 +1,157 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Raft.Specs.Host;
+using Raft.Specs.Tidy;
+
+namespace Raft.Specs.Processes;
+
+/// <summary>The sample application, copied out of the clone and built with the packed packages.</summary>
+[Collection("processes")]
+public sealed class SampleSpecs : IDisposable
+{
+    private const int Size = 3;
+
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
+
+    private readonly UserFolder _folder = new();
+    private readonly HttpClient _http = new() { Timeout = MaxWait };
+    private readonly List<(int Http, int Raft)> _ports =
+        [.. Enumerable.Range(0, Size).Select(_ => (FreePort.Next(), FreePort.Next()))];
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_sample_passes_its_specs_and_is_upgraded_node_by_node_under_load()
+    {
+        await Build();
+        var nodes = Enumerable.Range(0, Size).Select(node => Start(node, "first")).ToList();
+        using var stop = new CancellationTokenSource();
+        try
+        {
+            await Task.WhenAll(Enumerable.Range(0, Size).Select(Ready));
+            var writers = Enumerable.Range(0, Size).Select(node => Write(node, stop.Token)).ToList();
+            for (var node = 0; node < Size; node++)
+            {
+                await nodes[node].Kill();
+                await nodes[node].DisposeAsync();
+                nodes[node] = Start(node, "second");
+                await Ready(node);
+                await Until(async () => (await Add(node, "step", 1)).Code == HttpStatusCode.OK);
+                if (node == 0)
+                    Assert.NotEqual(HttpStatusCode.OK, (await Add(node, "packs", 12)).Code);
+            }
+
+            await Until(async () => (await Add(0, "later packs", 12)) is (HttpStatusCode.OK, >= 12));
+            await stop.CancelAsync();
+            foreach (var (node, (least, most)) in (await Task.WhenAll(writers)).Index())
+                Assert.InRange(await Agreed($"load-{node}"), Math.Max(1, least), most);
+            Assert.Equal(0, await Agreed("packs"));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            foreach (var node in nodes)
+                await node.DisposeAsync();
+        }
+    }
+
+    private static async Task Until(Func<Task<bool>> holds)
+    {
+        using var late = new CancellationTokenSource(MaxWait);
+        while (!await holds())
+            await Task.Delay(100, late.Token);
+    }
+
+    private async Task Build()
+    {
+        await _folder.Pack("Raft.Actors");
+        await _folder.Pack("Raft.Specs/TestKit");
+        const string samples = "Raft.Actors/samples/";
+        foreach (var file in Repository.Files(samples, ".cs", ".csproj", ".props"))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_folder.Path, file.Path[samples.Length..]))!);
+            await _folder.Write(file.Path[samples.Length..], string.Join('\n', file.Lines));
+        }
+
+        string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(_folder.Path, "packages")}"];
+        Assert.Contains("Passed!", await _folder.Dotnet(["test", "Warehouse.Specs", .. options]));
+        await _folder.Dotnet(["build", "Warehouse", "--no-restore", "-o", "second", .. options]);
+        // It names TypedClient with its namespace, so the package adds no global using.
+        Assert.DoesNotContain("Raft", await File.ReadAllTextAsync(
+            Path.Combine(_folder.Path, "Warehouse", "obj", "Debug", "net10.0", "Warehouse.GlobalUsings.g.cs")));
+        var first = await File.ReadAllTextAsync(Path.Combine(_folder.Path, "Warehouse.Specs", "Version1.cs"));
+        await _folder.Write("Warehouse/Inventory.cs", first.Replace(".Version1;", ";", StringComparison.Ordinal));
+        await _folder.Dotnet(["build", "Warehouse", "--no-restore", "-o", "first", .. options]);
+    }
+
+    private HostProcess Start(int node, string version) => HostProcess.StartFile(
+        "dotnet",
+        [
+            Path.Combine(_folder.Path, version, "Warehouse.dll"), $"--urls=http://127.0.0.1:{_ports[node].Http}",
+            $"--contentRoot={_folder.Path}", $"--raft:node=node-{node}", "--raft:snapshot:everyEntries=100",
+            .. _ports.Select((port, i) => $"--raft:members:node-{i}=127.0.0.1:{port.Raft}"),
+            $"--raft:dataFolder={Path.Combine(_folder.Path, "data", $"{node}")}", "--Logging:LogLevel:Default=Warning",
+        ]);
+
+    private Task Ready(int node) =>
+        Until(async () => (await Send(node, HttpMethod.Get, "health/ready", null)).Code == HttpStatusCode.OK);
+
+    /// <summary>Adds one item at a time. Returns the least and the most that the stock can be.</summary>
+    private async Task<(long Least, long Most)> Write(int node, CancellationToken stop)
+    {
+        var (least, most) = (0L, 0L);
+        for (; !stop.IsCancellationRequested; await Task.Delay(10, CancellationToken.None))
+        {
+            var (code, count) = await Add(node, $"load-{node}", 1);
+            if (code is HttpStatusCode.ServiceUnavailable or HttpStatusCode.NotFound)
+                continue;
+            most++;
+            if (code != HttpStatusCode.OK)
+                continue;
+            Assert.InRange(count, least + 1, most);
+            least = count;
+        }
+
+        return (least, most);
+    }
+
+    private async Task<long> Agreed(string sku)
+    {
+        var counts = new long[Size];
+        for (var node = 0; node < Size; node++)
+            await Until(async () =>
+            {
+                (var code, counts[node]) = await Send(node, HttpMethod.Get, $"stock/{sku}", null);
+                return code == HttpStatusCode.OK;
+            });
+        return Assert.Single(counts.Distinct());
+    }
+
+    private Task<(HttpStatusCode Code, long Count)> Add(int node, string sku, int packSize) => Send(
+        node, HttpMethod.Post, "stock", packSize == 1 ? new { sku, amount = 1 } : new { sku, amount = 1, packSize });
+
+    /// <summary>The code is 404 if the process does not listen, and 504 if the connection breaks.</summary>
+    private async Task<(HttpStatusCode Code, long Count)> Send(int node, HttpMethod method, string path, object? body)
+    {
+        using var request = new HttpRequestMessage(method, $"http://127.0.0.1:{_ports[node].Http}/{path}");
+        request.Content = body is null ? null : JsonContent.Create(body);
+        try
+        {
+            using var response = await _http.SendAsync(request);
+            return (response.StatusCode, response.IsSuccessStatusCode && path != "health/ready"
+                ? (await response.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("value").GetInt64()
+                : 0);
+        }
+        catch (HttpRequestException broken)
+        {
+            var isDown = broken.HttpRequestError == HttpRequestError.ConnectionError;
+            return (isDown ? HttpStatusCode.NotFound : HttpStatusCode.GatewayTimeout, 0);
+        }
+    }
+}

@@ -1,0 +1,205 @@
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Testing.Machines;
+
+/// <summary>One version of the state machine under test.</summary>
+/// <param name="Name">"old" or "new".</param>
+/// <param name="Create">Creates an empty state machine.</param>
+/// <param name="Execute">Sends a random command of this version through a node.</param>
+internal sealed record MachineVersion(
+    string Name, Func<ITypedMachine> Create, Func<RaftGroup, Random, Task<string?>> Execute)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Describes a version. The result of a command is null, or why no retry can make it succeed.</summary>
+    public static MachineVersion Of<TCommand, TQuery, TAnswer, TState>(
+        string name, Func<TypedMachine<TCommand, TQuery, TAnswer, TState>> create, Func<Random, TCommand> command)
+        where TCommand : notnull
+        where TQuery : notnull
+        where TAnswer : notnull
+        where TState : notnull
+    {
+        var json = ((ITypedMachine)create()).Bytes.Json;
+        return new MachineVersion(name, create, async (group, random) =>
+        {
+            var sent = command(random);
+            var answer = await new TypedClient<TCommand, TQuery, TAnswer>(group) { Json = json }.Execute(sent, Timeout)
+                .ConfigureAwait(false);
+            return answer.Outcome is CommandAnswer.Refused or CommandAnswer.NeedsUpgrade
+                ? $"{sent} gets {answer.Outcome}"
+                : null;
+        })
+        {
+            Types = [typeof(TCommand), typeof(TAnswer)],
+        };
+    }
+
+    /// <summary>The types of the commands and of the answers.</summary>
+    public Type[] Types { get; private init; } = [];
+}
+
+/// <summary>
+/// Upgrades three nodes one by one, while clients write through all of them, and nodes crash and take snapshots. All
+/// versions must give each command the same answer, and no node may stop.
+/// </summary>
+internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int seed)
+{
+    private const int StepsOfAPhase = 25;
+
+    private readonly Random _random = new(seed);
+    private readonly SortedList<long, (MachineVersion By, Execution Execution)> _log = [];
+    private readonly Dictionary<TestNode, MachineVersion> _versions = [];
+    private readonly Dictionary<TestNode, IStateMachine> _machines = [];
+    private readonly List<Task<string?>> _calls = [];
+    private string? _fault;
+
+    /// <exception cref="MachineFault">The versions cannot run together.</exception>
+    public void Run()
+    {
+        const string small = "raft.snapshot { every-entries = 40, retain-entries = 3 }";
+        using var cluster = new RaftTestCluster(node => Start(node, old), seed: seed, hocon: small);
+        Work(cluster);
+        foreach (var node in cluster.Nodes.OrderBy(_ => _random.Next()).ToList())
+        {
+            cluster.Restart(node, one => Start(one, next));
+            if (_versions.ContainsValue(old))
+                LeadWith(cluster, node);
+            Work(cluster);
+        }
+
+        _calls.Clear();
+        Work(cluster);
+        if (_calls.Select(call => call.Result).FirstOrDefault(problem => problem is not null) is { } refused)
+            throw new MachineFault($"All nodes have the new version, and {refused}.");
+        Compare(cluster);
+    }
+
+    private void Start(TestNode node, MachineVersion version)
+    {
+        _versions[node] = version;
+        node.Start("upgraded", () => _machines[node] = new Witness(this, version));
+    }
+
+    // Only a new leader appends what old nodes may not read.
+    private static void LeadWith(RaftTestCluster cluster, TestNode node) => cluster.Wait(cluster.WaitForLeader().Group()
+        .Client.Order(new TransferLeadership(node.Group().Settings.Node), TimeSpan.FromSeconds(5)));
+
+    private void Work(RaftTestCluster cluster)
+    {
+        for (var step = 0; step < StepsOfAPhase; step++)
+        {
+            var node = cluster.Nodes[_random.Next(cluster.Nodes.Count)];
+            switch (_random.Next(StepsOfAPhase))
+            {
+                case 0: cluster.Restart(node); break;
+                case 1 or 2: cluster.Isolate(node); break;
+                case 3 or 4 or 5: cluster.Heal(); break;
+                case 6 or 7: _ = node.Group().Client.Order(TakeSnapshot.Instance, TimeSpan.FromSeconds(1)); break;
+                default: _calls.Add(_versions[node].Execute(node.Group(), _random)); break;
+            }
+
+            cluster.Advance(TimeSpan.FromMilliseconds(_random.Next(200)));
+            Check(cluster);
+        }
+
+        cluster.Heal();
+        cluster.Advance(TimeSpan.FromSeconds(6));
+        Check(cluster);
+    }
+
+    private void Check(RaftTestCluster cluster)
+    {
+        if (_fault is not null)
+            throw new MachineFault(_fault);
+        foreach (var node in cluster.Nodes)
+        {
+            var (group, version) = (node.Group(), _versions[node].Name);
+            if (group.Stopped.Exception?.GetBaseException() is { } stopped)
+                throw new MachineFault($"A node with the {version} version stops: {stopped.Message}.\n"
+                    + "Mark a new member with [Since], and give a new command a Version.");
+            if (group.Link.SnapshotProblem is { } problem)
+                throw new MachineFault($"The {version} version cannot take a snapshot: {problem}.");
+        }
+    }
+
+    /// <summary>Each node must have the state of a new machine that applies the whole log.</summary>
+    private void Compare(RaftTestCluster cluster)
+    {
+        var replay = new Witness(this, next);
+        foreach (var (_, execution) in _log.Values.ToList())
+        {
+            try
+            {
+                replay.Apply(execution.Context, execution.Command);
+            }
+            catch (CommandFailedException)
+            {
+                // The witness compares the reason.
+            }
+            catch (InvalidDataException unreadable)
+            {
+                throw new MachineFault($"The new version cannot apply an old command: {unreadable.Message}.");
+            }
+        }
+
+        Check(cluster);
+        foreach (var node in cluster.Nodes)
+        {
+            if (ValueComparer.OfAllFields(replay.State, ((Witness)_machines[node]).State) is { } difference)
+                throw new MachineFault(
+                    "A node that has restored a snapshot of the old version has another state than a new machine "
+                    + $"that has applied all commands: {difference}.");
+        }
+    }
+
+    private void Executed(Witness witness, Execution execution)
+    {
+        if (!_log.TryGetValue(execution.Context.Index, out var first))
+            _log.Add(execution.Context.Index, (witness.Version, execution));
+        else if (!first.Execution.Answer.Span.SequenceEqual(execution.Answer.Span))
+            _fault ??= $"The {first.By.Name} version answers {witness.Describe(execution.Command)} with "
+                + $"{witness.Describe(first.Execution.Answer)}, and the {witness.Version.Name} version with "
+                + $"{witness.Describe(execution.Answer)}. A stored command must do the same for ever: add a new "
+                + "version of the command for the new behaviour.";
+    }
+
+    /// <summary>A state machine that reports its answers.</summary>
+    private sealed class Witness(UpgradeRun run, MachineVersion version) : IStateMachine
+    {
+        private readonly ITypedMachine _machine = version.Create();
+
+        public MachineVersion Version => version;
+
+        public object State => _machine.State;
+
+        public int Level => _machine.Level;
+
+        public int LevelOf(ReadOnlyMemory<byte> command) => _machine.LevelOf(command);
+
+        public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
+        {
+            try
+            {
+                var answer = _machine.Apply(context, command);
+                run.Executed(this, new Execution(context, command, answer));
+                return answer;
+            }
+            catch (CommandFailedException failed)
+            {
+                run.Executed(this, new Execution(context, command, TypedBytes.Refusal($"\"{failed.Message}\"")));
+                throw;
+            }
+        }
+
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => _machine.Query(query);
+
+        public IMachineImage Capture() => _machine.Capture();
+
+        public void Restore(Stream image) => _machine.Restore(image);
+
+        public string Describe(ReadOnlyMemory<byte> written) => BytesText.Of(_machine.Bytes, written, version.Types);
+    }
+}
