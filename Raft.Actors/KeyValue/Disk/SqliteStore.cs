@@ -14,8 +14,8 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
     private const string Format =
         "PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;";
 
-    // The keys have an index of their own. In a table WITHOUT ROWID, as files of ca01e88 have, a search reads the whole
-    // value of each item that it compares. All statements work with both.
+    // The keys have an index of their own. In a table WITHOUT ROWID, as files from before 0.1.0 have, a search reads
+    // the whole value of each item that it compares. All statements work with both.
     private const string Tables =
         """
         CREATE TABLE IF NOT EXISTS item (

@@ -36,6 +36,21 @@ public sealed class LeaseClockSpecs
     [Fact]
     public void Without_leases_there_is_nothing_to_do() => Assert.False(IsDue(endMs: 0, clockMs: 1, atMs: 9, term: 2));
 
+    [Fact]
+    public void The_time_left_needs_one_entry_in_a_term_and_then_follows_this_clock()
+    {
+        Assert.Null(LeftMs(atMs: 0));
+        Assert.Equal(900_000, LeftMs(atMs: 100, isJustWritten: true));
+        Assert.Equal(890_000, LeftMs(atMs: 10_100));
+
+        Assert.Null(LeftMs(atMs: 600_100));
+        Assert.Null(LeftMs(atMs: 20_000, term: 2));
+    }
+
+    private long? LeftMs(long atMs, long term = 1, bool isJustWritten = false) => _clock.LeftMs(
+        new KeyValueAnswer.LeaseTime(new KeyValueAnswer.Leased(7, 900_000, 900_000, []), 5000, term, 1),
+        TimeSpan.FromMilliseconds(atMs), isJustWritten);
+
     private bool IsDue(long endMs, long clockMs, long atMs, long term = 1, long seen = 1) => _clock.IsEntryDue(
         new KeyValueAnswer.NextEnd(endMs, clockMs, seen), term, TimeSpan.FromMilliseconds(atMs));
 }

@@ -4,10 +4,7 @@ using Raft.Actors.Store;
 
 namespace Raft.Specs.Pure.KeyValue;
 
-/// <summary>
-/// Random requests on a few keys. EarlierResultsSpecs has the results of those that are not extended, so
-/// these must never change.
-/// </summary>
+/// <summary>Random requests on a few keys.</summary>
 /// <param name="random">The source of all choices.</param>
 /// <param name="revision">The present revision of the store.</param>
 /// <param name="isExtended">Whether they use the orders, filters and negative leases of feature level 4.</param>
