@@ -27,3 +27,7 @@ internal static class SpecRun
     /// <summary>The size for a spec that is smaller in the quick run.</summary>
     public static T Size<T>(T quick, T all) => IsWhole ? all : quick;
 }
+
+/// <summary>Specs without actors that need seconds. Each mutant gets the other specs first.</summary>
+[AttributeUsage(AttributeTargets.Class)]
+internal sealed class LargeDataAttribute : Attribute;

@@ -6,6 +6,7 @@ using static Raft.Specs.Pure.KeyValue.TestStore;
 namespace Raft.Specs.Pure.KeyValue;
 
 /// <summary>A command has one budget for all its parts. Over it, the command changes nothing.</summary>
+[LargeData]
 public sealed class BudgetSpecs : IDisposable
 {
     private readonly TestStore _store = new();
@@ -38,6 +39,7 @@ public sealed class BudgetSpecs : IDisposable
     [Fact]
     public void Counts_cost_keys_too()
     {
+        _store.Fill("a", 1);
         var count = new Operation.Read(new RangeRead(KeyRange.All) { CountOnly = true });
 
         IsRefused(StoreProblem.TooManyKeys, Many([.. Enumerable.Repeat(count, 513), Put("b")]));

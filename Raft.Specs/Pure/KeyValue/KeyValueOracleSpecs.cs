@@ -7,6 +7,7 @@ namespace Raft.Specs.Pure.KeyValue;
 /// Compares the state machine with a sorted dictionary, in memory and on the disk. An image does not change after it is
 /// captured.
 /// </summary>
+[LargeData]
 public sealed class KeyValueOracleSpecs : IDisposable
 {
     // One character of each length in UTF-8, and characters that UTF-8 and UTF-16 order differently.

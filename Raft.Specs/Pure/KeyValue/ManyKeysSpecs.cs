@@ -6,6 +6,7 @@ using static Raft.Specs.Pure.KeyValue.TestStore;
 namespace Raft.Specs.Pure.KeyValue;
 
 /// <summary>The indexes of changed and of deleted keys, with enough keys for many pages and gaps.</summary>
+[LargeData]
 public sealed class ManyKeysSpecs
 {
     [Theory]

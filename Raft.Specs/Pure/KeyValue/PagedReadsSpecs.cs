@@ -9,6 +9,7 @@ namespace Raft.Specs.Pure.KeyValue;
 /// <summary>
 /// A read of any size is whole, has one revision, and keeps the node only for one small page at a time.
 /// </summary>
+[LargeData]
 public sealed class PagedReadsSpecs
 {
     [Theory]
@@ -21,7 +22,7 @@ public sealed class PagedReadsSpecs
         var requests = new RandomRequests(random, () => model.Revision, isExtended: true);
         for (var key = 0; key < 60; key++)
             Write();
-        for (var round = 0; round < 60; round++)
+        for (var round = 0; round < 40; round++)
         {
             var reads = Enumerable.Range(0, random.Next(1, 4))
                 .Select(_ => new Operation.Read(requests.Read(random.Next(3) == 0 ? model.Revision - 2 : 0))).ToArray();
@@ -43,11 +44,11 @@ public sealed class PagedReadsSpecs
             store.Commit();
         }
 
-        Assert.True(pages > 50, $"only {pages} pages");
+        Assert.True(pages > 30, $"only {pages} pages");
 
         void Write()
         {
-            var value = new byte[random.Next(120_000)];
+            var value = new byte[random.Next(400_000)];
             random.NextBytes(value.AsSpan(0, Math.Min(4, value.Length)));
             var write = Transaction.Of(random.Next(5) == 0
                 ? new Operation.Delete(KeyRange.Of(requests.Key()))
@@ -94,7 +95,7 @@ public sealed class PagedReadsSpecs
         var (left, pages) = (3L * MiB, 0);
 
         var reply = Pages.Read(
-            store.Machine, paged => paged.Read(new RangeRead(KeyRange.All)), _ => pages++, bytes => (left -= bytes) > 0);
+            store.Machine, paged => paged.Read(new RangeRead(KeyRange.All)), _ => pages++, more => (left -= more) > 0);
 
         Assert.Equal((StoreProblem.ResultTooLarge, 3), (Assert.IsType<KeyValueReply.Rejected>(reply).Problem, pages));
     }

@@ -17,7 +17,8 @@ internal static class PureSpecs
         // A mutant is found in each run or in none.
         SpecRun.IsWhole = false;
         return (from type in typeof(PureSpecs).Assembly.GetTypes()
-                orderby type.Namespace == $"Raft.Specs.Pure.{folder}" descending
+                orderby type.Namespace == $"Raft.Specs.Pure.{folder}" descending,
+                    type.IsDefined(typeof(LargeDataAttribute))
                 from spec in type.GetMethods()
                 where spec.IsDefined(typeof(FactAttribute))
                 from arguments in ArgumentsOf(spec)

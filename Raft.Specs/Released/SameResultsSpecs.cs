@@ -1,0 +1,133 @@
+using System.Reflection;
+using System.Runtime.Loader;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Actors.Store;
+using Raft.Host.Users;
+using Raft.Specs.Pure.KeyValue;
+using static Raft.Specs.Pure.KeyValue.TestStore;
+
+namespace Raft.Specs.Released;
+
+/// <summary>
+/// The state machine of the program, of 0.1.0 and of today, gets the same log. At the levels that both know, each result
+/// and each image must have the same bytes, or the replicas of an upgrade would diverge.
+/// </summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class SameResultsSpecs
+{
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Random_commands_with_quotas_and_shared_leases_have_the_same_results(int level)
+    {
+        var old = await Load();
+        for (var seed = 0; seed < 150; seed++)
+        {
+            using var both = new BothVersions(old, level, $"seed {seed}");
+            var random = new Random(seed);
+            var requests = new RandomRequests(random, () => both.Keys.Revision, isExtended: false)
+            {
+                OtherLease = () => (both.Index - random.Next(6)) * 128,
+            };
+            both.Apply(new KeyValueCommand.EndLeases());
+            if (seed % 2 == 0)
+                both.Apply(HostMachine.Encode(new UserCommand.SetQuota(seed % 4 == 0 ? "" : "a", 12)));
+            for (var step = 0; step < 300; step++)
+            {
+                both.ClockMs += random.Next(40) == 0 ? 400_000 : random.Next(300);
+                both.Term += random.Next(30) == 0 ? 1 : 0;
+                both.Apply(requests.Command());
+            }
+
+            both.AssertSameImage();
+        }
+    }
+
+    [Fact]
+    public async Task Large_results_are_cut_in_the_same_place_and_a_dropped_one_has_the_same_checksum()
+    {
+        using var both = new BothVersions(await Load(), 3, "large");
+        both.Apply(new KeyValueCommand.Grant(7, 1000));
+        for (var key = 0; key < 170; key++)
+            both.Run(Put($"{(key < 20 ? "a" : "b")}{key}", MiB) with { Lease = 7 });
+
+        both.Run(Read("a"));
+        both.Run(Read("a"), Put("c"), Read("b"), Read(""));
+        both.Apply(new KeyValueCommand.Revoke(7));
+        both.Run(Put("d"));
+
+        Assert.Equal(1, both.Dropped);
+        both.AssertSameImage();
+    }
+
+    private static async Task<Assembly> Load()
+    {
+        var program = await Release.Of("0.1.0").Program();
+        var context = new AssemblyLoadContext("0.1.0");
+        context.LoadFromAssemblyPath(Path.Combine(Path.GetDirectoryName(program)!, "Raft.Actors.dll"));
+        return context.LoadFromAssemblyPath(program);
+    }
+
+    private sealed class BothVersions : IDisposable
+    {
+        private readonly HostMachine _new;
+        private readonly object _old;
+        private readonly MethodInfo _apply;
+        private readonly int _level;
+        private readonly string _name;
+
+        public BothVersions(Assembly old, int level, string name)
+        {
+            var type = old.GetType("Raft.Host.Users.HostMachine", throwOnError: true)!;
+            var parts = type.GetConstructors()[0].GetParameters();
+            _old = Activator.CreateInstance(
+                type, Activator.CreateInstance(parts[0].ParameterType, [null]),
+                Activator.CreateInstance(parts[1].ParameterType, TimeProvider.System))!;
+            (_apply, _level, _name) = (type.GetMethod("Apply")!, level, name);
+            _new = new HostMachine(Keys, new UserView(TimeProvider.System));
+        }
+
+        public KeyValueMachine Keys { get; } = new();
+
+        public long Index { get; private set; } = 10;
+
+        public long Term { get; set; } = 1;
+
+        public long ClockMs { get; set; }
+
+        public int Dropped { get; private set; }
+
+        public void Run(params Operation[] operations) =>
+            Apply(new KeyValueCommand.Execute(Transaction.Of(operations)));
+
+        public void Apply(KeyValueCommand command) => Apply(KeyValueCodec.Encode(command));
+
+        public void Apply(ReadOnlyMemory<byte> command)
+        {
+            var context = Activator.CreateInstance(_apply.GetParameters()[0].ParameterType, ++Index, Term, ClockMs)!;
+            context.GetType().GetProperty("Level")!.SetValue(context, _level);
+            var expected = (ReadOnlyMemory<byte>)_apply.Invoke(_old, [context, command])!;
+            try
+            {
+                var result = _new.Apply(new CommandContext(Index, Term, ClockMs) { Level = _level }, command);
+                Assert.True(expected.Span.SequenceEqual(result.Span), $"{_name}, entry {Index}");
+            }
+            catch (ResultDroppedException dropped)
+            {
+                Assert.Equal(Crc32C.Append(17, expected.Span), dropped.AppendTo(17));
+                Dropped++;
+            }
+        }
+
+        public void AssertSameImage()
+        {
+            using var expected = new MemoryStream();
+            var image = _old.GetType().GetMethod("Capture")!.Invoke(_old, [])!;
+            image.GetType().GetMethod("WriteTo")!.Invoke(image, [expected]);
+            Assert.True(expected.ToArray().SequenceEqual(DurableStore.BytesOf(_new.Capture())), _name);
+        }
+
+        public void Dispose() => _new.Dispose();
+    }
+}
