@@ -3,7 +3,9 @@ using Raft.Specs.Processes;
 
 namespace Raft.Specs.Released;
 
-/// <summary>Transactions that 0.1.0 accepted and that are over the budget today, before and during an upgrade.</summary>
+/// <summary>
+/// Transactions that 0.1.0 accepted and that are over the budget today, before and during an upgrade.
+/// </summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class OverBudgetUpgradeSpecs
 {
@@ -31,7 +33,7 @@ public sealed class OverBudgetUpgradeSpecs
     [Fact]
     public async Task Replicas_stay_equal_and_an_upgraded_node_refuses_until_all_have_the_budget()
     {
-        await using var cluster = await MixedCluster.Start(Release.Of("0.1.0"), UpgradePace.Patient);
+        await using var cluster = await MixedCluster.Start(Release.Of("0.1.0"), UpgradePace.Shared);
         var nodes = cluster.Nodes;
         var leader = await nodes.Leader();
         await Fill(nodes, leader);

@@ -10,8 +10,8 @@ using static Raft.Specs.Pure.KeyValue.TestStore;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// The state machine of the program, of 0.1.0 and of today, gets the same log. At the levels that both know, each result
-/// and each image must have the same bytes, or the replicas of an upgrade would diverge.
+/// The state machine of the program, of 0.1.0 and of today, gets the same log. At the levels that both know, each
+/// result and each image must have the same bytes, or the replicas of an upgrade would diverge.
 /// </summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class SameResultsSpecs

@@ -9,7 +9,16 @@ namespace Raft.Actors.Driver;
 internal sealed class RequestServer(
     INodeState node, INodeEffects effects, Requests requests, SnapshotManager snapshots, MachineRestorer restorer)
 {
+    private const long LeastUncommittedBytes = 128 << 20;
+
     private readonly BackgroundQueries _slow = new(node, effects, requests);
+
+    /// <summary>
+    /// Whether a state on the disk changes faster than snapshots write it, so that clients must wait.
+    /// </summary>
+    private bool IsAheadOfTheDisk =>
+        node.Applier.UncommittedBytes is > LeastUncommittedBytes and var bytes
+        && bytes / 4 > node.Settings.SnapshotEveryBytes;
 
     private Replica Replica => node.Role.Replica;
 
@@ -58,6 +67,11 @@ internal sealed class RequestServer(
             case ClientCommand command when IsTooMuch(command):
                 requests.Answer(caller, new CommandAnswer.StateFull(
                     $"the state has {node.Applier.StateBytes} bytes; the limit is {node.Settings.MaxStateBytes}"));
+                break;
+            case ClientCommand when IsAheadOfTheDisk:
+                snapshots.Take();
+                requests.Answer(caller, new CommandAnswer.NotCommitted(
+                    $"{node.Applier.UncommittedBytes} bytes of changes wait for the disk of {Replica.Self}"));
                 break;
             case ClientCommand command:
                 return new Propose(

@@ -134,8 +134,10 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
 
     private void Write(IEnumerable<StoredItem> items)
     {
-        foreach (var item in items)
+        using var find = _writer.Prepare(SelectByKey);
+        foreach (var change in items)
         {
+            var item = change.KeepsValue ? change.Over(Find(find, change.Key)) : change;
             if (item.IsDeleted)
             {
                 _delete.Bind(1, item.Key).Execute();

@@ -5,6 +5,8 @@ namespace Raft.Actors.Store.Disk;
 /// <summary>Reads a store in a SQLite file. Each item has a checksum, because SQLite's pages have none.</summary>
 internal class SqliteView : IStoreView
 {
+    protected const string SelectByKey = Select + "key = ?";
+
     private const string Select =
         "SELECT key, value, position, term, created, version, lease, checksum FROM item WHERE ";
     private const long ViewCacheBytes = 4 << 20;
@@ -19,7 +21,7 @@ internal class SqliteView : IStoreView
     protected SqliteView(string file, long cacheBytes)
     {
         (_file, _database) = (file, new Database(file, cacheBytes));
-        _find = _database.Prepare(Select + "key = ?");
+        _find = _database.Prepare(SelectByKey);
     }
 
     public StoreHead? Head
@@ -46,17 +48,7 @@ internal class SqliteView : IStoreView
         }
     }
 
-    public StoredItem? Find(ReadOnlySpan<byte> key)
-    {
-        try
-        {
-            return _find.Bind(1, key).Step() ? ItemOf(_find) : null;
-        }
-        finally
-        {
-            _find.Reset();
-        }
-    }
+    public StoredItem? Find(ReadOnlySpan<byte> key) => Find(_find, key);
 
     public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) =>
         Rows(_from, "key >= ? ORDER BY key", key.ToArray());
@@ -80,6 +72,19 @@ internal class SqliteView : IStoreView
         foreach (var statement in (Statement[])[.. _from, .. _below, .. _fromLast, .. _leased])
             statement.Dispose();
         _database.Dispose();
+    }
+
+    /// <summary>Finds an item with <see cref="SelectByKey"/> of any connection to the file.</summary>
+    protected StoredItem? Find(Statement select, ReadOnlySpan<byte> key)
+    {
+        try
+        {
+            return select.Bind(1, key).Step() ? ItemOf(select) : null;
+        }
+        finally
+        {
+            select.Reset();
+        }
     }
 
     private IEnumerable<StoredItem> Rows(Stack<Statement> unused, string where, byte[]? key, long number = 0)

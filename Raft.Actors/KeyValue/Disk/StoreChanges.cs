@@ -10,6 +10,9 @@ internal sealed record StoreChanges(
 {
     private const byte Version = 1;
 
+    // What follows in a list. Only a store at feature level 4 has items that keep their value.
+    private const byte End = 0, Whole = 1, Kept = 2;
+
     /// <summary>Writes the changes.</summary>
     public void WriteTo(BinaryWriter writer)
     {
@@ -18,18 +21,18 @@ internal sealed record StoreChanges(
         Head.WriteTo(writer);
         foreach (var change in History)
         {
-            writer.Write(true);
+            writer.Write(Whole);
             change.WriteTo(writer);
         }
 
-        writer.Write(false);
+        writer.Write(End);
         foreach (var item in Items)
         {
-            writer.Write(true);
+            writer.Write(item.KeepsValue ? Kept : Whole);
             item.WriteTo(writer);
         }
 
-        writer.Write(false);
+        writer.Write(End);
     }
 
     /// <summary>
@@ -43,14 +46,14 @@ internal sealed record StoreChanges(
                 $"The changes of the key-value store have format version {version}, but this node reads version "
                 + $"{Version}.");
         return new StoreChanges(
-            reader.Number(), StoreHead.Read(reader), All(reader, ItemChange.Read, isLast: false),
-            All(reader, static from => from.Item(), isLast: true));
+            reader.Number(), StoreHead.Read(reader), All(reader, _ => ItemChange.Read(reader), isLast: false),
+            All(reader, kind => kind == Kept ? reader.Item().AsKept() : reader.Item(), isLast: true));
     }
 
-    private static IEnumerable<T> All<T>(ItemReader reader, Func<ItemReader, T> read, bool isLast)
+    private static IEnumerable<T> All<T>(ItemReader reader, Func<byte, T> read, bool isLast)
     {
-        while (reader.Flag())
-            yield return read(reader);
+        while (reader.Byte() is not End and var kind)
+            yield return read(kind);
         if (isLast && !reader.IsAtEnd())
             throw new InvalidDataException("The changes of the key-value store have more bytes after their end.");
     }

@@ -14,7 +14,11 @@ internal sealed record ItemLayers(ItemPages Changed, ItemPages? Committing = nul
     public StoredItem? Find(ReadOnlySpan<byte> key)
     {
         var item = Changed.Find(key);
-        return Disk is null ? item : Present(item ?? Committing?.Find(key) ?? Disk.Find(key));
+        if (Disk is null)
+            return item;
+        if (item is null or { KeepsValue: true } && Committing?.Find(key) is { } committing)
+            item = item?.Over(committing) ?? committing;
+        return Present(item is null ? Disk.Find(key) : item.KeepsValue ? item.Over(Disk.Find(key)) : item);
     }
 
     public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) =>
@@ -40,7 +44,8 @@ internal sealed record ItemLayers(ItemPages Changed, ItemPages? Committing = nul
         ? Changed.WithLease(lease)
         : Changed.WithLease(lease).Concat((Committing?.WithLease(lease) ?? [])
             .Concat(Disk.WithLease(lease).Where(item => Committing?.Find(item.Key) is null))
-            .Where(item => Changed.Find(item.Key) is null));
+            .Where(item => Changed.Find(item.Key) is null))
+            .Select(item => item.KeepsValue ? Find(item.Key)! : item);
 
     /// <summary>A copy that later changes and commits do not change. It must be disposed.</summary>
     public ItemLayers Capture() => new(Changed.Copy(), Committing, Disk?.OpenView());
@@ -61,7 +66,7 @@ internal sealed record ItemLayers(ItemPages Changed, ItemPages? Committing = nul
         {
             var order = !hasOne ? 1 : !hasOther ? -1
                 : direction * one.Current.Key.SequenceCompareTo(other.Current.Key);
-            yield return order <= 0 ? one.Current : other.Current;
+            yield return order > 0 ? other.Current : one.Current.Over(order == 0 ? other.Current : null);
             if (order <= 0)
                 hasOne = one.MoveNext();
             if (order >= 0)

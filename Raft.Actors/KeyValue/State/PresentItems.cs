@@ -50,7 +50,8 @@ internal sealed class PresentItems : IItems, IDisposable
     /// <summary>Stores an item in the place of another one, or deletes that.</summary>
     /// <param name="before">The present item of the key, or null.</param>
     /// <param name="after">The new item, or null.</param>
-    public void Replace(StoredItem? before, StoredItem? after)
+    /// <param name="mayKeep">Whether the changes may have items that keep their value: from feature level 4 on.</param>
+    public void Replace(StoredItem? before, StoredItem? after, bool mayKeep)
     {
         var key = (after ?? before)!.Key;
         if (_counts is null)
@@ -59,7 +60,9 @@ internal sealed class PresentItems : IItems, IDisposable
             return;
         }
 
-        _layers.Changed.Set(after ?? StoredItem.Deleted(key));
+        var keeps = mayKeep && after?.SharesBytesWith(before) == true
+            && _layers.Changed.Find(key) is null or { KeepsValue: true };
+        _layers.Changed.Set(keeps ? after!.AsKept() : after ?? StoredItem.Deleted(key));
         if (before is null)
             _gaps.Fill(key);
         _counts.Add(
@@ -100,8 +103,8 @@ internal sealed class PresentItems : IItems, IDisposable
         _counts ??= KeyCounts.Of(changed);
         foreach (var item in failed?.From([]) ?? [])
         {
-            if (changed.Find(item.Key) is null)
-                changed.Set(item);
+            if (changed.Find(item.Key) is var later and (null or { KeepsValue: true }))
+                changed.Set(later?.Over(item) ?? item);
         }
 
         _layers = new ItemLayers(new ItemPages(), changed, disk);

@@ -9,7 +9,7 @@ namespace Raft.Actors.Store;
 /// key and its value have the same bytes in commands, images and answers. So an item can use the memory of its command,
 /// which the log has too, and writing an image needs no conversion.
 /// </summary>
-internal sealed class StoredItem
+internal class StoredItem
 {
     private const int LongestNumber = 9;
 
@@ -39,6 +39,12 @@ internal sealed class StoredItem
 
     /// <summary>Whether the item only says that its key was deleted.</summary>
     public bool IsDeleted => Version == 0;
+
+    /// <summary>
+    /// Whether the item has new fields only, and its value is that of the key's item in the layers below it. A command
+    /// of a few bytes can keep a large value, and the changes in memory must not grow by that.
+    /// </summary>
+    public bool KeepsValue => this is Kept;
 
     /// <summary>The lease with which the key ends, or 0.</summary>
     public long Lease { get; }
@@ -103,6 +109,19 @@ internal sealed class StoredItem
     public static StoredItem Copy(
         ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long index, long term, long created, long version,
         long lease) => new(Pack(key, value), index, term, created, version, lease);
+
+    /// <summary>Copies the item as one that <see cref="KeepsValue"/>.</summary>
+    public StoredItem AsKept() => new Kept(this);
+
+    /// <summary>This item with the value of the one below it, if it keeps that; otherwise this item.</summary>
+    public StoredItem Over(StoredItem? below) => !KeepsValue || below is { KeepsValue: true }
+        ? this
+        : new StoredItem(
+            below?._bytes ?? throw new InvalidDataException("The key-value store has lost the value of a key."), Index,
+            Term, Created, Version, Lease);
+
+    /// <summary>Whether two items have their key and their value in the same memory.</summary>
+    public bool SharesBytesWith(StoredItem? other) => _bytes == other?._bytes;
 
     /// <summary>Copies the item without its value.</summary>
     public StoredItem WithoutValue() => Copy(Key, [], Index, Term, Created, Version, Lease);
@@ -200,4 +219,7 @@ internal sealed class StoredItem
                 return value;
         }
     }
+
+    private sealed class Kept(StoredItem item)
+        : StoredItem(Pack(item.Key, []), item.Index, item.Term, item.Created, item.Version, item.Lease);
 }

@@ -177,7 +177,7 @@ internal sealed partial class VersionedStore
         var (before, after, at) = change;
         InvariantViolation.Unless(
             !HasHistory || at.Index >= _revision, $"a change at {at.Index} cannot follow the one at {_revision}");
-        _items.Replace(before, after);
+        _items.Replace(before, after, mayKeep: _limits.HasBudget);
         _revision = at.Index;
         quotas?.Count(new KeyGrowth(before, after));
         if (after is { Lease: not 0 } && _leases.Find(after.Lease) is { } joined)

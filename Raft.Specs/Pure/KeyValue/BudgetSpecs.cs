@@ -65,6 +65,22 @@ public sealed class BudgetSpecs : IDisposable
     }
 
     [Fact]
+    public void A_kept_value_stays_on_the_disk()
+    {
+        using var store = new TestStore(isOnDisk: true);
+        store.Fill("a", 3, MiB);
+        store.Commit();
+
+        store.Run(Put("a000001") with { KeepValue = true });
+
+        Assert.InRange(((IDurableStateMachine)store.Machine).UncommittedBytes, 1, 1000);
+        store.Commit();
+        var read = Assert.IsType<KeyValueAnswer.Executed>(store.Run(Read("a000001"))).Result.Results[0];
+        var item = Assert.Single(Assert.IsType<OperationResult.Read>(read).Range.Items);
+        Assert.Equal((MiB, 2), (item.Value.Length, item.Version));
+    }
+
+    [Fact]
     public void A_lease_takes_only_keys_whose_end_fits_into_one_command()
     {
         _store.Apply(new KeyValueCommand.Grant(7, 1000));

@@ -78,6 +78,7 @@ internal sealed class RandomRequests(Random random, Func<long> revision, bool is
             1 => put with { TimeToLiveMs = random.Next(1000, 3000) },
             2 => put with { KeepLease = true },
             3 => put with { KeepValue = true, Value = default },
+            5 or 6 when isExtended => put with { KeepValue = true, Value = default },
             4 when OtherLease is not null => put with { Lease = OtherLease() },
             _ => put,
         };

@@ -61,7 +61,7 @@ internal static partial class MutantList
         new("a list has keys that were deleted since the last commit", nameof(KeyGaps),
             "if (!item.IsDeleted)", "if (item.Version >= 0)"),
         new("a commit that failed writes over later changes", nameof(PresentItems),
-            "if (changed.Find(item.Key) is null)", ""),
+            "changed.Set(later?.Over(item) ?? item);", "changed.Set(item);"),
         new("a store on the disk has a part of its history twice", nameof(VersionedStore),
             "Math.Max(_changes.Count - _replicated, _changes.FirstAfter(_committed))", "_changes.Count - _replicated"),
     ];
