@@ -46,9 +46,10 @@ public sealed class OverBudgetUpgradeSpecs
             await cluster.Return(node, isReleased: false);
             await nodes.Until("the node has all keys", async () => await nodes.Get(node, "written") is not null);
 
-            var refusal = await nodes.Until("the leader knows all versions", async () =>
-                (await Run(nodes, node, reads: 4)).Body.ToString() is var text
-                && (node != leader || text.Contains("32 MiB", StringComparison.Ordinal)) ? text : null);
+            var refusal = "";
+            await nodes.Until("the leader knows all versions", async () =>
+                (refusal = (await Run(nodes, node, reads: 4)).Body.ToString())
+                    .Contains("32 MiB", StringComparison.Ordinal) || node != leader);
 
             Assert.Contains(node == leader ? "32 MiB" : "upgrade", refusal, StringComparison.Ordinal);
             await cluster.AssertSameState();
