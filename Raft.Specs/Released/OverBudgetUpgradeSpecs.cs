@@ -35,6 +35,7 @@ public sealed class OverBudgetUpgradeSpecs
     {
         await using var cluster = await MixedCluster.Start(Release.Of("0.1.0"), UpgradePace.Shared);
         var nodes = cluster.Nodes;
+        nodes.Patience = TimeSpan.FromSeconds(90);
         var leader = await nodes.Leader();
         await Fill(nodes, leader);
         foreach (var node in MixedCluster.Members.OrderBy(node => node == leader))

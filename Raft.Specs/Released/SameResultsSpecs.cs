@@ -83,7 +83,9 @@ public sealed class SameResultsSpecs
             var parts = type.GetConstructors()[0].GetParameters();
             _old = Activator.CreateInstance(
                 type, Activator.CreateInstance(parts[0].ParameterType, [null]),
-                Activator.CreateInstance(parts[1].ParameterType, TimeProvider.System))!;
+                Activator.CreateInstance(
+                    parts[1].ParameterType, BindingFlags.OptionalParamBinding, null,
+                    [TimeProvider.System, Type.Missing], null))!;
             (_apply, _level, _name) = (type.GetMethod("Apply")!, level, name);
             _new = new HostMachine(Keys, new UserView(TimeProvider.System));
         }
