@@ -71,7 +71,7 @@ public sealed partial class KeyValueMachine
         }
 
         _folder!.DeleteOld(isLastUsed: true);
-        _observer?.Restored(index, this);
+        ReportRestore(index);
     }
 
     /// <inheritdoc/>

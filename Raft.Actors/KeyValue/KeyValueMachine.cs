@@ -81,8 +81,17 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
     public void Restore(Stream image, long index)
     {
         Replace(Load(image, index));
-        _observer?.Restored(index, this);
+        ReportRestore(index);
     }
+
+    /// <summary>
+    /// Gets the revision after each command, and after each restore with true. It is called like an
+    /// <see cref="IKeyValueObserver"/>, and may call <see cref="ReadChanges"/>.
+    /// </summary>
+    internal Action<long, bool>? Advanced { get; init; }
+
+    /// <summary>Whether the store has had a transaction or a lease. Any thread may read it.</summary>
+    internal bool HasHistory => _store.HasHistory;
 
     /// <summary>The highest revision up to which a client has ordered a compaction. Any thread may read it.</summary>
     internal long OrderedCompaction => _store.Ordered;
@@ -118,8 +127,15 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         }
     }
 
+    private void ReportRestore(long index)
+    {
+        Advanced?.Invoke(Revision, true);
+        _observer?.Restored(index, this);
+    }
+
     private void Report(long index)
     {
+        Advanced?.Invoke(Revision, false);
         if (_observer is null)
             return;
         if (_store.Compacted > index)

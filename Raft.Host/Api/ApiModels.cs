@@ -41,7 +41,11 @@ public sealed record ListItemBody(string Key, string? Value, string? ValueBase64
 /// The answer to a GET of many keys. <c>more</c> is present, and true, only if there are more keys; <c>revision</c> if
 /// the request has one.
 /// </summary>
-public sealed record ListBody(IReadOnlyList<ListItemBody> Items, bool? More, long? Revision = null);
+public sealed record ListBody(IReadOnlyList<ListItemBody> Items, bool? More, long? Revision = null)
+{
+    /// <summary>How many keys were left out because they are not UTF-8; absent if there are none.</summary>
+    public long? Omitted { get; init; }
+}
 
 /// <summary>The answer to <c>/v1/status</c>.</summary>
 public sealed record StatusBody(

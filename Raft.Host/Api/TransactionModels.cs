@@ -72,7 +72,11 @@ public sealed record OperationResultBody(
     bool? More = null,
     long? Deleted = null,
     bool? Succeeded = null,
-    IReadOnlyList<OperationResultBody>? Results = null);
+    IReadOnlyList<OperationResultBody>? Results = null)
+{
+    /// <summary>With <c>list</c>: how many keys were left out because they are not UTF-8; absent for none.</summary>
+    public long? Omitted { get; init; }
+}
 
 /// <summary>The answer to <c>DELETE /v1/kv?prefix=</c>.</summary>
 public sealed record PrefixDeletedBody(string Prefix, long Deleted, long Index, long Term);

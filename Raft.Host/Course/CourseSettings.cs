@@ -32,6 +32,8 @@ internal sealed record CourseSettings(ControllerSettings Controller, ClassicSett
 {
     public bool HasConsole => Style != LogStyle.Standard;
 
+    public bool HasPorts => Controller.Enabled || Classic.Enabled;
+
     /// <summary>Reads and checks the settings.</summary>
     /// <exception cref="RaftConfigException">A setting cannot be used.</exception>
     public static CourseSettings Create(Config config)

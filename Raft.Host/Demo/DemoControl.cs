@@ -9,6 +9,7 @@ using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Http;
 using Raft.Host.Live;
+using Raft.Host.Server;
 
 namespace Raft.Host.Demo;
 
@@ -48,8 +49,8 @@ internal sealed class DemoControl : IAsyncDisposable
         _nodes = nodes;
         _noPage = new Timer(_ => _ = RunAtFullSpeed());
         _origins = DashboardApi.Origins(nodes.Select(node => node.Address.ToString().TrimEnd('/')));
-        var settings = new HttpSettings(IPAddress.Loopback, 0, TimeSpan.Zero, TimeSpan.Zero, MaxConnections: 64);
-        _app = HttpServer.Prepare(settings, LongestOrder, new ConnectionGate(settings.MaxConnections)).Build();
+        var anyPort = new IPEndPoint(IPAddress.Loopback, 0);
+        _app = Listener.Prepare(anyPort, new(), tls: null, LongestOrder, new ConnectionGate(most: 64)).Build();
         _app.Use(CheckAccess);
         _app.UseRouting();
         _app.MapGet("/state", Answer);
@@ -59,7 +60,7 @@ internal sealed class DemoControl : IAsyncDisposable
     }
 
     /// <summary>The address and the token, which the nodes give to their pages.</summary>
-    public DemoAccess Access => new(HttpServer.AddressOf(_app).AbsoluteUri.TrimEnd('/'), _token);
+    public DemoAccess Access => new(Listener.AddressOf(_app).AbsoluteUri.TrimEnd('/'), _token);
 
     public static async Task<DemoControl> Start(IReadOnlyList<DemoNode> nodes)
     {

@@ -2,8 +2,8 @@ using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
-using Raft.Host.Http;
 using Raft.Host.Security;
+using Raft.Host.Store;
 using Raft.Host.Users;
 using Kind = Raft.Host.Etcd.Protocol.Permission.Types.Type;
 using User = Raft.Host.Users.User;
@@ -26,15 +26,23 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     {
         if (!calls.NeedsTokens)
             throw EtcdError.NoAuthentication;
-        if (calls.IsAudited)
-            Auditing.NoteChange(context.GetHttpContext(), $"authenticate {Shown(request.Name)}");
+        var note = EtcdCalls.CallerOf(context).Note;
+        note?.Change = $"authenticate {Shown(request.Name)}";
+        if (request.Password.Length is 0 or > Password.MaxLength)
+            throw Denied();
         // A token is also a password: that of the settings, or of raft user.
         var token = IsTokenOf(request.Name, request.Password)
             ? request.Password
-            : await users.TokenOf(request.Name, Checked(request.Password), AddressOf(context)) ?? throw EtcdError.Busy;
+            : await users.TokenOf(request.Name, request.Password, AddressOf(context)) ?? throw EtcdError.Busy;
         return IsTokenOf(request.Name, token)
             ? new AuthenticateResponse { Header = calls.Header(), Token = token }
-            : throw EtcdError.WrongPassword;
+            : throw Denied();
+
+        RpcException Denied()
+        {
+            note?.Outcome = AuditOutcome.Denied;
+            return EtcdError.WrongPassword;
+        }
     }
 
     public override Task<AuthStatusResponse> AuthStatus(AuthStatusRequest request, ServerCallContext context) =>
@@ -42,7 +50,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
 
     public override async Task<AuthEnableResponse> AuthEnable(AuthEnableRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         if (users.View.List[Root] is not { } root)
             throw EtcdError.NoRootUser;
         if (!root.IsAdmin)
@@ -52,15 +60,15 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
 
     public override async Task<AuthDisableResponse> AuthDisable(AuthDisableRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
-        if (calls.HasTokens)
+        calls.Admin(context);
+        if (calls.Service.Identities.HasTokens)
             throw EtcdError.Refused("The nodes have tokens in raft.host.http.tokens: remove these first.");
         return new AuthDisableResponse { Header = await Change(new UserCommand.NeedTokens(false), context) };
     }
 
     public override async Task<AuthUserAddResponse> UserAdd(AuthUserAddRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         CheckName(request.Name, "user", EtcdError.NoUser);
         var password = request.Options?.NoPassword == true ? null : await Hash(request.Password, context);
         var keepsOpen = !calls.NeedsTokens;
@@ -71,8 +79,8 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
 
     public override async Task<AuthUserGetResponse> UserGet(AuthUserGetRequest request, ServerCallContext context)
     {
-        if (calls.Access(context) is not { IsUser: true } access || access.Who != request.Name)
-            calls.CheckAdmin(context);
+        if (EtcdCalls.CallerOf(context).Access is not { IsUser: true } access || access.Who != request.Name)
+            calls.Admin(context);
         await CatchUp(context);
         var user = users.View.List[request.Name] ?? throw EtcdError.Of(UserOutcome.NoSuchUser);
         var response = new AuthUserGetResponse { Header = calls.Header() };
@@ -86,7 +94,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
 
     public override async Task<AuthUserListResponse> UserList(AuthUserListRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         await CatchUp(context);
         var response = new AuthUserListResponse { Header = calls.Header() };
         response.Users.Add(users.View.List.Users.Select(user => user.Name));
@@ -96,7 +104,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthUserDeleteResponse> UserDelete(
         AuthUserDeleteRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         CheckKeepsRoot(request.Name);
         return new AuthUserDeleteResponse { Header = await Change(new UserCommand.Remove(request.Name), context) };
     }
@@ -104,7 +112,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthUserChangePasswordResponse> UserChangePassword(
         AuthUserChangePasswordRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         var password = await Hash(request.Password, context);
         var header = await Change(() => new UserCommand.SetPassword(request.Name, password()), context);
         return new AuthUserChangePasswordResponse { Header = header };
@@ -113,7 +121,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthUserGrantRoleResponse> UserGrantRole(
         AuthUserGrantRoleRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         UserCommand command = request.Role == Root
             ? new UserCommand.Allow(request.User, Admin)
             : new UserCommand.GiveRole(request.User, request.Role);
@@ -123,7 +131,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthUserRevokeRoleResponse> UserRevokeRole(
         AuthUserRevokeRoleRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         if (request.Role != Root)
             return new AuthUserRevokeRoleResponse
             {
@@ -140,7 +148,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
 
     public override async Task<AuthRoleAddResponse> RoleAdd(AuthRoleAddRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         CheckName(request.Name, "role", EtcdError.NoRole);
         return new AuthRoleAddResponse { Header = await Change(new UserCommand.AddRole(request.Name), context) };
     }
@@ -148,10 +156,10 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthRoleGetResponse> RoleGet(AuthRoleGetRequest request, ServerCallContext context)
     {
         await CatchUp(context);
-        var access = calls.Access(context);
+        var access = EtcdCalls.CallerOf(context).Check(Demand.Token);
         var own = access.IsUser ? users.View.List[access.Who] : null;
         if (own?.Roles?.Contains(request.Role) != true && request.Role != OwnRights + own?.Name)
-            calls.CheckAdmin(context);
+            calls.Admin(context);
         var response = new AuthRoleGetResponse { Header = calls.Header() };
         response.Perm.Add(PermissionsOf(request.Role).Select(one => new Permission
         {
@@ -165,7 +173,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
 
     public override async Task<AuthRoleListResponse> RoleList(AuthRoleListRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         await CatchUp(context);
         var response = new AuthRoleListResponse { Header = calls.Header() };
         response.Roles.Add(users.View.List.Roles.Select(role => role.Name));
@@ -175,7 +183,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthRoleDeleteResponse> RoleDelete(
         AuthRoleDeleteRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         if (request.Role == Root)
             await RemoveAdmins(context);
         return new AuthRoleDeleteResponse { Header = await Change(new UserCommand.RemoveRole(request.Role), context) };
@@ -184,7 +192,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthRoleGrantPermissionResponse> RoleGrantPermission(
         AuthRoleGrantPermissionRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         var wanted = request.Perm ?? throw EtcdError.NoPermission;
         var permission = new KeyPermission(
             wanted.PermType != Kind.Write, wanted.PermType != Kind.Read, wanted.Key.ToByteArray(),
@@ -198,7 +206,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthRoleRevokePermissionResponse> RoleRevokePermission(
         AuthRoleRevokePermissionRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         var command = new UserCommand.Forbid(request.Role, request.Key.ToByteArray(), EndOf(request.RangeEnd));
         return new AuthRoleRevokePermissionResponse { Header = await Change(command, context) };
     }
@@ -242,7 +250,9 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     }
 
     private bool IsTokenOf(string name, string token) =>
-        calls.AccessOf(token) is { } access && (!access.IsUser || access.Who == name);
+        calls.Service.Identities.AccessOf(token) is { } access ? !access.IsUser || access.Who == name
+        : calls.Service.Identities.Problem is null ? false
+        : throw calls.Service.Identities.RefusalOf(token);
 
     private IEnumerable<KeyPermission> PermissionsOf(string role)
     {
@@ -261,7 +271,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
 
     private async Task CatchUp(ServerCallContext context)
     {
-        if (await calls.Operations.CatchUp(calls.Timeout(context), context.CancellationToken) is not null)
+        if (await calls.Service.CatchUp(calls.Timeout(context), context.CancellationToken) is not null)
             throw EtcdError.NoLeader;
     }
 
@@ -276,11 +286,11 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
         while (true)
         {
             var command = make();
-            Auditing.NoteChange(context.GetHttpContext(), command.Text());
+            EtcdCalls.CallerOf(context).Note?.Change = command.Text();
             var (outcome, answer) = await users.Execute(command, calls.Timeout(context), context.CancellationToken);
             if (outcome is null)
                 throw EtcdError.Of(answer);
-            await calls.Operations.CatchUp(calls.Timeout(context), context.CancellationToken);
+            await calls.Service.CatchUp(calls.Timeout(context), context.CancellationToken);
             if (outcome == UserOutcome.Done)
                 return calls.Header();
             // The first password sets the salt. If two are first at the same time, one must be hashed again.

@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
@@ -11,10 +10,8 @@ namespace Raft.Host.Etcd;
 
 /// <summary>etcd's Cluster service: the members. An id is a number that follows from the name of the member.</summary>
 /// <param name="calls">What all calls share.</param>
-/// <param name="members">Changes the members.</param>
 /// <param name="nodes">Has the addresses for clients.</param>
-internal sealed class ClusterCalls(EtcdCalls calls, GroupMembers members, KnownNodes nodes)
-    : Cluster.ClusterBase
+internal sealed class ClusterCalls(EtcdCalls calls, KnownNodes nodes) : Cluster.ClusterBase
 {
     private const string PeerScheme = "http";
 
@@ -22,9 +19,8 @@ internal sealed class ClusterCalls(EtcdCalls calls, GroupMembers members, KnownN
 
     public override async Task<MemberListResponse> MemberList(MemberListRequest request, ServerCallContext context)
     {
-        calls.Access(context);
         if (request.Linearizable
-            && await calls.Operations.CatchUp(calls.Timeout(context), context.CancellationToken) is not null)
+            && await calls.Service.CatchUp(calls.Timeout(context), context.CancellationToken) is not null)
             throw EtcdError.NoLeader;
         var response = new MemberListResponse { Header = calls.Header() };
         response.Members.Add(await Members(context));
@@ -33,7 +29,7 @@ internal sealed class ClusterCalls(EtcdCalls calls, GroupMembers members, KnownN
 
     public override async Task<MemberAddResponse> MemberAdd(MemberAddRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         var wanted = NewMember(request.PeerURLs, (await Status(context)).Configuration);
         using var known = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         var change = Change(
@@ -73,6 +69,7 @@ internal sealed class ClusterCalls(EtcdCalls calls, GroupMembers members, KnownN
     public override async Task<MemberUpdateResponse> MemberUpdate(
         MemberUpdateRequest request, ServerCallContext context)
     {
+        calls.Admin(context);
         var url = UrlOf(request.PeerURLs);
         await Change(context, now =>
         {
@@ -87,7 +84,7 @@ internal sealed class ClusterCalls(EtcdCalls calls, GroupMembers members, KnownN
     public override async Task<MemberPromoteResponse> MemberPromote(
         MemberPromoteRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        var members = calls.Admin(context).Members;
         var (now, timeout) = ((await Status(context)).Configuration, calls.Timeout(context) / 2);
         var node = Known(now, request.ID).Node;
         if (WillVote(now, node))
@@ -120,15 +117,14 @@ internal sealed class ClusterCalls(EtcdCalls calls, GroupMembers members, KnownN
         ServerCallContext context, Func<ClusterConfiguration, ChangeMembership?> change,
         CancellationToken? cancel = null)
     {
-        calls.CheckAdmin(context);
-        var (answer, _) = await members.Change(
+        var (answer, _) = await calls.Admin(context).Members.Change(
             change, calls.Timeout(context), cancel: cancel ?? context.CancellationToken);
         if (answer is not CommandAnswer.Committed)
             throw EtcdError.Of(answer);
     }
 
     private async Task<NodeStatus> Status(ServerCallContext context) =>
-        await calls.Operations.Status(context.CancellationToken) ?? throw EtcdError.TimedOut;
+        await calls.Service.Status(context.CancellationToken) ?? throw EtcdError.TimedOut;
 
     /// <summary>
     /// A member that is not one yet. etcd learns its name when it starts, but here the name comes first:

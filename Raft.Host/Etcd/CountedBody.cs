@@ -1,8 +1,8 @@
 using System.IO.Pipelines;
-using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
+using Raft.Host.Store;
 
-namespace Raft.Host.Http;
+namespace Raft.Host.Etcd;
 
 /// <summary>
 /// The body of a call of etcd's API, which counts in the memory that the bodies of all requests share. A message is in
@@ -57,7 +57,7 @@ internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> shar
         if (!_share.Resize(length))
         {
             body.AdvanceTo(read.Buffer.End);
-            throw new RpcException(new Status(StatusCode.ResourceExhausted, "etcdserver: too many requests"));
+            throw EtcdError.Busy;
         }
         _counted = length;
         return read;

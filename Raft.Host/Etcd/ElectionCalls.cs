@@ -1,17 +1,13 @@
 using Grpc.Core;
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
-using Raft.Host.Live;
-using Raft.Host.Security;
 
 namespace Raft.Host.Etcd;
 
 /// <summary>etcd's Election service.</summary>
-internal sealed class ElectionCalls(EtcdCalls calls, WaitingLine line, ChangeHistory history) : Election.ElectionBase
+internal sealed class ElectionCalls(EtcdCalls calls) : Election.ElectionBase
 {
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
-    // The texts of etcd.
+    // The codes and the texts of etcd, which clients compare.
     private static RpcException NotLeader => new(new Status(StatusCode.Unknown, "election: not leader"));
 
     private static RpcException NoLeader => new(new Status(StatusCode.Unknown, "election: no leader"));
@@ -21,7 +17,9 @@ internal sealed class ElectionCalls(EtcdCalls calls, WaitingLine line, ChangeHis
 
     public override async Task<CampaignResponse> Campaign(CampaignRequest request, ServerCallContext context)
     {
-        var own = await line.Enter(request.Name.Memory, request.Lease, request.Value.Memory, context);
+        var own = await calls.Service.Enter(
+            EtcdCalls.CallerOf(context), request.Name.Memory, request.Lease, request.Value.Memory,
+            calls.Timeout(context));
         return new CampaignResponse
         {
             Header = calls.Header(),
@@ -52,7 +50,8 @@ internal sealed class ElectionCalls(EtcdCalls calls, WaitingLine line, ChangeHis
 
     public override async Task<LeaderResponse> Leader(LeaderRequest request, ServerCallContext context)
     {
-        var (first, revision) = await line.First(request.Name.Memory, context);
+        var (first, revision) = await calls.Service.First(
+            EtcdCalls.CallerOf(context), request.Name.Memory, calls.Timeout(context));
         return first is null
             ? throw NoLeader
             : new LeaderResponse { Header = calls.Header(revision), Kv = StoreMapping.Pair(first) };
@@ -61,22 +60,11 @@ internal sealed class ElectionCalls(EtcdCalls calls, WaitingLine line, ChangeHis
     public override async Task Observe(
         LeaderRequest request, IServerStreamWriter<LeaderResponse> responseStream, ServerCallContext context)
     {
-        var cancel = context.CancellationToken;
-        for (long sent = 0; ;)
+        await foreach (var (first, revision) in calls.Service.Observe(
+            EtcdCalls.CallerOf(context), request.Name.Memory, calls.Timeout(context)))
         {
-            var (first, revision) = await line.First(request.Name.Memory, context);
-            if (first is not null && first.Modified > sent)
-            {
-                sent = first.Modified;
-                await responseStream.WriteAsync(
-                    new LeaderResponse { Header = calls.Header(revision), Kv = StoreMapping.Pair(first) }, cancel);
-            }
-            while (history.Index <= revision)
-            {
-                await history.Wait(revision, CheckInterval, cancel);
-                cancel.ThrowIfCancellationRequested();
-                history.Closed.ThrowIfCancellationRequested();
-            }
+            await responseStream.WriteAsync(
+                new LeaderResponse { Header = calls.Header(revision), Kv = StoreMapping.Pair(first) });
         }
     }
 
@@ -85,9 +73,8 @@ internal sealed class ElectionCalls(EtcdCalls calls, WaitingLine line, ChangeHis
     {
         if (leader is null)
             throw NoLeaderKey;
-        var key = leader.Key.Memory;
-        calls.Check(context, Right.Write, KeyRange.Of(key));
-        var isSame = new Condition(KeyRange.Of(key), ConditionTarget.Created, ConditionOrder.Equal, leader.Rev);
-        return line.Execute(new Transaction([isSame], [operation(key)], []), context);
+        var key = leader.Key.IsEmpty ? throw EtcdError.NoKey : leader.Key.Memory;
+        return calls.Service.IfLeads(
+            EtcdCalls.CallerOf(context), key, leader.Rev, operation(key), calls.Timeout(context));
     }
 }

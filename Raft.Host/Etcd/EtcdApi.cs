@@ -1,11 +1,15 @@
+using Grpc.AspNetCore.Server;
+using Grpc.AspNetCore.Server.Model;
+using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Raft.Actors.Client;
 using Raft.Host.Etcd.Protocol;
-using Raft.Host.Http;
 using Raft.Host.Live;
+using Raft.Host.Server;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Host.Etcd;
@@ -14,146 +18,139 @@ namespace Raft.Host.Etcd;
 /// etcd's v3 API on the port of the HTTP API: the same keys, users and limits. Any node serves any call, over gRPC or
 /// as JSON.
 /// </summary>
-internal sealed class EtcdApi : IMoreRoutes
+internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
 {
-    // etcd accepts requests of 1.5 MiB.
-    private const int MaxMessageBytes = 2 << 20;
+    /// <summary>The largest body that is read: the largest request as JSON, and more.</summary>
+    public const int MaxBodyBytes = 4 << 20;
 
-    private readonly INodeOperations _operations;
-    private readonly KeyValueCalls _keys;
-    private readonly WatchCalls _watches;
-    private readonly LeaseCalls _leases;
-    private readonly ClusterCalls _cluster;
-    private readonly MaintenanceCalls _maintenance;
-    private readonly AuthCalls _auth;
-    private readonly LockCalls _locks;
-    private readonly ElectionCalls _elections;
+    public const string HealthService = "grpc.health.v1.Health";
+
+    private const string Bearer = "Bearer ";
+
+    private static readonly string[] GrpcPaths = ["/etcdserverpb.", "/v3lockpb.", "/v3electionpb.", "/grpc.health.v1."];
+
+    private readonly EtcdCalls _calls;
+    private readonly CallEdge _edge;
     private readonly HealthCalls _health;
+    private readonly Action<ServiceBinderBase> _bind;
 
-    /// <param name="store">The store.</param>
-    /// <param name="operations">The node's operations for operators.</param>
-    /// <param name="authorization">Finds the rights of a client.</param>
+    /// <param name="service">The store.</param>
     /// <param name="users">The users.</param>
-    /// <param name="monitor">Has the changes of this node's store, and the addresses of all nodes.</param>
-    /// <param name="settings">The limits for requests.</param>
+    /// <param name="monitor">Has the leader of this node, and the addresses of all nodes.</param>
     /// <param name="cluster">The name of the cluster.</param>
-    /// <param name="isAudited">Whether each call is recorded with its keys.</param>
+    /// <param name="timeout">The time limit of a call without its own.</param>
+    /// <param name="maxTimeout">The longest time limit.</param>
     public EtcdApi(
-        ITransactionStore store, INodeOperations operations, Authorization authorization, UserAdministration users,
-        NodeMonitor monitor, HttpSettings settings, string cluster, bool isAudited)
+        StoreService service, UserAdministration users, NodeMonitor monitor, string cluster, TimeSpan timeout,
+        TimeSpan maxTimeout)
     {
-        _operations = operations;
-        var history = monitor.History;
-        var calls = new EtcdCalls(cluster, monitor, store, operations, authorization, settings.RequestTimeout)
+        var calls = _calls = new EtcdCalls(cluster, monitor, service, timeout, maxTimeout);
+        (_edge, _health) = (new CallEdge(calls), new HealthCalls(monitor));
+        var maintenance = new MaintenanceCalls(calls);
+        _bind = binder =>
         {
-            IsAudited = isAudited,
+            KV.BindService(binder, new KeyValueCalls(calls));
+            Watch.BindService(binder, new WatchCalls(calls));
+            Lease.BindService(binder, new LeaseCalls(calls));
+            Cluster.BindService(binder, new ClusterCalls(calls, monitor.Nodes));
+            Maintenance.BindService(binder, maintenance);
+            Auth.BindService(binder, new AuthCalls(calls, users));
+            Protocol.Lock.BindService(binder, new LockCalls(calls));
+            Election.BindService(binder, new ElectionCalls(calls));
         };
-        var line = new WaitingLine(calls, history);
-        _keys = new KeyValueCalls(calls, history);
-        _watches = new WatchCalls(calls, history);
-        _leases = new LeaseCalls(calls);
-        _cluster = new ClusterCalls(calls, operations.Members, monitor.Nodes);
-        _maintenance = new MaintenanceCalls(calls);
-        _auth = new AuthCalls(calls, users);
-        _locks = new LockCalls(calls, line);
-        _health = new HealthCalls(monitor);
-        _elections = new ElectionCalls(calls, line, history);
     }
 
-    /// <summary>Adds the services before the server is built.</summary>
     public void AddTo(IServiceCollection services)
     {
         services.AddGrpc(options =>
         {
-            options.MaxReceiveMessageSize = MaxMessageBytes;
+            options.MaxReceiveMessageSize = MaxBodyBytes;
             options.MaxSendMessageSize = null;
-            options.Interceptors.Add<Failures>();
         });
-        services.AddSingleton(_keys).AddSingleton(_watches).AddSingleton(_leases).AddSingleton(_cluster)
-            .AddSingleton(_maintenance).AddSingleton(_locks).AddSingleton(_elections)
-            .AddSingleton(_health).AddSingleton(_auth).AddSingleton(new Failures());
+        services.AddSingleton(this).AddSingleton<IServiceMethodProvider<EtcdApi>>(this);
     }
 
-    /// <summary>Adds the paths.</summary>
+    public void OnServiceMethodDiscovery(ServiceMethodProviderContext<EtcdApi> context)
+    {
+        var grpc = new GrpcBinder(context, _edge);
+        _bind(grpc);
+        Health.BindService(grpc, _health);
+    }
+
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGrpcService<KeyValueCalls>();
-        routes.MapGrpcService<WatchCalls>();
-        routes.MapGrpcService<LeaseCalls>();
-        routes.MapGrpcService<ClusterCalls>();
-        routes.MapGrpcService<MaintenanceCalls>();
-        routes.MapGrpcService<AuthCalls>();
-        routes.MapGrpcService<LockCalls>();
-        routes.MapGrpcService<ElectionCalls>();
-        routes.MapGrpcService<HealthCalls>();
-        MapJson(new JsonGateway(routes));
+        routes.MapGrpcService<EtcdApi>();
+        _bind(new JsonGateway(routes, _edge));
         // Patroni and scripts ask for these two.
         routes.MapGet("/version", context => context.Response.WriteAsync(
             "{\"etcdserver\":\"" + MaintenanceCalls.ApiVersion
                 + "\",\"etcdcluster\":\"" + MaintenanceCalls.StorageVersion + "\"}"));
         routes.MapGet("/health", async context =>
         {
-            var hasLeader = (await _operations.Status(context.RequestAborted))?.Leader is not null;
+            var hasLeader = (await _calls.Service.Status(context.RequestAborted))?.Leader is not null;
             if (!hasLeader)
                 context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             await context.Response.WriteAsync($$"""{"health":"{{(hasLeader ? "true" : "false")}}"}""");
         });
     }
 
-    private void MapJson(JsonGateway json)
+    public bool Has(RouteEndpoint route) => route.Metadata.GetMetadata<GrpcMethodMetadata>() is not null
+        || route.DisplayName?.StartsWith("gRPC - ", StringComparison.Ordinal) == true
+        || route.RoutePattern.RawText!.StartsWith(JsonGateway.Prefix + "/", StringComparison.Ordinal);
+
+    public bool Has(HttpRequest request) =>
+        IsGrpc(request.Path) || request.Path.StartsWithSegments(JsonGateway.Prefix);
+
+    // Browsers speak HTTP/2 only with a certificate for the name of the page.
+    public bool IsGrpc(HttpRequest request) => IsGrpc(request.Path) && HttpProtocol.IsHttp2(request.Protocol)
+        && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
+
+    /// <summary>Clients send the token in one of two fields, with or without a word before it.</summary>
+    public string? TokenOf(HttpRequest request)
     {
-        json.Call<RangeRequest, RangeResponse>("kv/range", _keys.Range);
-        json.Call<PutRequest, PutResponse>("kv/put", _keys.Put);
-        json.Call<DeleteRangeRequest, DeleteRangeResponse>("kv/deleterange", _keys.DeleteRange);
-        json.Call<TxnRequest, TxnResponse>("kv/txn", _keys.Txn);
-        json.Call<CompactionRequest, CompactionResponse>("kv/compaction", _keys.Compact);
-        json.Stream<WatchRequest, WatchResponse>("watch", _watches.Watch);
-        json.Call<LeaseGrantRequest, LeaseGrantResponse>("lease/grant", _leases.LeaseGrant);
-        json.Call<LeaseRevokeRequest, LeaseRevokeResponse>("lease/revoke", _leases.LeaseRevoke);
-        json.Call<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>("lease/timetolive", _leases.LeaseTimeToLive);
-        json.Call<LeaseLeasesRequest, LeaseLeasesResponse>("lease/leases", _leases.LeaseLeases);
-        // The same under the names of earlier versions, which some clients still use.
-        json.Call<LeaseRevokeRequest, LeaseRevokeResponse>("kv/lease/revoke", _leases.LeaseRevoke);
-        json.Call<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>("kv/lease/timetolive", _leases.LeaseTimeToLive);
-        json.Call<LeaseLeasesRequest, LeaseLeasesResponse>("kv/lease/leases", _leases.LeaseLeases);
-        json.Stream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>("lease/keepalive", _leases.LeaseKeepAlive);
-        json.Call<MemberListRequest, MemberListResponse>("cluster/member/list", _cluster.MemberList);
-        json.Call<MemberAddRequest, MemberAddResponse>("cluster/member/add", _cluster.MemberAdd);
-        json.Call<MemberRemoveRequest, MemberRemoveResponse>("cluster/member/remove", _cluster.MemberRemove);
-        json.Call<MemberUpdateRequest, MemberUpdateResponse>("cluster/member/update", _cluster.MemberUpdate);
-        json.Call<MemberPromoteRequest, MemberPromoteResponse>("cluster/member/promote", _cluster.MemberPromote);
-        json.Call<StatusRequest, StatusResponse>("maintenance/status", _maintenance.Status);
-        json.Call<AlarmRequest, AlarmResponse>("maintenance/alarm", _maintenance.Alarm);
-        json.Call<DefragmentRequest, DefragmentResponse>("maintenance/defragment", _maintenance.Defragment);
-        json.Call<HashKVRequest, HashKVResponse>("maintenance/hash", _maintenance.HashKV);
-        json.Call<MoveLeaderRequest, MoveLeaderResponse>("maintenance/transfer-leadership", _maintenance.MoveLeader);
-        json.Stream<SnapshotRequest, SnapshotResponse>("maintenance/snapshot", _maintenance.Snapshot);
-        json.Call<AuthenticateRequest, AuthenticateResponse>("auth/authenticate", _auth.Authenticate);
-        json.Call<AuthStatusRequest, AuthStatusResponse>("auth/status", _auth.AuthStatus);
-        json.Call<AuthEnableRequest, AuthEnableResponse>("auth/enable", _auth.AuthEnable);
-        json.Call<AuthDisableRequest, AuthDisableResponse>("auth/disable", _auth.AuthDisable);
-        json.Call<AuthUserAddRequest, AuthUserAddResponse>("auth/user/add", _auth.UserAdd);
-        json.Call<AuthUserGetRequest, AuthUserGetResponse>("auth/user/get", _auth.UserGet);
-        json.Call<AuthUserListRequest, AuthUserListResponse>("auth/user/list", _auth.UserList);
-        json.Call<AuthUserDeleteRequest, AuthUserDeleteResponse>("auth/user/delete", _auth.UserDelete);
-        json.Call<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>(
-            "auth/user/changepw", _auth.UserChangePassword);
-        json.Call<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse>("auth/user/grant", _auth.UserGrantRole);
-        json.Call<AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse>("auth/user/revoke", _auth.UserRevokeRole);
-        json.Call<AuthRoleAddRequest, AuthRoleAddResponse>("auth/role/add", _auth.RoleAdd);
-        json.Call<AuthRoleGetRequest, AuthRoleGetResponse>("auth/role/get", _auth.RoleGet);
-        json.Call<AuthRoleListRequest, AuthRoleListResponse>("auth/role/list", _auth.RoleList);
-        json.Call<AuthRoleDeleteRequest, AuthRoleDeleteResponse>("auth/role/delete", _auth.RoleDelete);
-        json.Call<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse>(
-            "auth/role/grant", _auth.RoleGrantPermission);
-        json.Call<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse>(
-            "auth/role/revoke", _auth.RoleRevokePermission);
-        json.Call<LockRequest, LockResponse>("lock/lock", _locks.Lock);
-        json.Call<UnlockRequest, UnlockResponse>("lock/unlock", _locks.Unlock);
-        json.Call<CampaignRequest, CampaignResponse>("election/campaign", _elections.Campaign);
-        json.Call<ProclaimRequest, ProclaimResponse>("election/proclaim", _elections.Proclaim);
-        json.Call<LeaderRequest, LeaderResponse>("election/leader", _elections.Leader);
-        json.Stream<LeaderRequest, LeaderResponse>("election/observe", _elections.Observe);
-        json.Call<ResignRequest, ResignResponse>("election/resign", _elections.Resign);
+        string? token = request.Headers["token"];
+        token ??= request.Headers.Authorization;
+        return token?.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) == true ? token[Bearer.Length..] : token;
+    }
+
+    public void CountBody(HttpContext context, MemoryBudget bodies)
+    {
+        var path = context.Request.Path.Value.AsSpan();
+        var isStream = path.EndsWith("/Watch") || path.EndsWith("/LeaseKeepAlive");
+        context.Features.Set<IRequestBodyPipeFeature>(new CountedBody(context.Request.BodyReader, Share, isStream));
+
+        MemoryBudget.Share Share()
+        {
+            var share = bodies.For(context.Connection.RemoteIpAddress, MaxBodyBytes);
+            context.Response.RegisterForDispose(share);
+            return share;
+        }
+    }
+
+    public void Refuse(HttpContext context, int status, string reason)
+    {
+        var code = status switch
+        {
+            StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable => StatusCode.Unavailable,
+            StatusCodes.Status404NotFound => StatusCode.Unimplemented,
+            >= StatusCodes.Status500InternalServerError => StatusCode.Internal,
+            _ => StatusCode.InvalidArgument,
+        };
+        context.Response.StatusCode = StatusCodes.Status200OK;
+        context.Response.ContentType = "application/grpc";
+        context.Response.Headers.GrpcStatus = $"{(int)code}";
+        context.Response.Headers.GrpcMessage = Uri.EscapeDataString(reason);
+    }
+
+    // Each request asks this, so it allocates nothing.
+    private static bool IsGrpc(PathString path)
+    {
+        foreach (var service in GrpcPaths)
+        {
+            if (path.Value.AsSpan().StartsWith(service))
+                return true;
+        }
+
+        return false;
     }
 }

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Host.Etcd;
@@ -26,6 +27,8 @@ internal static class EtcdError
     public static RpcException DuplicateKey => Invalid("duplicate key given in txn request");
 
     public static RpcException TooLarge => Invalid("request is too large");
+
+    public static RpcException InvalidSort => Invalid("invalid sort option");
 
     public static RpcException NoLease => Of(StatusCode.NotFound, "requested lease not found");
 
@@ -93,16 +96,35 @@ internal static class EtcdError
     public static string TextOf(RpcException error) =>
         $"rpc error: code = {error.StatusCode} desc = {error.Status.Detail}";
 
-    /// <summary>The error for a reply of the store that is no result.</summary>
-    public static RpcException Of(KeyValueReply reply) => reply switch
+    /// <summary>A request that cannot be read. The text is for people.</summary>
+    public static RpcException Malformed(string reason) => new(new Status(StatusCode.InvalidArgument, reason));
+
+    /// <summary>The error for a request that the service refused.</summary>
+    public static RpcException Of(RefusalException refusal) => refusal.Kind switch
     {
-        KeyValueReply.Rejected rejected => Of(rejected.Problem),
+        Refusal.NoToken => NoUser,
+        Refusal.InvalidToken => InvalidToken,
+        Refusal.Forbidden => Forbidden,
+        // Not "no leader": Go's client gives up a watch after that text, and tries again after this one.
+        Refusal.Starting => Of(StatusCode.Unavailable, "the node has not caught up since its start"),
+        Refusal.Stopped => Stopped,
+        Refusal.ByStore => Of(refusal.Reply!),
+        _ => Busy,
+    };
+
+    /// <summary>The error for a reply of the store that is no result.</summary>
+    private static RpcException Of(KeyValueReply reply) => reply switch
+    {
+        KeyValueReply.Rejected rejected => Of(rejected),
         KeyValueReply.Unavailable or KeyValueReply.NotCommitted or KeyValueReply.NoSession => NoLeader,
         KeyValueReply.Unknown => TimedOut,
         KeyValueReply.Busy => Busy,
         KeyValueReply.Full or KeyValueReply.OverQuota => NoSpace,
         KeyValueReply.NeedsUpgrade old => Refused(old.Reason),
-        KeyValueReply.Refused refused => new RpcException(new Status(StatusCode.InvalidArgument, refused.Reason)),
+        // A leader of any version refuses a command above its raft.max-command-size with these words.
+        KeyValueReply.Refused large when large.Reason.StartsWith("the command has ", StringComparison.Ordinal) =>
+            TooLarge,
+        KeyValueReply.Refused refused => Malformed(refused.Reason),
         _ => throw new InvalidOperationException($"unexpected reply: {reply.GetType().Name}"),
     };
 
@@ -128,16 +150,19 @@ internal static class EtcdError
         _ => Refused($"The users were not changed: {outcome}."),
     };
 
-    private static RpcException Of(StoreProblem problem) => problem switch
+    private static RpcException Of(KeyValueReply.Rejected rejected) => rejected.Problem switch
     {
         StoreProblem.Compacted => Compacted,
         StoreProblem.FutureRevision => Future,
         StoreProblem.NoSuchLease => NoLease,
         StoreProblem.LeaseExists => LeaseExists,
         StoreProblem.NoSuchKey => KeyNotFound,
-        StoreProblem.TooManyOperations => TooManyOperations,
+        StoreProblem.TooManyOperations when rejected.Revision == 0 => TooManyOperations,
         StoreProblem.DuplicateKey => DuplicateKey,
-        _ => TooLarge,
+        StoreProblem.InvalidRequest => Malformed(rejected.Reason),
+        StoreProblem.LeaseOfAnotherKey or StoreProblem.LeaseChanged => Refused(rejected.Reason),
+        // etcd does not have these limits. The text names the one that was reached.
+        _ => new RpcException(new Status(StatusCode.ResourceExhausted, rejected.Reason)),
     };
 
     private static RpcException Invalid(string message) => Of(StatusCode.InvalidArgument, message);

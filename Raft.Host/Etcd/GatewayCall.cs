@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Raft.Host.Etcd;
 
-/// <summary>A call that came as JSON over HTTP, for methods that serve gRPC.</summary>
+/// <summary>A call that came as JSON over HTTP, for methods that serve gRPC. They read its headers from HTTP.</summary>
 internal sealed class GatewayCall : ServerCallContext
 {
     private readonly HttpContext _context;
@@ -15,11 +15,6 @@ internal sealed class GatewayCall : ServerCallContext
         (_context, _method) = (context, method);
         // GetHttpContext of Grpc.AspNetCore looks here.
         _state = new Dictionary<object, object> { ["__HttpContext"] = context };
-        foreach (var (name, values) in context.Request.Headers)
-        {
-            if (!name.EndsWith(Metadata.BinaryHeaderSuffix, StringComparison.OrdinalIgnoreCase) && values is [{ } one])
-                RequestHeadersCore.Add(name, one);
-        }
     }
 
     protected override string MethodCore => _method;

@@ -23,7 +23,7 @@ internal sealed class HealthCalls(NodeMonitor monitor) : Health.HealthBase
         HealthCheckRequest request, IServerStreamWriter<HealthCheckResponse> responseStream, ServerCallContext context)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(
-            context.CancellationToken, monitor.History.Closed);
+            context.CancellationToken, monitor.Watches.Closed);
         for (var last = Serving.Unknown; !end.IsCancellationRequested;)
         {
             var now = request.Service.Length == 0 ? Now : Serving.ServiceUnknown;

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
-using Raft.Host.Http;
 
 namespace Raft.Host.Etcd;
 
@@ -14,61 +13,68 @@ namespace Raft.Host.Etcd;
 /// the .proto files, bytes are Base64, and numbers of 64 bits are texts in answers.
 /// </summary>
 /// <param name="routes">Gets the paths.</param>
-internal sealed class JsonGateway(IEndpointRouteBuilder routes)
+/// <param name="edge">What each call passes.</param>
+internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) : ServiceBinderBase
 {
-    private const string Json = "application/json";
+    /// <summary>Where the calls are served.</summary>
+    public const string Prefix = "/v3";
 
-    private static readonly JsonFormatter Formatter =
-        new(JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true));
+    private const string Json = "application/json";
 
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
-    /// <summary>Adds a call with one request and one response.</summary>
-    public void Call<TRequest, TResponse>(string path, Func<TRequest, ServerCallContext, Task<TResponse>> method)
-        where TRequest : class, IMessage, new()
-        where TResponse : class, IMessage =>
-        Map<TRequest>(path, async (request, call, context) =>
+    public override void AddMethod<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
+    {
+        var serve = edge.Around(method, handler!);
+        Map<TRequest>(method, async (request, call, context) =>
         {
-            var response = await method(request, call);
+            var response = (IMessage)await serve(request, call);
             context.Response.ContentType = Json;
-            await context.Response.WriteAsync(Formatter.Format(response), context.RequestAborted);
+            await ProtobufJson.Write(context.Response.Body, "", response, "", context.RequestAborted);
         });
+    }
 
-    /// <summary>Adds a call with one request and a stream of responses.</summary>
-    public void Stream<TRequest, TResponse>(
-        string path, Func<TRequest, IServerStreamWriter<TResponse>, ServerCallContext, Task> method)
-        where TRequest : class, IMessage, new()
-        where TResponse : IMessage =>
-        Map<TRequest>(path, (request, call, context) => method(request, new Results<TResponse>(context), call));
+    public override void AddMethod<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
+    {
+        var serve = edge.Around(method, handler!);
+        Map<TRequest>(method, (request, call, context) => serve(request, new Results<TResponse>(context), call));
+    }
 
-    /// <summary>Adds a call with two streams. The client sends its only request as the body.</summary>
-    public void Stream<TRequest, TResponse>(
-        string path,
-        Func<IAsyncStreamReader<TRequest>, IServerStreamWriter<TResponse>, ServerCallContext, Task> method)
-        where TRequest : class, IMessage, new()
-        where TResponse : IMessage =>
-        Map<TRequest>(path, (request, call, context) =>
-            method(new OneRequest<TRequest>(request), new Results<TResponse>(context), call));
+    /// <summary>The client sends its only request as the body.</summary>
+    public override void AddMethod<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, DuplexStreamingServerMethod<TRequest, TResponse>? handler)
+    {
+        var serve = edge.Around(method, handler!);
+        Map<TRequest>(method, (request, call, context) =>
+            serve(new OneRequest<TRequest>(request), new Results<TResponse>(context), call));
+    }
 
-    private void Map<TRequest>(string path, Func<TRequest, ServerCallContext, HttpContext, Task> serve)
-        where TRequest : IMessage, new() =>
-        routes.MapPost($"{EtcdRequests.JsonPrefix}/{path}", async context =>
+    private void Map<TRequest>(IMethod method, Func<TRequest, ServerCallContext, HttpContext, Task> serve)
+    {
+        foreach (var path in GatewayPaths.Of(method))
         {
-            try
+            routes.MapPost($"{Prefix}/{path}", async context =>
             {
-                await serve(await Read<TRequest>(context), new GatewayCall(context, path), context);
-            }
-            catch (RpcException refused)
-            {
-                await WriteError(context, refused.Status);
-            }
-        });
+                try
+                {
+                    await serve(await Read<TRequest>(context), new GatewayCall(context, path), context);
+                }
+                catch (RpcException refused)
+                {
+                    await WriteError(context, refused.Status);
+                }
+            });
+        }
+    }
 
     private static async Task<TRequest> Read<TRequest>(HttpContext context)
-        where TRequest : IMessage, new()
     {
+        if (context.Request.ContentLength > EtcdApi.MaxBodyBytes)
+            throw EtcdError.TooLarge;
         // The server ends a request with a larger body.
-        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = EtcdRequests.MaxBodyBytes;
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = EtcdApi.MaxBodyBytes;
         var body = context.Request.BodyReader;
         var read = await body.ReadAsync(context.RequestAborted);
         while (!read.IsCompleted)
@@ -78,13 +84,15 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes)
         }
         var text = Encoding.UTF8.GetString(read.Buffer).TrimStart('\uFEFF');
         body.AdvanceTo(read.Buffer.End);
+        var empty = Activator.CreateInstance<TRequest>();
         try
         {
-            return text.Length == 0 ? new TRequest() : Parser.Parse<TRequest>(text);
+            return text.Length == 0 ? empty : (TRequest)Parser.Parse(text, ((IMessage)empty!).Descriptor);
         }
-        catch (Exception invalid) when (invalid is InvalidProtocolBufferException or InvalidJsonException)
+        catch (Exception invalid) when (invalid is not OutOfMemoryException)
         {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, invalid.Message));
+            // Whatever the parser throws, the text is its cause.
+            throw EtcdError.Malformed(invalid.Message);
         }
     }
 
@@ -134,18 +142,17 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes)
 
     /// <summary>Writes each response of a stream as a line.</summary>
     private sealed class Results<T>(HttpContext context) : IServerStreamWriter<T>
-        where T : IMessage
     {
         public WriteOptions? WriteOptions { get; set; }
 
-        public async Task WriteAsync(T message)
+        public Task WriteAsync(T message) => WriteAsync(message, context.RequestAborted);
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken)
         {
             if (!context.Response.HasStarted)
                 context.Response.ContentType = Json;
-            // The body gets all of it at once, because some clients read one result from each chunk of HTTP.
-            var line = Encoding.UTF8.GetBytes($"{{\"result\":{Formatter.Format(message)}}}\n");
-            await context.Response.Body.WriteAsync(line, context.RequestAborted);
-            await context.Response.Body.FlushAsync(context.RequestAborted);
+            return ProtobufJson.Write(
+                context.Response.Body, "{\"result\":", (IMessage)message!, "}\n", cancellationToken);
         }
     }
 }

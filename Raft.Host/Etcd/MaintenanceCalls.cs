@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
+using Raft.Actors.Client;
 using Raft.Actors.Protocol;
+using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
-using Raft.Host.Security;
+using Raft.Host.Store;
 using Action = Raft.Host.Etcd.Protocol.AlarmRequest.Types.AlarmAction;
 
 namespace Raft.Host.Etcd;
@@ -21,13 +23,15 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
 
     private const int MaxAlarms = 1000;
 
+    // The largest state, on a slow disk.
+    private static readonly TimeSpan MaxBackupTime = TimeSpan.FromHours(1);
+
     /// <summary>The alarms that clients set. They are notes: only a full state refuses writes.</summary>
     private readonly ConcurrentDictionary<AlarmMember, bool> _alarms = new();
 
     public override async Task<StatusResponse> Status(StatusRequest request, ServerCallContext context)
     {
-        calls.Access(context);
-        await calls.SeeAnswered(context.CancellationToken);
+        await calls.Service.SeeAnswered(EtcdCalls.CallerOf(context));
         var status = await StatusOf(context);
         // The files of etcd are never empty, and clients check that.
         var size = Math.Max(1, status.StateBytes ?? 0);
@@ -58,7 +62,6 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
         var one = new AlarmMember { MemberID = request.MemberID, Alarm = request.Alarm };
         if (request.Action == Action.Get)
         {
-            calls.Access(context);
             // The alarm about space ends by itself as soon as keys are deleted.
             var status = await StatusOf(context);
             if (status.Alarm() is not null)
@@ -71,7 +74,7 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
             return response;
         }
 
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         if (request.Action == Action.Activate && _alarms.Count >= MaxAlarms)
             throw EtcdError.Refused($"This node has {MaxAlarms} alarms of clients: disarm them first.");
         if (request.Action == Action.Activate ? _alarms.GetOrAdd(one, true) : _alarms.TryRemove(one, out _))
@@ -82,7 +85,7 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
     public override async Task<DefragmentResponse> Defragment(DefragmentRequest request, ServerCallContext context)
     {
         // The store returns free space by itself.
-        calls.CheckAdmin(context);
+        calls.Admin(context);
         return new DefragmentResponse { Header = calls.Header() };
     }
 
@@ -94,10 +97,15 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
 
     public override async Task<HashKVResponse> HashKV(HashKVRequest request, ServerCallContext context)
     {
-        calls.CheckEverywhere(context, Right.Read);
-        await calls.SeeAnswered(context.CancellationToken);
-        await calls.CheckRevision(request.Revision, context);
-        var hash = await calls.Operations.Hash(0, calls.Timeout(context), context.CancellationToken);
+        var caller = EtcdCalls.CallerOf(context);
+        var node = calls.Service.NodeFor(caller, Demand.ReadAll);
+        await calls.Service.SeeAnswered(caller);
+        // This refuses a revision of the future, and one that is gone.
+        if (request.Revision > 0)
+            await calls.Service.Read(
+                caller, new RangeRead(KeyRange.Of(" ")) { Revision = request.Revision, CountOnly = true },
+                new Freshness(ReadConsistency.Stale), calls.Timeout(context));
+        var hash = await node.Hash(0, calls.Timeout(context), context.CancellationToken);
         return new HashKVResponse
         {
             Header = calls.Header(),
@@ -108,7 +116,7 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
 
     public override async Task<MoveLeaderResponse> MoveLeader(MoveLeaderRequest request, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
+        var node = calls.Admin(context);
         var status = await StatusOf(context);
         // Clients look for the leader first, and expect this of the others.
         if (status.Leader != status.Node)
@@ -116,7 +124,7 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
         var target = ClusterCalls.Find(status.Configuration, request.TargetID)?.Node ?? throw EtcdError.BadTransferee;
         if (target == status.Leader)
             return new MoveLeaderResponse { Header = calls.Header() };
-        var answer = await calls.Operations.Order(
+        var answer = await node.Order(
             new TransferLeadership(target), calls.Timeout(context), context.CancellationToken);
         return answer is CommandAnswer.Committed
             ? new MoveLeaderResponse { Header = calls.Header() }
@@ -126,13 +134,15 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
     public override async Task Snapshot(
         SnapshotRequest request, IServerStreamWriter<SnapshotResponse> responseStream, ServerCallContext context)
     {
-        calls.CheckAdmin(context);
-        using var backup = await calls.Operations.Backup(calls.Timeout(context), context.CancellationToken);
+        var caller = EtcdCalls.CallerOf(context);
+        var node = calls.Admin(context);
+        caller.KeepOpen().Hold(Demand.Admin);
+        using var backup = await node.Backup(MaxBackupTime, caller.Cancel);
         await using var blocks = new SnapshotBlocks(responseStream);
-        await backup.WriteTo(blocks, blocks.Begin, context.CancellationToken);
+        await backup.WriteTo(blocks, blocks.Begin, caller.Cancel);
         await blocks.End();
     }
 
     private async Task<NodeStatus> StatusOf(ServerCallContext context) =>
-        await calls.Operations.Status(context.CancellationToken) ?? throw EtcdError.TimedOut;
+        await calls.Service.Status(context.CancellationToken) ?? throw EtcdError.TimedOut;
 }

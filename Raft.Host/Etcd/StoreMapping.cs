@@ -1,6 +1,9 @@
 using Google.Protobuf;
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
+using EventType = Raft.Host.Etcd.Protocol.Event.Types.EventType;
+using SortOrder = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortOrder;
+using SortTarget = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortTarget;
 using Target = Raft.Host.Etcd.Protocol.Compare.Types.CompareTarget;
 using Verdict = Raft.Host.Etcd.Protocol.Compare.Types.CompareResult;
 
@@ -20,6 +23,36 @@ internal static class StoreMapping
             return KeyRange.Of(key.Memory);
         return end is [0] ? KeyRange.From(key.Memory) : KeyRange.Between(key.Memory, end.Memory);
     }
+
+    /// <summary>As in etcd, a revision below 1 is the present one, and a limit below 1 is none.</summary>
+    public static RangeRead Read(RangeRequest request) => new(Keys(request.Key, request.RangeEnd))
+    {
+        Revision = Math.Max(0, request.Revision),
+        Limit = Math.Max(0, request.Limit),
+        KeysOnly = request.KeysOnly,
+        CountOnly = request.CountOnly,
+        SortBy = request.SortTarget switch
+        {
+            SortTarget.Key => RangeOrder.Key,
+            SortTarget.Version => RangeOrder.Version,
+            SortTarget.Create => RangeOrder.Created,
+            SortTarget.Mod => RangeOrder.Modified,
+            SortTarget.Value => RangeOrder.Value,
+            _ => throw EtcdError.InvalidSort,
+        },
+        Descending = Enum.IsDefined(request.SortOrder)
+            ? request.SortOrder == SortOrder.Descend
+            : throw EtcdError.InvalidSort,
+        // No key is at or below a negative revision.
+        MinModified = request.MaxModRevision < 0 ? long.MaxValue : Math.Max(0, request.MinModRevision),
+        MaxModified = Math.Max(0, request.MaxModRevision),
+        MinCreated = request.MaxCreateRevision < 0 ? long.MaxValue : Math.Max(0, request.MinCreateRevision),
+        MaxCreated = Math.Max(0, request.MaxCreateRevision),
+    };
+
+    /// <summary>Whether a transaction has only reads that a node may serve alone, and at least one.</summary>
+    public static bool IsSerializable(TxnRequest request) => request.Success.Count + request.Failure.Count > 0
+        && request.Success.Concat(request.Failure).All(operation => operation.RequestRange?.Serializable == true);
 
     public static Transaction Transaction(TxnRequest request) =>
         Transaction(request, Raft.Actors.Store.Transaction.MaxOperations);
@@ -57,7 +90,7 @@ internal static class StoreMapping
 
     private static Operation Operation(RequestOp request, int left) => request.RequestCase switch
     {
-        RequestOp.RequestOneofCase.RequestRange => new Operation.Read(RangeView.Read(request.RequestRange)),
+        RequestOp.RequestOneofCase.RequestRange => new Operation.Read(Read(request.RequestRange)),
         RequestOp.RequestOneofCase.RequestPut => Put(request.RequestPut),
         RequestOp.RequestOneofCase.RequestDeleteRange => Delete(request.RequestDeleteRange),
         RequestOp.RequestOneofCase.RequestTxn => new Operation.Nested(Transaction(request.RequestTxn, left)),
@@ -85,32 +118,30 @@ internal static class StoreMapping
         new Operation.Delete(Keys(delete.Key, delete.RangeEnd)) { WithPrevious = delete.PrevKv };
 
     /// <summary>The answers to the operations of the branch that was taken.</summary>
-    public static TxnResponse Response(TxnRequest request, TransactionResult result, ResponseHeader header) =>
-        Response(request, result.Succeeded, result.Results, header);
-
-    private static TxnResponse Response(
-        TxnRequest request, bool succeeded, IReadOnlyList<OperationResult> results, ResponseHeader header)
+    public static TxnResponse Response(bool succeeded, IReadOnlyList<OperationResult> results, ResponseHeader header)
     {
         var response = new TxnResponse { Header = header, Succeeded = succeeded };
-        var operations = succeeded ? request.Success : request.Failure;
         // The answers within a transaction have a header with the revision only.
         var inner = new ResponseHeader { Revision = header.Revision };
-        response.Responses.Add(operations.Zip(results, (operation, one) => one switch
+        response.Responses.Add(results.Select(one => one switch
         {
             OperationResult.Read read => new ResponseOp
             {
-                ResponseRange = RangeView.Response(operation.RequestRange, read.Range, inner),
+                ResponseRange = Range(read.Range, inner),
             },
             OperationResult.Put put => new ResponseOp { ResponsePut = Put(put, inner) },
             OperationResult.Delete delete => new ResponseOp { ResponseDeleteRange = Delete(delete, inner) },
             OperationResult.Nested nested => new ResponseOp
             {
-                ResponseTxn = Response(operation.RequestTxn, nested.Succeeded, nested.Results, inner),
+                ResponseTxn = Response(nested.Succeeded, nested.Results, inner),
             },
             _ => throw new InvalidOperationException($"unexpected result: {one.GetType().Name}"),
         }));
         return response;
     }
+
+    public static RangeResponse Range(RangeResult result, ResponseHeader header) =>
+        new() { Header = header, Count = result.Count, More = result.More, Kvs = { result.Items.Select(Pair) } };
 
     public static PutResponse Put(OperationResult.Put put, ResponseHeader header) =>
         new() { Header = header, PrevKv = put.Previous is { } previous ? Pair(previous) : null };
@@ -118,29 +149,27 @@ internal static class StoreMapping
     public static DeleteRangeResponse Delete(OperationResult.Delete delete, ResponseHeader header)
     {
         var response = new DeleteRangeResponse { Header = header, Deleted = delete.Count };
-        response.PrevKvs.Add(delete.Previous.Select(previous => Pair(previous)));
+        response.PrevKvs.Add(delete.Previous.Select(Pair));
         return response;
     }
 
-    public static KeyValue Pair(KeyVersion item, bool keysOnly = false) => new()
+    public static KeyValue Pair(KeyVersion item) => new()
     {
         Key = Bytes(item.Key),
-        Value = keysOnly ? ByteString.Empty : Bytes(item.Value),
+        Value = Bytes(item.Value),
         CreateRevision = item.Created,
         ModRevision = item.Modified,
         Version = item.Version,
         Lease = item.Lease,
     };
 
-    /// <summary>An item of this node's store.</summary>
-    public static KeyValue Pair(StoredItem item) => new()
+    public static Event Event(ItemChange change, bool withPrevious) => new()
     {
-        Key = ByteString.CopyFrom(item.Key),
-        Value = Bytes(item.Value),
-        CreateRevision = item.Created,
-        ModRevision = item.Index,
-        Version = item.Version,
-        Lease = item.Lease,
+        Type = change.After is null ? EventType.Delete : EventType.Put,
+        Kv = change.After is { } stored
+            ? Pair(stored.ToVersion())
+            : new KeyValue { Key = ByteString.CopyFrom(change.Either.Key), ModRevision = change.At.Index },
+        PrevKv = withPrevious && change.Before is { } before ? Pair(before.ToVersion()) : null,
     };
 
     // The store never changes these bytes.

@@ -1,100 +1,90 @@
 using Microsoft.AspNetCore.Http;
+using Raft.Actors.Store;
 using Raft.Host.Security;
-using Raft.Host.Users;
+using Raft.Host.Server;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
 /// <summary>
-/// Checks the token of every request before it is served. The right that a path needs follows from its method and its
-/// place, so a forgotten path is not open: an unknown one needs the right to administer.
+/// Checks each request before its body is read, and translates what the service refuses. The right that a path needs
+/// follows from its method and its place, so a forgotten path is not open: an unknown one needs the right to
+/// administer. The service checks the keys of a request once more when it knows them.
 /// </summary>
-/// <param name="tokens">The tokens of the configuration.</param>
-/// <param name="users">The users of the cluster, and their tokens.</param>
-internal sealed class Authorization(AccessTokens tokens, UserView users)
+/// <param name="service">The service.</param>
+/// <param name="bodies">Has the memory for the bodies of all requests.</param>
+internal sealed class Authorization(StoreService service, BodyReader bodies)
 {
     private const string Scheme = "Bearer ";
 
-    public Task Check(HttpContext context, RequestDelegate next)
+    public Task Serve(HttpContext context, RequestDelegate next)
     {
-        // Calls of etcd's API check their clients themselves: their errors and their tokens have another form.
-        if (IsOpen || EtcdRequests.Has(context.Request) || Needed(context.Request) is not (> Right.None and var needed))
-            return next(context);
-        if (TokenOf(context) is not { } token)
-            return Problems.Unauthorized(context, "A token is needed: Authorization: Bearer …");
-        var problem = Problem;
-        if (AccessOf(token) is not { } access)
-            return problem is null
-                ? Problems.Unauthorized(context, "The token is not valid.")
-                : Problems.NoAnswer(context, problem);
-        return access.Everywhere >= needed || MayInPart(context, access, needed)
-            ? next(context)
-            : Problems.Forbidden(context, Refusal(context, access, needed));
+        if (Callers.OtherApiOf(context) is not { } other)
+            return Callers.Serve(service, context, TokenOf(context.Request), PathOf, own => Check(own, next));
+        other.CountBody(context, bodies.Memory);
+        return Callers.Serve(service, context, other.TokenOf(context.Request), PathOf, next);
     }
 
-    /// <summary>Why the node cannot check all tokens yet, in a sentence; null if it can.</summary>
-    public string? Problem => users.IsComplete ? null : "The node has just started and does not have all users yet.";
-
-    /// <summary>What the sender of a request may do now; null if its token is not valid now.</summary>
-    public Access? AccessOf(HttpContext context) =>
-        IsOpen ? Access.Open : TokenOf(context) is { } token ? AccessOf(token) : null;
-
-    /// <summary>The right that a request needs.</summary>
-    public static Right Needed(HttpRequest request)
+    private static async Task Check(HttpContext context, RequestDelegate next)
     {
-        var path = request.Path;
-        if (EtcdRequests.Has(request))
-            return EtcdRequests.Needed(path);
-        var reads = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
-        if (reads && (path == "/" || path == "/version" || path.StartsWithSegments("/dashboard")
-            || path.StartsWithSegments("/health")))
-            return Right.None;
+        var caller = Callers.Of(context);
+        try
+        {
+            if (DemandOf(context) is { } demand)
+                caller.Require(demand);
+            await next(context);
+        }
+        catch (RefusalException refusal)
+        {
+            await End(context, refusal);
+        }
+        catch (OperationCanceledException) when (caller.Ending is { } refusal)
+        {
+            await End(context, refusal);
+        }
+    }
+
+    // A stream just ends. Its client learns the reason when it connects again.
+    private static Task End(HttpContext context, RefusalException refusal)
+    {
+        Callers.NoteOf(context)?.Outcome = AuditOutcome.Of(refusal);
+        return context.Response.HasStarted ? Task.CompletedTask : Problems.Of(context, refusal);
+    }
+
+    /// <summary>What a request needs at least; null if it needs no token.</summary>
+    private static Demand? DemandOf(HttpContext context)
+    {
+        var (path, method) = (context.Request.Path, context.Request.Method);
+        var reads = HttpMethods.IsGet(method) || HttpMethods.IsHead(method);
+        if (KeyValueApi.KeyOf(context) is { } key)
+            return reads
+                ? Demand.Of("read", Right.Read, KeyRange.Of(key))
+                : Demand.Of(HttpMethods.IsDelete(method) ? "delete" : "put", Right.Write, KeyRange.Of(key));
+        if (!reads)
+            return path == "/v1/txn" ? Demand.AnyKeys
+                : path == "/v1/kv" || path == "/v1/sessions" ? Demand.WriteSome
+                : Demand.Admin;
+        if (path == "/" || path == "/version" || path.StartsWithSegments("/dashboard")
+            || path.StartsWithSegments("/health"))
+            return null;
         if (path.StartsWithSegments("/v1/backup") || path.StartsWithSegments("/v1/users"))
-            return Right.Admin;
-        if (reads)
-            return Right.Read;
-        return path.StartsWithSegments("/v1/kv") || path.StartsWithSegments("/v1/sessions") || path == "/v1/txn"
-            ? Right.Write : Right.Admin;
+            return Demand.Admin;
+        // Lists and watches show each client only what it may read, and clients need the status to find the leader.
+        return path == "/v1/kv" || path == "/v1/watch" ? Demand.ReadSome
+            : path == "/v1/status" ? Demand.Token
+            : Demand.ReadAll;
     }
 
-    /// <summary>Whether clients need no tokens.</summary>
-    public bool IsOpen => !tokens.Any && !users.NeedsTokens;
-
-    /// <summary>Whether the settings have tokens.</summary>
-    public bool HasTokens => tokens.Any;
-
-    /// <summary>What the owner of a token may do now; null if it is not valid now.</summary>
-    // The users of a node that has just started are those of its last snapshot: the cluster may have removed one since.
-    public Access? AccessOf(string token) => tokens.Of(token)
-        ?? (users.IsComplete ? users.Find(token) ?? users.Find(AccessTokens.Unquoted(token)) : null);
-
-    private static string? TokenOf(HttpContext context) =>
-        EtcdRequests.Has(context.Request) ? EtcdRequests.TokenOf(context.Request)
-        : context.Request.Headers.Authorization is [{ } header]
-        && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
+    private static string? TokenOf(HttpRequest request) =>
+        request.Headers.Authorization is [{ } header] && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
             ? header[Scheme.Length..].Trim()
             : null;
 
-    /// <summary>
-    /// Whether a right for some keys is enough. Lists and watches show each client only what it may read, clients need
-    /// the status to find the leader, and a session is useful with a right to write.
-    /// </summary>
-    private static bool MayInPart(HttpContext context, Access access, Right needed)
+    private static string PathOf(HttpContext context)
     {
         if (KeyValueApi.KeyOf(context) is { } key)
-            return access.May(needed, key);
-        var path = context.Request.Path;
-        return path == "/v1/status" || ((path == "/v1/kv" || path == "/v1/watch" || path == "/v1/sessions"
-            || path == "/v1/txn") && access.MaySomewhere(needed));
+            return "/v1/kv/" + key;
+        var prefix = RequestReader.Target(context)["prefix"];
+        return prefix is null ? context.Request.Path.Value ?? "" : $"{context.Request.Path}?prefix={prefix}";
     }
-
-    private static string Refusal(HttpContext context, Access access, Right needed)
-    {
-        if (access.Everywhere > Right.None)
-            return $"The token may {Name(access.Everywhere)}; this request needs a token that may {Name(needed)}.";
-        return KeyValueApi.KeyOf(context) is { } key
-            ? $"{access.Who} may not {Name(needed)} the key '{key}'."
-            : $"{access.Who} has no right to {Name(needed)} here.";
-    }
-
-    private static string Name(Right right) => AccessTokens.NameOf(right);
 }

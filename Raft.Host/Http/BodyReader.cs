@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
@@ -13,17 +13,8 @@ internal sealed class BodyReader(long budget)
     private const int FirstBytes = 4 * 1024;
     private const int Growth = 4;
 
-    private readonly MemoryBudget _memory = new(budget);
-
-    /// <summary>Counts the body of a call of etcd's API, which another class reads.</summary>
-    public Task Count(HttpContext context, RequestDelegate next)
-    {
-        if (EtcdRequests.Has(context.Request))
-            context.Features.Set<IRequestBodyPipeFeature>(new CountedBody(
-                context.Request.BodyReader, () => _memory.For(context, EtcdRequests.MaxBodyBytes),
-                EtcdRequests.IsStream(context.Request)));
-        return next(context);
-    }
+    /// <summary>The memory of the bodies of all protocols.</summary>
+    public MemoryBudget Memory { get; } = new(budget);
 
     /// <summary>
     /// Reads a whole body. It uses memory as the bytes arrive, and returns it at the end of the request.
@@ -37,7 +28,8 @@ internal sealed class BodyReader(long budget)
         var expected = context.Request.ContentLength;
         if (expected > most)
             return await TooLarge(context, most, what);
-        var share = _memory.For(context, (long)most + 1);
+        var share = Memory.For(context.Connection.RemoteIpAddress, (long)most + 1);
+        context.Response.RegisterForDispose(share);
         var (body, length) = (Array.Empty<byte>(), 0);
         while (length != expected)
         {

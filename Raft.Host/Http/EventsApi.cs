@@ -5,7 +5,8 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Driver;
 using Raft.Host.Api;
 using Raft.Host.Live;
-using Raft.Host.Security;
+using Raft.Host.Server;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
@@ -14,9 +15,7 @@ namespace Raft.Host.Http;
 /// </summary>
 /// <param name="feed">The node's events.</param>
 /// <param name="picture">Returns the node's state for a new client; null if the node does not answer in time.</param>
-/// <param name="authorization">Returns what a client may do now.</param>
-internal sealed class EventsApi(
-    NodeFeed feed, Func<CancellationToken, Task<NodePicture?>> picture, Authorization authorization)
+internal sealed class EventsApi(NodeFeed feed, Func<CancellationToken, Task<NodePicture?>> picture)
 {
     // 25 events a second are enough for a smooth page. One event has all changes of its interval.
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(40);
@@ -33,27 +32,22 @@ internal sealed class EventsApi(
             await Problems.NotReady(context, "Too many clients read this node's events.");
             return;
         }
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, feed.Closed);
         try
         {
+            var caller = Callers.Of(context);
+            await caller.Open(Demand.ReadAll);
             context.Response.ContentType = "text/event-stream";
             if (RequestReader.Target(context).IsHead)
                 return;
-            await Write(context, "retry: 1000\n\n"u8.ToArray(), ending.Token);
-            await Write(context, await First(ending.Token), ending.Token);
+            await Write(context, "retry: 1000\n\n"u8.ToArray(), caller.Cancel);
+            await Write(context, await First(caller.Cancel), caller.Cancel);
             while (true)
             {
-                await client.Wait(MaxInterval, ending.Token);
-                // The token may expire or lose its right meanwhile.
-                if (!(authorization.AccessOf(context)?.Everywhere >= Right.Read))
-                    return;
-                await Write(context, Next(client), ending.Token);
-                await Task.Delay(MinInterval, ending.Token);
+                await client.Wait(MaxInterval, caller.Cancel);
+                caller.Check(Demand.ReadAll);
+                await Write(context, Next(client), caller.Cancel);
+                await Task.Delay(MinInterval, caller.Cancel);
             }
-        }
-        catch (OperationCanceledException) when (ending.IsCancellationRequested)
-        {
-            // The client disconnected, or the node stops.
         }
         finally
         {

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Raft.Host.Server;
 
 namespace Raft.Host.Http;
 
@@ -12,7 +13,7 @@ internal static class Headers
 
     public static Task Harden(HttpContext context, RequestDelegate next)
     {
-        if (EtcdRequests.IsGrpc(context.Request))
+        if (Callers.IsGrpc(context))
             return next(context);
         var headers = context.Response.Headers;
         headers.CacheControl = "no-store";

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
+using Raft.Host.Server;
 
 namespace Raft.Host.Http;
 
@@ -20,6 +21,8 @@ internal sealed class HostCheck(HttpSettings settings, Func<IEnumerable<string>>
 
     public Task Check(HttpContext context, RequestDelegate next)
     {
+        if (Callers.IsGrpc(context))
+            return next(context);
         var request = context.Request;
         if (_checksNames && !IsNameOfNode(request.Host))
             return Problems.Misdirected(context, $"This node does not have the name {request.Host.Host}: "

@@ -1,19 +1,14 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Https;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Raft.Actors.Client;
 using Raft.Host.Audit;
 using Raft.Host.Live;
 using Raft.Host.Security;
+using Raft.Host.Server;
+using Raft.Host.Store;
+using Raft.Host.Store.Watches;
 using Raft.Host.Users;
 
 namespace Raft.Host.Http;
@@ -42,6 +37,12 @@ public sealed record HttpSettings(
     /// <summary>Limits of sizes, rates and times.</summary>
     public HttpLimits Limits { get; init; } = new();
 
+    /// <summary>The largest command of the cluster, and so the largest request.</summary>
+    internal int MaxCommandBytes { get; init; } = 1552 * 1024;
+
+    /// <summary>The memory for responses that clients have not read yet; null for a part of the heap.</summary>
+    internal MemoryBudget? Responses { get; init; }
+
     /// <summary>When the node reports that it is ready.</summary>
     public Readiness Readiness { get; init; } = new(int.MaxValue);
 }
@@ -49,32 +50,24 @@ public sealed record HttpSettings(
 /// <summary>A node's HTTP API: keys and values, members, its log, its status, its health.</summary>
 public sealed class HttpServer : IAsyncDisposable
 {
-    // How long a sender may pause before the minimum rate counts.
-    private static readonly TimeSpan BodyGrace = TimeSpan.FromSeconds(5);
-
     // When a body is too large the server still reads up to this much of it, for five seconds at most: a client that
     // sends all of it before it reads the answer would otherwise get a reset.
     private const long MaxDiscardedBytes = 16L << 20;
 
-    // The most bytes of a body that the server buffers before a handler reads them.
-    private const int MaxBufferedBytes = 64 * 1024;
-
-    // Clients of etcd open a stream for each watch, and wait without an error for a free one.
-    private const int MaxStreams = 4096;
-
     private readonly WebApplication _app;
+    private readonly IOtherApi? _other;
 
-    private HttpServer(WebApplication app) => _app = app;
+    private HttpServer(WebApplication app, IOtherApi? other) => (_app, _other) = (app, other);
 
     /// <summary>Where it listens.</summary>
-    public Uri Address => AddressOf(_app);
+    public Uri Address => Listener.AddressOf(_app);
 
     /// <summary>
     /// Every method and path that it serves, such as <c>GET /v1/kv/{key}</c>, without the calls of etcd's API.
     /// </summary>
     internal IEnumerable<string> Routes => ((IEndpointRouteBuilder)_app).DataSources
         .SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()
-        .Where(route => !EtcdRequests.Has(route))
+        .Where(route => _other?.Has(route) != true)
         .SelectMany(route => route.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods.Select(
             method => $"{method} {route.RoutePattern.RawText}"));
 
@@ -91,120 +84,83 @@ public sealed class HttpServer : IAsyncDisposable
     /// </summary>
     internal static async Task<HttpServer> Start(
         HttpSettings settings, IKeyValueStore store, INodeOperations operations, NodeMonitor? monitor,
-        UserAdministration? users = null, AuditLog? audit = null, Func<Authorization, IMoreRoutes>? more = null)
+        UserAdministration? users = null, AuditLog? audit = null, Func<StoreService, IOtherApi>? more = null)
     {
-        var authorization = new Authorization(
+        var identities = new Identities(
             settings.Tokens, users?.View ?? new UserView(TimeProvider.System) { IsComplete = true });
-        var gate = new ConnectionGate(settings.MaxConnections, settings.Limits.MaxConnectionsPerAddress);
-        var builder = Prepare(settings, MaxDiscardedBytes, gate);
-        var others = more?.Invoke(authorization);
-        others?.AddTo(builder.Services);
+        var unwatched = monitor is null ? new WatchHub(default, maxWatchers: 0) : null;
+        var service = new StoreService(store, operations, identities, monitor?.Watches ?? unwatched!, audit)
+        {
+            MaxCommandBytes = settings.MaxCommandBytes,
+            Responses = settings.Responses ?? MemoryBudget.ForResponses(),
+        };
+        var builder = Listener.Prepare(
+            new IPEndPoint(settings.Address, settings.Port), settings.Limits, settings.Tls, MaxDiscardedBytes,
+            new ConnectionGate(settings.MaxConnections, settings.Limits.MaxConnectionsPerAddress));
+        var other = more?.Invoke(service);
+        other?.AddTo(builder.Services);
         var app = builder.Build();
-        var limits = new RequestLimits(settings.Limits);
-        app.Lifetime.ApplicationStopped.Register(limits.Dispose);
+        foreach (var part in new IDisposable?[] { unwatched, service }.OfType<IDisposable>())
+            app.Lifetime.ApplicationStopped.Register(part.Dispose);
         var bodies = new BodyReader(settings.Limits.MaxBodyMemory);
         var requests = new RequestReader(settings.RequestTimeout, settings.MaxRequestTimeout, bodies);
         var dashboard = monitor is null
             ? null
             : new DashboardApi(monitor.Feed.Node, () => monitor.Nodes.Pages, monitor.Demo);
-        app.Use(Headers.Harden);
-        app.Use(settings.Readiness.CloseConnections);
-        app.Use(RequestTracing.Trace);
-        app.Use(AnswerFailures);
-        app.Use(ConnectionGate.Check);
-        app.Use(limits.Check);
-        app.Use(new HostCheck(settings, () => monitor?.Nodes.Pages.Values ?? []).Check);
+        Guard(app, settings, monitor, other);
         if (dashboard is not null)
             app.Use(dashboard.AllowOrigin);
         app.Use(RequestReader.Take);
         app.Use(KeyValueApi.TakeKey);
         // The steps above set the final path: /v1/kv/../../health/live is a key.
-        if (audit is not null)
-        {
-            var auditing = new Auditing(audit, authorization);
-            app.Lifetime.ApplicationStopped.Register(auditing.Dispose);
-            app.Use(auditing.Record);
-        }
-        app.Use(authorization.Check);
-        app.Use(bodies.Count);
+        app.Use(new Authorization(service, bodies).Serve);
         app.Use(RequestReader.ServeHead);
-        var keyValues = new KeyValueApi(store, operations, authorization, requests);
+        var keyValues = new KeyValueApi(service, operations, requests);
         app.Use(keyValues.Serve);
         app.UseRouting();
         if (monitor is not null)
-            Open(app, monitor, dashboard!, requests, authorization);
+        {
+            Open(app, monitor, dashboard!, requests);
+            new WatchApi(monitor.Feed.Node, service, requests).Map(app);
+        }
         keyValues.Map(app);
-        new TransactionApi(store as ITransactionStore ?? NoTransactions.Instance, keyValues, authorization, requests)
-            .Map(app);
-        if (monitor is not null)
-            new WatchApi(monitor.Feed.Node, monitor.History, operations, authorization, requests).Map(app);
+        new TransactionApi(service, requests).Map(app);
         if (users is not null)
         {
-            new UsersApi(users, authorization, operations, requests).Map(app);
+            new UsersApi(users, identities, operations, requests).Map(app);
             new QuotasApi(users, operations, requests).Map(app);
         }
-        others?.Map(app);
+        other?.Map(app);
         new MembersApi(operations, requests).Map(app);
         new InspectionApi(operations, requests).Map(app);
-        new StatusApi(operations, settings.Readiness, authorization, monitor?.Network).Map(app);
+        new StatusApi(operations, settings.Readiness, identities, monitor?.Network).Map(app);
         var metrics = new MetricsText("Raft.", MetricsText.Runtime);
         app.Lifetime.ApplicationStopped.Register(metrics.Dispose);
         metrics.Map(app);
         RejectedRequests.Watch(app);
         await app.StartAsync();
-        return new HttpServer(app);
+        return new HttpServer(app, other);
     }
 
-    /// <summary>A server without defaults: it only does what is configured here.</summary>
-    internal static WebApplicationBuilder Prepare(HttpSettings settings, long maxBodyBytes, ConnectionGate gate)
+    /// <summary>The steps that each request passes before anything looks at its client.</summary>
+    private static void Guard(WebApplication app, HttpSettings settings, NodeMonitor? monitor, IOtherApi? other)
     {
-        // A client that closes its connection during a watch reads its end, and no error.
-        AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.FinOnError", true);
-        // The empty builder: no settings from the environment or from files, no log, no lifetime.
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
-        builder.Services.AddRoutingCore();
-        var http2 = new Http2Endpoint(settings.Limits);
-        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
+        var limits = new RequestLimits(settings.Limits);
+        app.Lifetime.ApplicationStopped.Register(limits.Dispose);
+        app.Use((context, next) =>
         {
-            kestrel.AddServerHeader = false;
-            kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.Of;
-            var (limits, asked) = (kestrel.Limits, settings.Limits);
-            limits.MaxRequestBodySize = maxBodyBytes;
-            limits.MaxConcurrentConnections = gate.MostSockets;
-            limits.RequestHeadersTimeout = asked.HeaderTimeout;
-            limits.KeepAliveTimeout = asked.IdleTimeout;
-            limits.MinRequestBodyDataRate = new MinDataRate(asked.MinBodyBytesPerSecond, BodyGrace);
-            // A head that is a little too large gets an answer from this class, and one that is far too large is cut
-            // off by the server.
-            limits.MaxRequestLineSize = asked.MaxHeaderBytes * 2;
-            limits.MaxRequestHeadersTotalSize = asked.MaxHeaderBytes * 2;
-            limits.MaxRequestBufferSize = Math.Max(MaxBufferedBytes, asked.MaxHeaderBytes * 2);
-            limits.Http2.MaxStreamsPerConnection = MaxStreams;
-            limits.Http2.InitialStreamWindowSize = MaxBufferedBytes * 2;
-            limits.Http2.InitialConnectionWindowSize = MaxBufferedBytes * 4;
-            kestrel.Listen(settings.Address, settings.Port, listen =>
-            {
-                listen.Use(gate.Count);
-                if (settings.Tls is { } tls)
-                    listen.UseHttps(new TlsHandshakeCallbackOptions
-                    {
-                        OnConnection = _ => ValueTask.FromResult(tls().Options()),
-                        HandshakeTimeout = asked.HeaderTimeout,
-                    });
-                else
-                    listen.Use(http2.Select);
-            });
-            if (settings.Tls is null)
-                kestrel.Listen(http2, listen => listen.Protocols = HttpProtocols.Http2);
+            if (other?.Has(context.Request) == true)
+                context.Features.Set(other);
+            return next(context);
         });
-        builder.Services.AddSingleton<IConnectionListenerFactory>(http2);
-        return builder;
+        app.Use(Headers.Harden);
+        app.Use(settings.Readiness.CloseConnections);
+        app.Use(RequestTracing.Trace);
+        app.Use(AnswerFailures);
+        app.Use((context, next) => ConnectionGate.Check(context, next, Problems.TooManyConnections));
+        app.Use(limits.Check);
+        app.Use(new HostCheck(settings, () => monitor?.Nodes.Pages.Values ?? []).Check);
     }
-
-    /// <summary>Where a running server listens.</summary>
-    internal static Uri AddressOf(WebApplication app) => new(app.Services.GetRequiredService<IServer>().Features
-        .Get<IServerAddressesFeature>()!.Addresses.First());
 
     /// <summary>Accepts no more requests, and waits this long for open ones.</summary>
     public async Task Stop(TimeSpan grace)
@@ -216,12 +172,10 @@ public sealed class HttpServer : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
-    private static void Open(
-        WebApplication app, NodeMonitor monitor, DashboardApi dashboard, RequestReader requests,
-        Authorization authorization)
+    private static void Open(WebApplication app, NodeMonitor monitor, DashboardApi dashboard, RequestReader requests)
     {
         dashboard.Map(app);
-        new EventsApi(monitor.Feed, monitor.Picture, authorization).Map(app);
+        new EventsApi(monitor.Feed, monitor.Picture).Map(app);
         if (monitor.Network is { } network)
             new DemoApi(network, requests).Map(app);
     }
@@ -245,7 +199,7 @@ public sealed class HttpServer : IAsyncDisposable
             context.Response.Headers.Connection = "close";
             await Problems.BadRequest(context, "The body cannot be read.");
         }
-        catch (OperationCanceledException) when (RequestReader.Disconnected(context).IsCancellationRequested)
+        catch (OperationCanceledException) when (Callers.Disconnected(context).IsCancellationRequested)
         {
             // The client disconnected, so there is no reader for the answer.
         }
@@ -257,13 +211,5 @@ public sealed class HttpServer : IAsyncDisposable
         {
             await Problems.Broken(context, fault);
         }
-    }
-
-    /// <summary>The process handles signals, because it must stop more than this server.</summary>
-    private sealed class NoLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

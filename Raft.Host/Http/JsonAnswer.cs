@@ -5,6 +5,8 @@ using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Machines;
 using Raft.Host.Api;
+using Raft.Host.Server;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
@@ -15,10 +17,6 @@ internal static class JsonAnswer
 
     // The largest buffer that a thread keeps for its next answer.
     private const int MostKept = 64 * 1024;
-
-    // A client may read its answer slowly, or not at all, and the server keeps the answer until then.
-    private static readonly MemoryBudget Large = new(
-        Math.Max(16L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8));
 
     private static readonly JsonEncodedText KeyName = JsonEncodedText.Encode("key");
     private static readonly JsonEncodedText ValueName = JsonEncodedText.Encode("value");
@@ -62,10 +60,6 @@ internal static class JsonAnswer
         return End(context, writer, Json);
     }
 
-    /// <summary>Whether there is memory for an answer of this size.</summary>
-    public static bool HasRoom(HttpContext context, int bytes) =>
-        bytes <= MostKept || Large.For(context, bytes).Resize(bytes);
-
     private static void Place(Utf8JsonWriter json, long index, long term)
     {
         json.WriteNumber(IndexName, index);
@@ -83,8 +77,9 @@ internal static class JsonAnswer
     private static Task End(HttpContext context, Writer writer, string contentType)
     {
         writer.Json.Flush();
-        if (!HasRoom(context, writer.Bytes.WrittenCount))
-            return Problems.TooManyAnswers(context);
+        // Escapes can make JSON much larger than what the service has reserved. Only reads have large bodies here.
+        if (writer.Bytes.WrittenCount > MemoryBudget.SmallBytes)
+            Callers.Of(context).Reserve(writer.Bytes.WrittenCount);
         var response = context.Response;
         response.ContentType = contentType;
         response.ContentLength = writer.Bytes.WrittenCount;

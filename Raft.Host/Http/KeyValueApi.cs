@@ -1,8 +1,4 @@
-using System.Buffers.Binary;
-using System.Diagnostics;
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -10,23 +6,18 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
-using Raft.Host.Security;
+using Raft.Host.Server;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
 /// <summary>The key-value store over HTTP. Any node answers: a follower forwards the request to the leader.</summary>
-internal sealed class KeyValueApi(
-    IKeyValueStore store, INodeOperations operations, Authorization authorization, RequestReader requests)
+internal sealed class KeyValueApi(StoreService service, INodeOperations operations, RequestReader requests)
 {
-    private readonly ITransactionStore _transactions = store as ITransactionStore ?? NoTransactions.Instance;
-
     private const string Prefix = "/v1/kv/";
     private const string KeyRoute = Prefix + "{key}";
     private const string Forward = "forward";
     private const string Bytes = "application/octet-stream";
-
-    // No write has this position, so no write with this condition is applied.
-    private const long NoWrite = long.MaxValue;
 
     private const string BadCondition = "If-Match and If-None-Match must be * or quoted log positions, such as \"17\". "
         + "ifIndex must be a log position, or 0 for a key that must not exist, and it needs no other condition.";
@@ -103,89 +94,39 @@ internal sealed class KeyValueApi(
     private async Task Put(HttpContext context)
     {
         if (await requests.Timeout(context, Forward, "ifIndex", "ttl") is not { } timeout
-            || !await HasValidSession(context) || await TimeToLiveMs(context) is not { } timeToLiveMs)
+            || await TimeToLiveMs(context) is not { } timeToLiveMs)
             return;
-        if (!TryCondition(context, out var ifIndex, out var conditions))
-        {
+        if (WriteOf(context) is not { } write)
             await Problems.BadRequest(context, BadCondition);
-            return;
-        }
-        if (context.Request.Headers.ContentRange.Count > 0)
-        {
+        else if (context.Request.Headers.ContentRange.Count > 0)
             await Problems.BadRequest(context, "A value is written as a whole: send all of it, without Content-Range.");
-            return;
-        }
-        if (await requests.Bodies.Read(context, KeyValueLimits.MaxValueBytes, "value") is not { } value)
-            return;
-        var stop = RequestReader.Disconnected(context);
-        Task<KeyValueReply> Write(long? index, TimeSpan left) => timeToLiveMs == 0
-            ? store.Put(Key(context), value, index, Place(context), left, stop)
-            : new KeyTransactions(_transactions).Put(
-                Key(context), value, index, timeToLiveMs, Place(context), left, stop);
-        switch (conditions is null
-            ? await Write(ifIndex, timeout)
-            : await WriteIf(Key(context), conditions, Write, Place(context), timeout, stop))
-        {
-            case KeyValueReply.Mismatch mismatch when RequestReader.Target(context)["ifIndex"] is not null:
-                await Problems.IndexMismatch(context, mismatch);
-                break;
-            case KeyValueReply.Written written:
-                context.Response.Headers.ETag = Preconditions.Tag(written.Index);
-                await JsonAnswer.Written(context, Key(context), written.Index, written.Term);
-                break;
-            case var reply:
-                await Problems.Of(context, reply);
-                break;
-        }
-    }
-
-    /// <summary>
-    /// Writes if the conditions hold for the last write. The write itself has the condition that this is still the last
-    /// one, so none can come between.
-    /// </summary>
-    private async Task<KeyValueReply> WriteIf(
-        string key, Preconditions conditions, Func<long?, TimeSpan, Task<KeyValueReply>> write, SessionPlace? place,
-        TimeSpan timeout, CancellationToken stop)
-    {
-        for (var clock = Stopwatch.StartNew(); ;)
-        {
-            var now = await store.Get(key, new Freshness(ReadConsistency.Linearizable), timeout - clock.Elapsed, stop);
-            if (now is not (KeyValueReply.Found or KeyValueReply.Missing))
-                return now;
-            var index = (now as KeyValueReply.Found)?.Item.Index ?? 0;
-            var holds = conditions.IsMatch(index) && conditions.IsNoneMatch(index);
-            if (!holds && place is null)
-                return new KeyValueReply.Mismatch(index);
-            // With a session the request may be a retry: the cluster then answers as the first time.
-            var reply = await write(holds ? index : NoWrite, timeout - clock.Elapsed);
-            if (reply is not KeyValueReply.Mismatch || place is not null || clock.Elapsed >= timeout)
-                return reply;
-        }
+        else if (await requests.Bodies.Read(context, KeyValueLimits.MaxValueBytes, "value") is { } value)
+            await Write(context, write with { Value = value, TimeToLiveMs = timeToLiveMs }, timeout);
     }
 
     private async Task Delete(HttpContext context)
     {
-        if (await requests.Timeout(context, Forward, "ifIndex") is not { } timeout || !await HasValidSession(context))
+        if (await requests.Timeout(context, Forward, "ifIndex") is not { } timeout)
             return;
-        if (!TryCondition(context, out var ifIndex, out var conditions))
+        await (WriteOf(context) is { } write
+            ? Write(context, write, timeout)
+            : Problems.BadRequest(context, BadCondition));
+    }
+
+    private async Task Write(HttpContext context, KeyWrite write, TimeSpan timeout)
+    {
+        switch (await service.Write(Callers.Of(context), write, timeout))
         {
-            await Problems.BadRequest(context, BadCondition);
-            return;
-        }
-        var stop = context.RequestAborted;
-        Task<KeyValueReply> Write(long? index, TimeSpan left) => index is null
-            ? store.Delete(Key(context), Place(context), left, stop)
-            : new KeyTransactions(_transactions).Delete(Key(context), index.Value, Place(context), left, stop);
-        switch (conditions is null
-            ? await Write(ifIndex, timeout)
-            : await WriteIf(Key(context), conditions, Write, Place(context), timeout, stop))
-        {
-            case KeyValueReply.Mismatch mismatch when RequestReader.Target(context)["ifIndex"] is not null:
-                await Problems.IndexMismatch(context, mismatch);
+            case KeyValueReply.Written written:
+                context.Response.Headers.ETag = Preconditions.Tag(written.Index);
+                await JsonAnswer.Written(context, write.Key, written.Index, written.Term);
                 break;
             case KeyValueReply.Deleted deleted:
-                var body = new DeletedBody(Key(context), deleted.Index, deleted.Term, deleted.Existed);
+                var body = new DeletedBody(write.Key, deleted.Index, deleted.Term, deleted.Existed);
                 await JsonAnswer.Send(context, body, ApiJson.Bodies.DeletedBody);
+                break;
+            case KeyValueReply.Mismatch mismatch when RequestReader.Target(context)["ifIndex"] is not null:
+                await Problems.IndexMismatch(context, mismatch);
                 break;
             case var reply:
                 await Problems.Of(context, reply);
@@ -198,23 +139,11 @@ internal sealed class KeyValueApi(
         if (await requests.Timeout(
             context, Forward, "consistency", "maxStaleness", "raw", "revision") is not { } timeout
             || await RequestReader.Freshness(context) is not { } freshness
-            || await PastOf(context) is not (true, var past))
+            || await RevisionOf(context) is not (true, var revision))
             return;
-        var stop = RequestReader.Disconnected(context);
-        switch (past is null
-            ? await store.Get(Key(context), freshness, timeout, stop)
-            : await past.Get(Key(context), freshness, timeout, stop))
-        {
-            case KeyValueReply.Found found:
-                await Found(context, found.Item);
-                break;
-            case KeyValueReply.Missing:
-                await Problems.NoSuchKey(context, Key(context));
-                break;
-            case var reply:
-                await Problems.Of(context, reply);
-                break;
-        }
+        await (await service.Get(Callers.Of(context), Key(context), revision, freshness, timeout) is { } item
+            ? Found(context, item)
+            : Problems.NoSuchKey(context, Key(context)));
     }
 
     private static Task Found(HttpContext context, KeyValueItem item)
@@ -239,49 +168,33 @@ internal sealed class KeyValueApi(
         if (await requests.Timeout(
             context, Forward, "consistency", "maxStaleness", "prefix", "after", "limit", "revision") is not { } timeout
             || await RequestReader.Freshness(context) is not { } freshness
-            || await PastOf(context) is not (true, var past))
+            || await RevisionOf(context) is not (true, var revision))
             return;
         const int most = KeyValueLimits.MaxPageItems;
         if (await RequestReader.Number(context, "limit", most, 1, most) is not { } limit)
             return;
         var target = RequestReader.Target(context);
         var page = new KeyValueQuery.List(target["prefix"] ?? "", (int)limit, target["after"] ?? "");
-        var access = authorization.AccessOf(context) ?? Access.None;
-        var stop = context.RequestAborted;
-        switch (await ReadableKeys.List(
-            part => past?.List(part, freshness, timeout, stop) ?? store.List(part, freshness, timeout, stop),
-            access, page))
+        var found = await service.List(Callers.Of(context), page, revision, freshness, timeout);
+        var body = new ListBody([.. found.Items.Select(ListItemBody.Of)], found.More ? true : null, found.Revision)
         {
-            case KeyValueReply.Listed listed:
-                var body = new ListBody(
-                    [.. listed.Items.Select(ListItemBody.Of)], listed.More ? true : null, past?.Revision);
-                await JsonAnswer.Send(context, body, ApiJson.Bodies.ListBody);
-                break;
-            case var reply:
-                await Problems.Of(context, reply);
-                break;
-        }
+            Omitted = found.Omitted > 0 ? found.Omitted : null,
+        };
+        await JsonAnswer.Send(context, body, ApiJson.Bodies.ListBody);
     }
 
     private async Task OpenSession(HttpContext context)
     {
         if (await requests.Timeout(context) is not { } timeout)
             return;
-        switch (await store.OpenSession(timeout, context.RequestAborted))
-        {
-            case KeyValueReply.Opened opened:
-                await JsonAnswer.Send(context, new SessionBody(opened.Session), ApiJson.Bodies.SessionBody);
-                break;
-            case var reply:
-                await Problems.Of(context, reply);
-                break;
-        }
+        var session = await service.OpenSession(Callers.Of(context), timeout);
+        await JsonAnswer.Send(context, new SessionBody(session), ApiJson.Bodies.SessionBody);
     }
 
     /// <summary>The time to live of a write, or 0. If it is not valid, the client has an answer.</summary>
-    private static async Task<long?> TimeToLiveMs(HttpContext context)
+    private static async ValueTask<long?> TimeToLiveMs(HttpContext context)
     {
-        var reader = new TransactionReader(Access.None);
+        var reader = new TransactionReader();
         var timeMs = reader.TimeToLiveMs(RequestReader.Target(context)["ttl"]);
         if (reader.Problem is not { } problem)
             return timeMs;
@@ -289,70 +202,32 @@ internal sealed class KeyValueApi(
         return null;
     }
 
-    /// <summary>
-    /// The reads of an old revision, or null for present ones. If the revision is not valid, the client has an answer.
-    /// </summary>
-    private async ValueTask<(bool IsValid, PastReads? Past)> PastOf(HttpContext context)
+    /// <summary>The revision to read, or null without one. If it is not valid, the client has an answer.</summary>
+    private static async ValueTask<(bool IsValid, long? Revision)> RevisionOf(HttpContext context)
     {
         if (RequestReader.Target(context)["revision"] is null)
             return (true, null);
-        return await RequestReader.Number(context, "revision", 0, 0, long.MaxValue) is { } revision
-            ? (true, new PastReads(_transactions, revision))
-            : (false, null);
+        var revision = await RequestReader.Number(context, "revision", 0, 0, long.MaxValue);
+        return (revision is not null, revision);
     }
 
-    /// <summary>Whether the session headers are valid; if not, the client has got an answer.</summary>
-    internal async Task<bool> HasValidSession(HttpContext context)
-    {
-        if (RequestReader.TryPlace(context.Request.Headers, out var place)
-            && (place is not { } sent || sent.Sequence >> RequestReader.SequenceBits == 0 || UserOf(context) is null))
-            return true;
-        await Problems.BadRequest(
-            context,
-            $"{RequestReader.SessionHeader} and {RequestReader.SequenceHeader} must be used "
-                + "together, and both must be positive numbers, the second of a user below 2^32.");
-        return false;
-    }
-
-    // The ids of sessions are easy to guess. So each user has its own numbers in a session: otherwise a user could use
-    // another one's next number, and the other's write would get that answer without being applied.
-    internal SessionPlace? Place(HttpContext context)
-    {
-        RequestReader.TryPlace(context.Request.Headers, out var place);
-        return place is { } sent && UserOf(context) is { } user
-            ? sent with { Sequence = (OwnerNumber(user) << RequestReader.SequenceBits) + sent.Sequence }
-            : place;
-    }
-
-    private string? UserOf(HttpContext context) =>
-        authorization.AccessOf(context) is { IsUser: true, Who: var user } ? user : null;
-
-    /// <summary>
-    /// A number from 1 to 8,388,607, the same on all nodes. So the numbers of all users are below those that a node
-    /// gives to writes without a session: see <see cref="ClientGateway.SequenceBase"/>.
-    /// </summary>
-    private static long OwnerNumber(string user) =>
-        1 + (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(user))) % 8_388_607);
-
+    /// <summary>A write without a value; null if its condition is not valid.</summary>
     // A condition is a header, or a parameter without quotes. If only one position is possible, the write has it, and
     // needs no read before it.
-    private static bool TryCondition(HttpContext context, out long? ifIndex, out Preconditions? conditions)
+    private static KeyWrite? WriteOf(HttpContext context)
     {
-        (ifIndex, conditions) = (null, null);
+        var write = new KeyWrite(Key(context), null) { Place = RequestReader.Place(context) };
         var hasHeader = Preconditions.Has(context.Request.Headers);
         if (RequestReader.Target(context)["ifIndex"] is { } text)
+            return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var position) && !hasHeader
+                ? write with { IfIndex = position }
+                : null;
+        return !hasHeader ? write : Preconditions.Read(context.Request.Headers) switch
         {
-            var isNumber = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var position);
-            ifIndex = position;
-            return isNumber && !hasHeader;
-        }
-        if (!hasHeader)
-            return true;
-        if (Preconditions.Read(context.Request.Headers) is not { } read)
-            return false;
-        ifIndex = read.OnlyIndex;
-        conditions = ifIndex is null ? read : null;
-        return true;
+            null => null,
+            { OnlyIndex: { } only } => write with { IfIndex = only },
+            var any => write with { MayFollow = index => any.IsMatch(index) && any.IsNoneMatch(index) },
+        };
     }
 
     private static bool WantsBytes(HttpContext context) =>
@@ -360,8 +235,6 @@ internal sealed class KeyValueApi(
 
     private static Task Raw(HttpContext context, KeyValueItem item)
     {
-        if (!JsonAnswer.HasRoom(context, item.Value.Length))
-            return Problems.TooManyAnswers(context);
         context.Response.ContentType = Bytes;
         context.Response.ContentLength = item.Value.Length;
         return context.Response.Body.WriteAsync(item.Value, context.RequestAborted).AsTask();

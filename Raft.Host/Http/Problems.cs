@@ -3,6 +3,8 @@ using Microsoft.AspNetCore.Http;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
+using Raft.Host.Server;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
@@ -61,10 +63,24 @@ internal static class Problems
             KeyValueReply.NotCommitted not => Unavailable("Not committed", Sentence(not.Reason), "notCommitted"),
             KeyValueReply.Busy busy => Unavailable("Busy", Sentence(busy.Reason), "notCommitted"),
             KeyValueReply.Unavailable none => Unavailable("Unavailable", Sentence(none.Reason), "notCommitted"),
-            _ => throw new InvalidOperationException($"The store gave an unexpected answer: {reply.GetType().Name}."),
+            // The cluster answers a number of a session as it did the first time.
+            _ => new ProblemBody(
+                "Refused", StatusCodes.Status409Conflict,
+                "The session has used this sequence number for another kind of request.", "notApplied"),
         };
         return Write(context, problem);
     }
+
+    /// <summary>The response to a request that the service refused.</summary>
+    public static Task Of(HttpContext context, RefusalException refusal) => refusal.Kind switch
+    {
+        Refusal.ByStore => Of(context, refusal.Reply!),
+        Refusal.NoToken or Refusal.InvalidToken => Unauthorized(context, refusal.Message),
+        Refusal.Forbidden => Forbidden(context, refusal.Message),
+        Refusal.NoMemory => Of(context, new KeyValueReply.Busy(refusal.Message)),
+        Refusal.Starting => NoAnswer(context, refusal.Message),
+        _ => NotReady(context, refusal.Message),
+    };
 
     /// <summary>The key's last write is not at the <c>ifIndex</c> of a write.</summary>
     public static Task IndexMismatch(HttpContext context, KeyValueReply.Mismatch mismatch) =>
@@ -91,7 +107,7 @@ internal static class Problems
         Write(context, Unavailable("Unavailable", Sentence(reason), "notCommitted"));
 
     /// <summary>No token, or an invalid one.</summary>
-    public static Task Unauthorized(HttpContext context, string detail)
+    private static Task Unauthorized(HttpContext context, string detail)
     {
         context.Response.Headers.WWWAuthenticate = "Bearer realm=\"raft\"";
         return Write(context, new ProblemBody("Unauthorized", StatusCodes.Status401Unauthorized, detail));
@@ -124,12 +140,6 @@ internal static class Problems
     public static Task TooManyBodies(HttpContext context) => Write(context, Unavailable(
         "Busy",
         "The node has no memory left for more bodies, or for more from this address. Try again.",
-        "notCommitted"));
-
-    /// <summary>Answers that their clients have not read yet use the memory for answers.</summary>
-    public static Task TooManyAnswers(HttpContext context) => Write(context, Unavailable(
-        "Busy",
-        "The node has no memory left for more answers, or for more to this address. Try again.",
         "notCommitted"));
 
     /// <summary>The heap of the process is full: the request may have had an effect.</summary>
@@ -179,6 +189,7 @@ internal static class Problems
     // does.
     private static Task ConnectLater(HttpContext context, ProblemBody problem)
     {
+        Callers.NoteOf(context)?.Outcome ??= AuditOutcome.Failed;
         context.Response.ContentType = EventStream;
         return context.Response.WriteAsync(
             $"retry: 1000\nevent: problem\ndata: {JsonSerializer.Serialize(problem, ApiJson.Bodies.ProblemBody)}\n\n",
@@ -202,14 +213,19 @@ internal static class Problems
 
     private static async Task Write(HttpContext context, ProblemBody problem)
     {
+        if (problem.Outcome is { } outcome)
+            Callers.NoteOf(context)?.Outcome = outcome;
+        if (Callers.IsGrpc(context))
+        {
+            Callers.OtherApiOf(context)!.Refuse(context, problem.Status, problem.Detail);
+            return;
+        }
         if (IsTemporary(problem) && Accepted.Prefers(context, EventStream))
         {
             await ConnectLater(context, problem);
             return;
         }
         context.Response.StatusCode = problem.Status;
-        if (problem.Outcome is { } outcome)
-            Auditing.NoteOutcome(context, outcome);
         if (IsTemporary(problem))
             context.Response.Headers.RetryAfter = "1";
         await JsonAnswer.Send(context, problem, ApiJson.Bodies.ProblemBody, ContentType);

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
+using Raft.Host.Server;
 using Raft.Host.Users;
 
 namespace Raft.Host.Http;
@@ -56,7 +57,7 @@ internal sealed class QuotasApi(UserAdministration users, INodeOperations node, 
 
     private async Task Change(HttpContext context, UserCommand command, TimeSpan timeout)
     {
-        Auditing.NoteChange(context, command.Text());
+        Callers.NoteOf(context)?.Change = command.Text();
         var (outcome, answer) = await users.Execute(command, timeout, context.RequestAborted);
         await (outcome switch
         {

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
@@ -18,9 +18,6 @@ internal sealed class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout
 {
     public const string SessionHeader = "X-Raft-Session";
     public const string SequenceHeader = "X-Raft-Sequence";
-
-    /// <summary>The number of bits of a user's sequence number. The bits above them are for the user itself.</summary>
-    public const int SequenceBits = 32;
 
     // Some programs write it before UTF-8 (RFC 8259 §8.1 allows readers to ignore it).
     private static readonly byte[] ByteOrderMark = [0xEF, 0xBB, 0xBF];
@@ -64,16 +61,6 @@ internal sealed class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout
             context.Request.Method = HttpMethods.Head;      // for the audit log and for traces
         }
     }
-
-    /// <summary>
-    /// Is cancelled when the client disconnects. A connection of HTTP/1 has one request at a time, so its own token is
-    /// enough. <c>RequestAborted</c> would create a token for each request.
-    /// </summary>
-    public static CancellationToken Disconnected(HttpContext context) =>
-        HttpProtocol.IsHttp11(context.Request.Protocol)
-        && context.Features.Get<IConnectionLifetimeFeature>() is { } connection
-            ? connection.ConnectionClosed
-            : context.RequestAborted;
 
     /// <summary>The request's timeout. Refuses all parameters except it and the other ones.</summary>
     public ValueTask<TimeSpan?> Timeout(HttpContext context, params ReadOnlySpan<string> otherParameters)
@@ -128,18 +115,18 @@ internal sealed class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout
         return null;
     }
 
-    /// <summary>Reads the two session headers. Returns false if one is missing or not a positive number.</summary>
-    public static bool TryPlace(IHeaderDictionary headers, out SessionPlace? place)
+    /// <summary>The number of a write in its session, from two headers; null without them.</summary>
+    /// <exception cref="RefusalException">One is missing, or is not a positive number.</exception>
+    public static SessionPlace? Place(HttpContext context)
     {
-        place = null;
-        string? session = headers[SessionHeader], sequence = headers[SequenceHeader];
+        string? session = context.Request.Headers[SessionHeader], sequence = context.Request.Headers[SequenceHeader];
         if (session is null && sequence is null)
-            return true;
-        if (!TryPositive(session, out var id) || !TryPositive(sequence, out var number)
-            || number >= ClientGateway.SequenceBase)
-            return false;
-        place = new SessionPlace(id, number);
-        return true;
+            return null;
+        return TryPositive(session, out var id) && TryPositive(sequence, out var number)
+            && number < ClientGateway.SequenceBase
+                ? new SessionPlace(id, number)
+                : throw RefusalException.Of(new KeyValueReply.Refused(
+                    $"{SessionHeader} and {SequenceHeader} must be used together, and both must be positive numbers."));
     }
 
     /// <summary>Reads a body that is JSON of one type.</summary>

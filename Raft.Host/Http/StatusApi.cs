@@ -5,16 +5,17 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Raft.Host.Api;
 using Raft.Host.Live;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
 /// <summary>The status of a node, and whether it is ready.</summary>
 /// <param name="node">Returns the status.</param>
 /// <param name="readiness">Decides whether the node is ready.</param>
-/// <param name="authorization">Knows whether the node has all users.</param>
+/// <param name="identities">Knows whether the node has all users.</param>
 /// <param name="demo">The demo's network, or null.</param>
 internal sealed class StatusApi(
-    INodeOperations node, Readiness readiness, Authorization authorization, DemoNetwork? demo)
+    INodeOperations node, Readiness readiness, Identities identities, DemoNetwork? demo)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -45,7 +46,7 @@ internal sealed class StatusApi(
     private async Task Ready(HttpContext context)
     {
         var now = await node.Status(context.RequestAborted);
-        if ((readiness.Problem(now) ?? authorization.Problem) is { } problem)
+        if ((readiness.Problem(now) ?? identities.Problem) is { } problem)
             await Problems.NotReady(context, problem);
         else
             await Write(context, new HealthBody("ready", now?.Alarm()), ApiJson.Bodies.HealthBody);

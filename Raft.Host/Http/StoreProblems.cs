@@ -23,13 +23,11 @@ internal static class StoreProblems
             "Lease exists", StatusCodes.Status409Conflict, "There is already a lease with this id."),
         StoreProblem.NoSuchKey => new ProblemBody(
             "No such key", StatusCodes.Status404NotFound, "The value or the lease of a missing key cannot be kept."),
-        StoreProblem.TooManyOperations => new ProblemBody(
-            "Bad request", StatusCodes.Status400BadRequest,
-            $"A transaction has at most {Transaction.MaxOperations} conditions and operations, and deletes at most 128 "
-            + "MiB by prefix or range."),
-        StoreProblem.DuplicateKey => new ProblemBody(
-            "Bad request", StatusCodes.Status400BadRequest, "A transaction writes a key only once."),
-        _ => new ProblemBody(
-            "Bad request", StatusCodes.Status400BadRequest, "A key is empty, or a time to live is not possible."),
+        StoreProblem.TooManyLeases => new ProblemBody(
+            "Store full", StatusCodes.Status507InsufficientStorage, rejected.Reason, "notCommitted"),
+        StoreProblem.TooManyKeys or StoreProblem.TooManyBytes or StoreProblem.ResultTooLarge
+            or StoreProblem.LeaseTooLarge =>
+            new ProblemBody("Over a limit", StatusCodes.Status400BadRequest, rejected.Reason),
+        _ => new ProblemBody("Bad request", StatusCodes.Status400BadRequest, rejected.Reason),
     };
 }

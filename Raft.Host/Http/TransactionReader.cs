@@ -3,26 +3,24 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 using Raft.Host.Api;
-using Raft.Host.Security;
 
 namespace Raft.Host.Http;
 
-/// <summary>Converts the body of a transaction, and finds out whether its client may do all that.</summary>
-internal sealed class TransactionReader(Access access)
+/// <summary>Converts the body of a transaction.</summary>
+internal sealed class TransactionReader
 {
     /// <summary>What is wrong with the body, as a sentence; null if it is valid.</summary>
     public string? Problem { get; private set; }
-
-    /// <summary>What the client has no right to do, as a sentence; null if it may do all.</summary>
-    public string? Denied { get; private set; }
 
     /// <summary>Reads a transaction. Its value is only useful without a <see cref="Problem"/>.</summary>
     public Transaction Read(TransactionBody body) => new(
         [.. (body.If ?? []).Select(Read)], [.. (body.Then ?? []).Select(Read)], [.. (body.Else ?? []).Select(Read)]);
 
-    private Condition Read(ConditionBody body)
+    // JSON can have null in the place of an object. That is wrong in the same way as an object without fields.
+    private Condition Read(ConditionBody? body)
     {
-        Check(body.Key, Right.Read);
+        body ??= new ConditionBody("");
+        Check(body.Key);
         ConditionOrder? order = body.Is switch
         {
             null or "=" => ConditionOrder.Equal,
@@ -47,8 +45,9 @@ internal sealed class TransactionReader(Access access)
         };
     }
 
-    private Operation Read(OperationBody body)
+    private Operation Read(OperationBody? body)
     {
+        body ??= new OperationBody();
         if (Count(body.Put, body.Get, body.List, body.Delete, body.DeletePrefix, body.Txn) != 1
             || (body.Put is null && Count(body.Value, body.ValueBase64, body.Ttl) > 0)
             || (body.Put is not null && Count(body.Value, body.ValueBase64) != 1)
@@ -58,25 +57,23 @@ internal sealed class TransactionReader(Access access)
         switch (body)
         {
             case { Put: { } key }:
-                Check(key, Right.Write);
+                Check(key);
                 return new Operation.Put(Encoding.UTF8.GetBytes(key), Value(body.Value, body.ValueBase64))
                 {
                     TimeToLiveMs = TimeToLiveMs(body.Ttl),
                 };
             case { Get: { } key }:
-                Check(key, Right.Read);
+                Check(key);
                 return new Operation.Read(new RangeRead(KeyRange.Of(key)));
             case { List: { } prefix }:
-                Allow(prefix, Right.Read);
                 return new Operation.Read(new RangeRead(KeyRange.Prefix(prefix))
                 {
                     Limit = Math.Clamp(body.Limit ?? KeyValueLimits.MaxPageItems, 1, KeyValueLimits.MaxPageItems),
                 });
             case { Delete: { } key }:
-                Check(key, Right.Write);
+                Check(key);
                 return new Operation.Delete(KeyRange.Of(key));
             case { DeletePrefix: { } prefix }:
-                Allow(prefix, Right.Write);
                 return new Operation.Delete(KeyRange.Prefix(prefix));
             default:
                 return new Operation.Nested(Read(body.Txn ?? new TransactionBody()));
@@ -94,17 +91,7 @@ internal sealed class TransactionReader(Access access)
         return 0;
     }
 
-    private void Check(string? key, Right right)
-    {
-        Problem ??= KeyValueLimits.KeyProblem(key ?? "");
-        Allow(key ?? "", right);
-    }
-
-    private void Allow(string key, Right right)
-    {
-        if (!access.May(right, key))
-            Denied ??= $"{access.Who} may not {AccessTokens.NameOf(right)} the key '{key}'.";
-    }
+    private void Check(string? key) => Problem ??= KeyValueLimits.KeyProblem(key ?? "");
 
     private byte[] Value(string? text, string? base64)
     {

@@ -5,17 +5,19 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Machines;
 using Raft.Host.Api;
 using Raft.Host.Security;
+using Raft.Host.Server;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Host.Http;
 
 /// <summary>The users of the store. Any node accepts a change, and answers when it has applied it.</summary>
 /// <param name="users">The users.</param>
-/// <param name="authorization">Knows whether clients need tokens.</param>
+/// <param name="identities">Knows whether clients need tokens.</param>
 /// <param name="node">Waits until this node has applied a change.</param>
 /// <param name="requests">Reads the requests.</param>
 internal sealed class UsersApi(
-    UserAdministration users, Authorization authorization, INodeOperations node, RequestReader requests)
+    UserAdministration users, Identities identities, INodeOperations node, RequestReader requests)
 {
     private const long MostSeconds = 100L * 366 * 24 * 3600;
 
@@ -47,7 +49,7 @@ internal sealed class UsersApi(
     {
         if (await requests.Timeout(context) is not { } timeout || await NewUser(context) is not { } wanted)
             return;
-        if (authorization.IsOpen)
+        if (identities.IsOpen)
             await Problems.Conflict(
                 context, "This node does not use tokens. Set raft.host.http.tokens on all nodes first.");
         else if (!User.IsName(wanted.Name))
@@ -121,7 +123,7 @@ internal sealed class UsersApi(
     /// <summary>Executes a command. If that is not possible, it answers with the reason and returns null.</summary>
     private async Task<UserOutcome?> Execute(HttpContext context, UserCommand command, TimeSpan timeout)
     {
-        Auditing.NoteChange(context, command.Text());
+        Callers.NoteOf(context)?.Change = command.Text();
         var (outcome, answer) = await users.Execute(command, timeout, context.RequestAborted);
         if (outcome is null)
         {

@@ -5,6 +5,8 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Security;
+using Raft.Host.Store;
+using Raft.Host.Store.Watches;
 using Raft.Host.Users;
 
 namespace Raft.Host.Http;
@@ -23,23 +25,35 @@ internal static class WarmUp
         using var machine = new KeyValueMachine();
         var scratch = system.ActorOf(Props.Create(() => new ScratchStore(machine)));
         var client = RaftClient.Through(system, [scratch]);
-        var api = new KeyValueApi(
+        using var watches = new WatchHub(default, maxWatchers: 0);
+        using var service = new StoreService(
             new KeyValueStore(client), operations,
-            new Authorization(AccessTokens.None, new UserView(TimeProvider.System)),
-            new RequestReader(MaxWait, MaxWait, new BodyReader(KeyValueLimits.MaxValueBytes)));
+            new Identities(AccessTokens.None, new UserView(TimeProvider.System)), watches)
+        {
+            MaxCommandBytes = KeyValueLimits.MaxValueBytes,
+            Responses = MemoryBudget.ForResponses(),
+        };
+        var bodies = new BodyReader(KeyValueLimits.MaxValueBytes);
+        var (authorization, api) = (
+            new Authorization(service, bodies),
+            new KeyValueApi(service, operations, new RequestReader(MaxWait, MaxWait, bodies)));
+        RequestDelegate serve = context => authorization.Serve(
+            context, _ => api.Serve(context, _ => Problems.NotFound(context, "This is no request for a key.")));
         int[] answers =
-            [await Serve(api, HttpMethods.Get), await Serve(api, HttpMethods.Put), await Serve(api, HttpMethods.Get)];
+        [
+            await Serve(serve, HttpMethods.Get), await Serve(serve, HttpMethods.Put),
+            await Serve(serve, HttpMethods.Get),
+        ];
         system.Stop(client.Gateway);
         system.Stop(scratch);
         return answers;
     }
 
-    private static async Task<int> Serve(KeyValueApi api, string method)
+    private static async Task<int> Serve(RequestDelegate serve, string method)
     {
         var context = new DefaultHttpContext { Request = { Method = method, Body = new MemoryStream([1]) } };
         context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = "/v1/kv/key";
-        await RequestReader.Take(context, _ => KeyValueApi.TakeKey(
-            context, _ => api.Serve(context, _ => Problems.NotFound(context, "This is no request for a key."))));
+        await RequestReader.Take(context, _ => KeyValueApi.TakeKey(context, serve));
         return context.Response.StatusCode;
     }
 

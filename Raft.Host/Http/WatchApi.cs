@@ -1,12 +1,16 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
+using System.Text.Unicode;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Raft.Actors.Machines;
+using Raft.Actors.Store;
 using Raft.Host.Api;
-using Raft.Host.Live;
-using Raft.Host.Security;
+using Raft.Host.Server;
+using Raft.Host.Store;
+using Raft.Host.Store.Watches;
 
 namespace Raft.Host.Http;
 
@@ -15,12 +19,9 @@ namespace Raft.Host.Http;
 /// <see cref="WatchBody"/>. The id of an event is the position up to which its client has received all changes.
 /// </summary>
 /// <param name="node">This node's name.</param>
-/// <param name="history">The latest changes.</param>
-/// <param name="operations">Returns the node's status.</param>
-/// <param name="authorization">Returns which keys a client may read.</param>
+/// <param name="service">The store.</param>
 /// <param name="requests">Reads the request.</param>
-internal sealed class WatchApi(
-    string node, ChangeHistory history, INodeOperations operations, Authorization authorization, RequestReader requests)
+internal sealed class WatchApi(string node, StoreService service, RequestReader requests)
 {
     // A client that receives no event for a few of these intervals uses another node.
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
@@ -29,45 +30,25 @@ internal sealed class WatchApi(
 
     private async Task Watch(HttpContext context)
     {
-        if (await requests.Timeout(context, "key", "prefix", "from", "previous") is not { } timeout
-            || await Wanted(context) is not { } isWanted
-            || await After(context, timeout) is not { } after)
+        var target = RequestReader.Target(context);
+        if (await requests.Timeout(context, "key", "prefix", "from", "previous") is not { } timeout)
             return;
-        if (!history.Enter())
+        if (target["key"] is not null && target["prefix"] is not null)
         {
-            await Problems.NotReady(context, "Too many clients watch this node.");
+            await Problems.BadRequest(context, "Watch a key or a prefix, not both.");
             return;
         }
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, history.Closed);
-        try
+        if (await After(context, timeout) is not { } after)
+            return;
+        var keys = target["key"] is { } key ? KeyRange.Of(key) : KeyRange.Prefix(target["prefix"] ?? "");
+        var filter = new WatchFilter(keys) { WithPrevious = target["previous"] is not null };
+        var (session, watch) = await service.WatchReadable(Callers.Of(context), filter, after);
+        using (session)
         {
             context.Response.ContentType = "text/event-stream";
-            if (RequestReader.Target(context).IsHead)
-                return;
-            await Write(context, new WatchBody("start", after, Node: node), after, ending.Token);
-            await SendChanges(context, after, isWanted, ending.Token);
+            if (!target.IsHead)
+                await new EventStream(context, service, session, watch, after).Run(node);
         }
-        catch (OperationCanceledException) when (ending.IsCancellationRequested)
-        {
-            // The client disconnected, or the node stops.
-        }
-        finally
-        {
-            history.Leave();
-        }
-    }
-
-    private static async Task<Func<string, bool>?> Wanted(HttpContext context)
-    {
-        var target = RequestReader.Target(context);
-        if (target["key"] is not { } key)
-            return target["prefix"] is { } prefix
-                ? name => name.StartsWith(prefix, StringComparison.Ordinal)
-                : _ => true;
-        if (target["prefix"] is null)
-            return name => name == key;
-        await Problems.BadRequest(context, "Watch a key or a prefix, not both.");
-        return null;
     }
 
     /// <summary>
@@ -80,89 +61,117 @@ internal sealed class WatchApi(
             return last;
         if (RequestReader.Target(context)["from"] is not null)
             return await RequestReader.Number(context, "from", 1, 1, long.MaxValue) - 1;
-        if (await operations.CatchUp(timeout, context.RequestAborted) is not { } behind)
-            return history.Index;
+        if (await service.CatchUp(timeout, context.RequestAborted) is not { } behind)
+            return service.Revision;
         await Problems.NoAnswer(context, behind);
         return null;
     }
 
-    private async Task SendChanges(
-        HttpContext context, long after, Func<string, bool> isWanted, CancellationToken cancel)
+    /// <summary>The events of one watch.</summary>
+    private sealed class EventStream(
+        HttpContext context, StoreService service, WatchSession session, Watcher watch, long after)
     {
-        var sinceProgress = Stopwatch.StartNew();
-        var mayBeOfOtherLog = after > history.Index;
-        for (; ; await history.Wait(after, ProgressInterval, cancel))
+        private readonly Caller _caller = session.Caller;
+        private Watcher _watch = watch;
+
+        // The client has all changes up to this position.
+        private long _after = after;
+
+        public async Task Run(string node)
         {
-            // Rights may change during a watch, and a token may expire.
-            if (authorization.AccessOf(context) is not { } access || !access.MaySomewhere(Right.Read))
-                return;
-            if (mayBeOfOtherLog && await LastIndex(cancel) is { } last)
+            await Write(new WatchBody("start", _after, Node: node), _after);
+            var mayBeOfOtherLog = _after > service.Revision;
+            for (var sinceProgress = Stopwatch.StartNew(); ;)
             {
-                mayBeOfOtherLog = false;
-                if (after > last)
+                if (mayBeOfOtherLog && await LastIndex() is { } last)
                 {
-                    var all = history.ReadAll(key => isWanted(key) && access.May(Right.Read, key));
-                    await Write(context, after, all, cancel);
-                    after = all.UpTo;
+                    mayBeOfOtherLog = false;
+                    if (_after > last)
+                        await SendAll();
                 }
+
+                if (session.TryNext() is { } news)
+                    await (news.Compacted > 0 ? SendAll() : Send(news));
+                else if (ProgressInterval - sinceProgress.Elapsed is { Ticks: > 0 } left)
+                    await session.Wait(left + TimeSpan.FromMilliseconds(1));
+                if (sinceProgress.Elapsed < ProgressInterval)
+                    continue;
+                await SendProgress();
+                sinceProgress.Restart();
             }
-            // Read the status before the changes, so that the changes include everything up to its applied index.
-            var status = sinceProgress.Elapsed >= ProgressInterval ? await operations.Status(cancel) : null;
-            var isMore = true;
-            for (var sending = Stopwatch.StartNew(); isMore && sending.Elapsed < ProgressInterval;)
-            {
-                var page = history.Read(after, key => isWanted(key) && access.May(Right.Read, key));
-                await Write(context, after, page, cancel);
-                (isMore, after) = (page.UpTo > after, page.UpTo);
-            }
-            if (status is null)
-                continue;
-            after = isMore ? after : Math.Max(after, status.AppliedIndex);
-            await Write(context, new WatchBody("progress", after, Leader: status.Leader?.Value), after, cancel);
-            sinceProgress.Restart();
         }
-    }
 
-    /// <summary>
-    /// The last position of the cluster, or null while it cannot be determined. A client that is after it watched the
-    /// cluster before it began anew, or before a backup was restored. A client that is only after the last position of
-    /// this node waits for it.
-    /// </summary>
-    private async Task<long?> LastIndex(CancellationToken cancel) =>
-        await operations.CatchUp(ProgressInterval, cancel) is null && await operations.Status(cancel) is { } status
-            ? Math.Max(status.AppliedIndex, history.Index)
-            : null;
+        /// <summary>
+        /// The last position of the cluster, or null while it cannot be determined. A client that is after it watched
+        /// the cluster before it began anew, or before a backup was restored. A client that is only after the last
+        /// position of this node waits for it.
+        /// </summary>
+        private async Task<long?> LastIndex() => await service.CatchUp(ProgressInterval, _caller.Cancel) is null
+            && await service.Status(_caller.Cancel) is { } status
+                ? Math.Max(status.AppliedIndex, service.Revision)
+                : null;
 
-    private static async Task Write(HttpContext context, long after, HistoryPage page, CancellationToken cancel)
-    {
-        var withPrevious = RequestReader.Target(context)["previous"] is not null;
-        foreach (var change in page.Changes)
-            await Write(context, WatchBody.Of(change, withPrevious), change.Index, cancel);
-        if (page.Items is not { } items)
-            return;
-        // Only the end of the list has an id: a reader whose connection breaks in the middle of the list must get all
-        // of it again.
-        await Write(context, new WatchBody("lost", page.UpTo, After: after, Keys: items.Count()), null, cancel);
-        foreach (var item in items)
-            await Write(context, WatchBody.Of(item), null, cancel);
-        await Write(context, new WatchBody("listed", page.UpTo), page.UpTo, cancel);
-    }
+        private async Task SendProgress()
+        {
+            // The status comes first. So a watch that is current afterwards has everything up to its applied index.
+            if (await service.Status(_caller.Cancel) is not { } status)
+                return;
+            if (session.Progress(_watch) is { } revision)
+                _after = Math.Max(_after, Math.Max(revision, status.AppliedIndex));
+            await Write(new WatchBody("progress", _after, Leader: status.Leader?.Value), _after);
+        }
 
-    // Sends each event alone: for a slow client the node then buffers one event and not hundreds.
-    private static async Task Write(HttpContext context, WatchBody body, long? id, CancellationToken cancel)
-    {
-        Format(context, body, id);
-        await context.Response.BodyWriter.FlushAsync(cancel);
-    }
+        private async Task Send(WatchNews news)
+        {
+            var texts = news.Changes.Where(change => Utf8.IsValid(change.Either.Key)).ToList();
+            for (var i = 0; i < texts.Count; i++)
+            {
+                // A client whose connection breaks within a revision must get all of it again.
+                var index = texts[i].At.Index;
+                var isLast = i + 1 == texts.Count || texts[i + 1].At.Index != index;
+                await Write(
+                    WatchBody.Of(new KeyValueChange(texts[i]), _watch.Filter.WithPrevious), isLast ? index : index - 1);
+            }
 
-    private static void Format(HttpContext context, WatchBody body, long? id)
-    {
-        var output = context.Response.BodyWriter;
-        Encoding.UTF8.GetBytes(
-            id is null ? $"event: {body.Event}\ndata: " : $"id: {id}\nevent: {body.Event}\ndata: ", output);
-        using (var json = new Utf8JsonWriter(
-            output, new JsonWriterOptions { Encoder = WatchJson.Bodies.Options.Encoder }))
+            _after = Math.Max(_after, news.UpTo);
+        }
+
+        /// <summary>Sends all items in the place of changes that are gone.</summary>
+        private async Task SendAll()
+        {
+            using var all = service.Capture(_caller, _watch.Filter.Keys);
+            _watch = session.Restart(_watch, all.Revision);
+            // Only the end of the list has an id: a reader whose connection breaks in the middle of the list must get
+            // all of it again.
+            await Write(new WatchBody("lost", all.Revision, After: _after, Keys: all.Items.Count()), null);
+            foreach (var item in all.Items)
+            {
+                while (!await _caller.WaitForMemory(item.Value.Length, ProgressInterval))
+                    _caller.Cancel.ThrowIfCancellationRequested();
+                await Write(WatchBody.Of(item), null);
+            }
+
+            await Write(new WatchBody("listed", _after = all.Revision), _after);
+        }
+
+        // Sends each event alone: for a slow client the node then buffers one event and not hundreds.
+        private async Task Write(WatchBody body, long? id)
+        {
+            _caller.Cancel.ThrowIfCancellationRequested();
+            _caller.ChargeAtLeast(Format(body, id));
+            await context.Response.BodyWriter.FlushAsync(_caller.Cancel);
+        }
+
+        private long Format(WatchBody body, long? id)
+        {
+            var output = context.Response.BodyWriter;
+            Encoding.UTF8.GetBytes(
+                id is null ? $"event: {body.Event}\ndata: " : $"id: {id}\nevent: {body.Event}\ndata: ", output);
+            using var json = new Utf8JsonWriter(
+                output, new JsonWriterOptions { Encoder = WatchJson.Bodies.Options.Encoder });
             JsonSerializer.Serialize(json, body, WatchJson.Bodies.WatchBody);
-        Encoding.UTF8.GetBytes("\n\n", output);
+            Encoding.UTF8.GetBytes("\n\n", output);
+            return json.BytesCommitted;
+        }
     }
 }

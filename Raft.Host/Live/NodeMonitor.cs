@@ -4,12 +4,14 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Store;
 using Raft.Host.Api;
+using Raft.Host.Store.Watches;
 
 namespace Raft.Host.Live;
 
 /// <summary>
-/// The observers of a node: its feed for the page, the history of its store, and in the demo the control of its
+/// The observers of a node: its feed for the page, the watches of its store, and in the demo the control of its
 /// network.
 /// </summary>
 internal sealed class NodeMonitor : IDisposable
@@ -31,7 +33,7 @@ internal sealed class NodeMonitor : IDisposable
         WatchSettings watch,
         DemoAccess? demo)
     {
-        History = new ChangeHistory(watch);
+        Watches = new WatchHub(new HistoryLimits(watch.History, watch.HistoryBytes), watch.MaxWatchers);
         Demo = demo;
         Network = demo is null ? null : new DemoNetwork(node, demo.Token);
         Feed = new NodeFeed(node, settings, Network);
@@ -41,8 +43,8 @@ internal sealed class NodeMonitor : IDisposable
     /// <summary>The node's events.</summary>
     public NodeFeed Feed { get; }
 
-    /// <summary>The latest changes of its store.</summary>
-    public ChangeHistory History { get; }
+    /// <summary>The watches of its store.</summary>
+    public WatchHub Watches { get; }
 
     /// <summary>The last leader that it followed, or null.</summary>
     public NodeId? LastLeader => _lastLeader is { } name ? new NodeId(name) : null;
@@ -89,17 +91,17 @@ internal sealed class NodeMonitor : IDisposable
         _lastLeader = change.Leader?.Value ?? _lastLeader;
     }
 
-    /// <summary>Disconnects all clients of the feed and of the history.</summary>
+    /// <summary>Disconnects all clients of the feed and of watches.</summary>
     public void Close()
     {
         Feed.Close();
-        History.Close();
+        Watches.Close();
     }
 
     public void Dispose()
     {
         Feed.Dispose();
-        History.Dispose();
+        Watches.Dispose();
     }
 
     private static async Task<NodePicture?> ReadPicture(RaftGroup group, CancellationToken cancel)

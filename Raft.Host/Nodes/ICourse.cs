@@ -12,6 +12,9 @@ internal interface ICourse
     /// <summary>Whether the console has the course's lines for leadership and peers.</summary>
     bool HasConsole { get; }
 
+    /// <summary>Whether the node has a port whose protocol has no tokens.</summary>
+    bool HasPorts { get; }
+
     /// <summary>Refuses ports through which others could change the node without a token.</summary>
     /// <param name="hasTokens">Whether the other clients need tokens.</param>
     /// <param name="acceptance">The setting that accepts the risk, for the error.</param>

@@ -18,6 +18,9 @@ namespace Raft.Host.Nodes;
 /// <summary>One node as a process: its folder, its actors and its HTTP API, from start to stop.</summary>
 internal static class NodeProcess
 {
+    private const string OpenCourse = "clients need tokens now, but the protocols of courses have none and reach all "
+        + "keys: turn off raft.host.controller and raft.host.classic";
+
     /// <summary>Runs the node until it is stopped, or until it fails.</summary>
     /// <param name="plan">What to run.</param>
     /// <param name="log">The node's console.</param>
@@ -40,14 +43,17 @@ internal static class NodeProcess
                 system, log, nodes.At,
                 plan.Autopilot is null ? $"{plan.Host.Remoting.Host}:{plan.Host.Remoting.Port}" : null,
                 monitor.RecordLeader);
-            var view = new UserView(TimeProvider.System, folder.NeedsTokens);
+            var view = new UserView(TimeProvider.System, folder.NeedsTokens)
+            {
+                Closed = plan.Course?.HasPorts == true ? () => log.Line(LogEventId.LessSecure, OpenCourse) : null,
+            };
             var group = RaftGroups.For(system).Start(
                 plan.Host.Group, plan.Raft,
                 () =>
                 {
                     // A node that starts or resumes has the users of its last snapshot.
                     view.IsComplete = false;
-                    return new HostMachine(monitor.History.NewMachine(), view);
+                    return new HostMachine(monitor.Watches.NewMachine(), view);
                 },
                 setup => Adjust(setup, plan, folder, monitor, course, system.Scheduler));
             monitor.Attach(group);
@@ -60,9 +66,11 @@ internal static class NodeProcess
             var store = new KeyValueStore(group.Client);
             await WarmUp.Run(system, operations);
             await using var http = await HttpServer.Start(
-                plan.Host.Http, store, operations, monitor, users, audit,
-                rights => new EtcdApi(
-                    store, operations, rights, users, monitor, plan.Host.Http, plan.Raft.ClusterId, audit is not null));
+                plan.Host.Http with { MaxCommandBytes = plan.Raft.Consensus.MaxCommandBytes }, store, operations,
+                monitor, users, audit,
+                service => new EtcdApi(
+                    service, users, monitor, plan.Raft.ClusterId, plan.Host.Http.RequestTimeout,
+                    plan.Host.Http.MaxRequestTimeout));
             using var ending = new CancellationTokenSource();
             using var expiry = new CertificateExpiry(
                 plan.Host.Node, () => plan.Security?.Certificates() ?? [], TimeProvider.System,

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Raft.Host.Http;
+namespace Raft.Host.Server;
 
 /// <summary>
 /// Reads the field <c>:authority</c> of HTTP/2. It has the host, but etcdctl 3.4 sends the URL of the node in some

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Raft.Host.Security;
 
-namespace Raft.Host.Http;
+namespace Raft.Host.Server;
 
 /// <summary>
 /// Limits the number of connections, in total and per address. Above a limit a new connection replaces the one that is
@@ -46,7 +46,10 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
     };
 
     /// <summary>Wraps each request.</summary>
-    public static Task Check(HttpContext context, RequestDelegate next)
+    /// <param name="context">The request.</param>
+    /// <param name="next">Serves it.</param>
+    /// <param name="refuse">Answers it if its connection is above a limit.</param>
+    public static Task Check(HttpContext context, RequestDelegate next, RequestDelegate refuse)
     {
         if (context.Features.Get<IConnectionItemsFeature>()?.Items.TryGetValue(typeof(OpenConnection), out var item)
             is not true || item is not OpenConnection connection)
@@ -59,7 +62,7 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
         context.Response.OnCompleted(connection.Ended);
         return connection.IsServed || context.Request.Path.StartsWithSegments("/health")
             ? next(context)
-            : Problems.TooManyConnections(context);
+            : refuse(context);
     }
 
     private static int Spare(int bound) => Math.Clamp(bound / 8, 4, 1024);

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Raft.Host.Security;
 
-namespace Raft.Host.Http;
+namespace Raft.Host.Server;
 
 /// <summary>
 /// HTTP/2 without TLS, on the same port as HTTP/1.1. Kestrel selects the version from the TLS handshake, so without TLS

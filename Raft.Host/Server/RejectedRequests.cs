@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Raft.Host.Http;
+namespace Raft.Host.Server;
 
 /// <summary>
 /// Requests that the web server rejects itself. It answers an unknown version of HTTP with 505, and clients and alarms

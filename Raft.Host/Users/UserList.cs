@@ -14,7 +14,7 @@ internal sealed partial class UserList
     public const int MaxUsers = 1000;
 
     private readonly State _state;
-    private readonly Dictionary<string, (User User, Access Access, long? EndMs)> _byToken;
+    private readonly Dictionary<string, (User User, Lazy<Access> Access, long? EndMs)> _byToken;
 
     private UserList(State state)
     {
@@ -22,8 +22,12 @@ internal sealed partial class UserList
         _byToken = new(StringComparer.Ordinal);
         foreach (var user in Users)
         {
-            var permissions = (user.Roles ?? []).SelectMany(role => state.Roles[role].Permissions).ToList();
-            var access = new Access(user.Name, user.Grants, permissions) { IsUser = true };
+            // A change of users runs on the node's thread, so the first request of a user builds its rights.
+            var access = new Lazy<Access>(() => new Access(
+                user.Name, user.Grants, [.. (user.Roles ?? []).SelectMany(role => state.Roles[role].Permissions)])
+            {
+                IsUser = true,
+            });
             if (user.TokenHash is { } token)
                 _byToken.Add(token, (user, access, user.TokenEndsMs));
             if (user.Password is { } password)
@@ -85,7 +89,7 @@ internal sealed partial class UserList
     /// <param name="nowMs">The cluster's clock.</param>
     public Access? AccessOf(string token, long nowMs) =>
         Salt is not null && _byToken.TryGetValue(Hash(Salt, token), out var owner) && !(owner.EndMs <= nowMs)
-            ? owner.Access
+            ? owner.Access.Value
             : null;
 
     /// <summary>The list after a command, and the outcome.</summary>

@@ -19,6 +19,9 @@ internal sealed class UserView(TimeProvider time, string? closed = null)
     private volatile bool _isComplete;
     private volatile bool _wasClosed = File.Exists(closed);
 
+    /// <summary>Is called when clients begin to need tokens because of the users. It must be fast.</summary>
+    public Action? Closed { get; init; }
+
     /// <summary>The users.</summary>
     public UserList List => _list;
 
@@ -64,7 +67,10 @@ internal sealed class UserView(TimeProvider time, string? closed = null)
     public void Publish(UserList list, long clockMs)
     {
         SetClock(clockMs);
+        var closes = list.NeedsTokens && !_list.NeedsTokens;
         _list = list;
+        if (closes)
+            Closed?.Invoke();
         Remember();
     }
 

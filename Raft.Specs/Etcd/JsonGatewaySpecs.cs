@@ -6,7 +6,7 @@ using System.Text;
 namespace Raft.Specs.Etcd;
 
 /// <summary>The same API as JSON, as scripts and Patroni use it.</summary>
-public sealed class JsonGatewaySpecs
+public class JsonGatewaySpecs
 {
     [Fact]
     public async Task A_call_has_the_fields_of_the_proto_files_with_bytes_in_Base64()

@@ -7,7 +7,7 @@ using Target = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortTarget;
 namespace Raft.Specs.Etcd;
 
 /// <summary>The rules for reads, writes and transactions on which clients of etcd rely.</summary>
-public sealed class KeySpecs
+public class KeySpecs
 {
     [Fact]
     public async Task The_revision_of_a_write_is_that_of_its_keys()

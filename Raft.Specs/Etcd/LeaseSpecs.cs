@@ -5,7 +5,7 @@ using static Raft.Specs.Etcd.EtcdNode;
 namespace Raft.Specs.Etcd;
 
 /// <summary>The rules for leases and locks on which clients of etcd rely.</summary>
-public sealed class LeaseSpecs
+public class LeaseSpecs
 {
     [Fact]
     public async Task The_keys_of_a_lease_end_with_it()

@@ -90,6 +90,21 @@ public sealed class UserListSpecs : IDisposable
 
     private static byte[]? Utf8(string? text) => text is null ? null : System.Text.Encoding.UTF8.GetBytes(text);
 
+    [Fact]
+    public void The_view_reports_once_that_clients_begin_to_need_tokens()
+    {
+        var reports = 0;
+        var view = new UserView(TimeProvider.System) { Closed = () => reports++ };
+        using var machine = new HostMachine(new KeyValueMachine(), view);
+
+        machine.Apply(new(1, 1), HostMachine.Encode(new UserCommand.AddRole("shop")));
+        Assert.Equal(0, reports);
+        machine.Apply(new(2, 1), HostMachine.Encode(new UserCommand.NeedTokens(true)));
+        machine.Apply(new(3, 1), HostMachine.Encode(new UserCommand.AddRole("other")));
+
+        Assert.Equal(1, reports);
+    }
+
     private static (HostMachine Machine, UserView View) Machine()
     {
         var view = new UserView(TimeProvider.System);

@@ -6,7 +6,7 @@ using static Raft.Specs.Etcd.EtcdNode;
 namespace Raft.Specs.Etcd;
 
 /// <summary>The rules for watches on which clients of etcd rely.</summary>
-public sealed class WatchSpecs
+public class WatchSpecs
 {
     [Fact]
     public async Task A_watch_gets_each_change_with_the_value_before_it()

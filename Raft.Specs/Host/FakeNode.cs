@@ -2,10 +2,13 @@ using System.Net;
 using Raft.Actors.Consensus;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Host.Audit;
 using Raft.Host.Etcd;
 using Raft.Host.Http;
 using Raft.Host.Live;
 using Raft.Host.Security;
+using Raft.Host.Store;
+using Raft.Host.Store.Watches;
 using Raft.Specs.Host.Security;
 
 namespace Raft.Specs.Host;
@@ -20,7 +23,7 @@ internal sealed class FakeNode : IAsyncDisposable
     {
         _window = new NodeMonitor(
             name, new ConsensusSettings(), new KnownNodes(new Dictionary<string, string>()), watch, null);
-        Store = new FakeStore(_window.History);
+        Store = new FakeStore(_window.Watches);
         Operations = new FakeOperations(() => Status);
         Status = FakeStatus.Of(name);
     }
@@ -29,7 +32,7 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public LocalUsers Users { get; } = new();
 
-    public ChangeHistory History => _window.History;
+    public WatchHub Watches => _window.Watches;
 
     public FakeOperations Operations { get; }
 
@@ -39,7 +42,7 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public static async Task<FakeNode> Start(
         string name = "node-1", WatchSettings? watch = null, int port = 0, AccessTokens? tokens = null,
-        HttpLimits? limits = null)
+        HttpLimits? limits = null, AuditLog? audit = null, MemoryBudget? responses = null)
     {
         var node = new FakeNode(name, watch ?? WatchSettings.Default);
         var settings = new HttpSettings(
@@ -47,12 +50,13 @@ internal sealed class FakeNode : IAsyncDisposable
         {
             Tokens = tokens ?? AccessTokens.None,
             Limits = limits ?? new HttpLimits(),
+            Responses = responses,
         };
         node._server = await HttpServer.Start(
-            settings, node.Store, node.Operations, node._window, node.Users.Administration,
-            more: rights => new EtcdApi(
-                node.Store, node.Operations, rights, node.Users.Administration, node._window, settings, "raft",
-                isAudited: false));
+            settings, node.Store, node.Operations, node._window, node.Users.Administration, audit,
+            service => new EtcdApi(
+                service, node.Users.Administration, node._window, "raft", settings.RequestTimeout,
+                settings.MaxRequestTimeout));
         return node;
     }
 

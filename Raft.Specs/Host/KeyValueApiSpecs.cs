@@ -5,7 +5,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Host;
 
-public sealed class KeyValueApiSpecs : HttpFixture
+public class KeyValueApiSpecs : HttpFixture
 {
     [Fact]
     public async Task A_put_answers_with_the_log_position_of_the_write()

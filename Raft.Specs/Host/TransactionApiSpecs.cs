@@ -4,7 +4,7 @@ using System.Text;
 namespace Raft.Specs.Host;
 
 /// <summary>Transactions, conditional deletes, keys that end, and reads of the past, over HTTP and as verbs.</summary>
-public sealed class TransactionApiSpecs
+public class TransactionApiSpecs
 {
     [Fact]
     public async Task A_transaction_changes_several_keys_at_one_index_or_none()

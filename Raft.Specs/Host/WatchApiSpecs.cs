@@ -1,12 +1,13 @@
 using System.Net;
 using System.Text;
 using Raft.Actors.Machines;
+using Raft.Actors.Store;
 using Raft.Host.Live;
 
 namespace Raft.Specs.Host;
 
 /// <summary>The stream of changes: nothing twice, nothing silently left out.</summary>
-public sealed class WatchApiSpecs
+public class WatchApiSpecs
 {
     // Everything here happens within milliseconds; a machine that is busy otherwise takes longer.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
@@ -86,6 +87,22 @@ public sealed class WatchApiSpecs
     }
 
     [Fact]
+    public async Task Only_the_last_change_of_a_revision_has_its_id()
+    {
+        await using var node = await FakeNode.Start();
+        await node.Set("before", "1");
+        using var watch = await Watch.Open(node, "");
+        await watch.Next();
+
+        await node.Store.Execute(
+            Transaction.Of(new Operation.Put("a"u8.ToArray(), default), new Operation.Put("b"u8.ToArray(), default)),
+            null, MaxWait);
+
+        Assert.StartsWith("1 change {\"event\":\"change\",\"index\":2", await watch.Next(), StringComparison.Ordinal);
+        Assert.StartsWith("2 change {\"event\":\"change\",\"index\":2", await watch.Next(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_kept_changes_also_have_a_limit_in_bytes()
     {
         await using var node = await FakeNode.Start(watch: WatchSettings.Default with { HistoryBytes = 3100 });
@@ -114,7 +131,7 @@ public sealed class WatchApiSpecs
         using var image = new MemoryStream();
         sent.Capture().WriteTo(image);
         image.Position = 0;
-        var machine = node.History.NewMachine();
+        var machine = node.Watches.NewMachine();
         machine.Restore(image, 90);
 
         Assert.Equal(""" lost {"event":"lost","index":90,"after":1,"keys":1}""", await watch.Next());

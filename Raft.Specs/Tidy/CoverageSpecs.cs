@@ -33,7 +33,7 @@ public sealed partial class CoverageSpecs
         Assert.DoesNotContain(promises, row => !Quoted().IsMatch(Proofs(row)));
     }
 
-    private static IEnumerable<string> Specs() =>
+    internal static IEnumerable<string> Specs() =>
         from type in typeof(CoverageSpecs).Assembly.GetTypes()
         from method in type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
         where method.IsDefined(typeof(FactAttribute), inherit: true)

@@ -24,6 +24,12 @@ internal interface IServedStore : IKeyValueStore, ITransactionStore
         Transaction transaction, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout,
         CancellationToken cancel);
 
+    /// <summary>
+    /// Reads the first items of a range in the order of their keys, about 1 MiB. The reply is
+    /// <see cref="KeyValueReply.Ranged"/>.
+    /// </summary>
+    Task<KeyValueReply> ReadPage(RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel);
+
     /// <summary>Reads the time that a lease has left. The reply is <see cref="KeyValueReply.Leased"/>.</summary>
     Task<KeyValueReply> ReadLease(long lease, bool withKeys, TimeSpan timeout, CancellationToken cancel);
 

@@ -51,6 +51,10 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
         Transaction transaction, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout,
         CancellationToken cancel) => Pages(freshness, reserve, timeout, cancel).Read(transaction);
 
+    Task<KeyValueReply> IServedStore.ReadPage(
+        RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
+        Read(new KeyValueQuery.Range(range), freshness, timeout, cancel);
+
     private static Task<KeyValueReply> Invalid() =>
         Task.FromResult<KeyValueReply>(new KeyValueReply.Rejected(StoreProblem.InvalidRequest, 0));
 

@@ -30,13 +30,13 @@ public sealed class AuditSpecs : IDisposable
 
         Assert.Equal(
             [
-                "ana 127.0.0.1 PUT /v1/kv/orders/ana/1 200 done",
+                "ana 127.0.0.1 PUT /v1/kv/orders/ana/1 200 done put orders/ana/1",
                 "ana 127.0.0.1 GET /v1/kv/orders/ana/1 200 done",
-                "ana 127.0.0.1 PUT /v1/kv/orders/bob/1 403 denied",
+                "ana 127.0.0.1 PUT /v1/kv/orders/bob/1 403 denied put orders/bob/1",
                 "ana 127.0.0.1 GET /v1/kv?prefix=orders/ 200 done",
                 " 127.0.0.1 GET /v1/kv/none 401 denied",
                 "admin token 2e7be159 127.0.0.1 DELETE /v1/users/ana 200 done remove user ana",
-                "admin token 2e7be159 127.0.0.1 PUT /v1/kv/a 409 refused",
+                "admin token 2e7be159 127.0.0.1 PUT /v1/kv/a 409 refused put a",
             ],
             records.Select(Text));
     }

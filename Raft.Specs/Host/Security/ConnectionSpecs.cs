@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Raft.Host.Http;
+using Raft.Host.Server;
 
 namespace Raft.Specs.Host.Security;
 
@@ -119,7 +120,7 @@ public sealed class ConnectionSpecs
     {
         var context = new DefaultHttpContext();
         context.Features.Set<IConnectionItemsFeature>(Open(gate, address));
-        await ConnectionGate.Check(context, _ => Task.CompletedTask);
+        await ConnectionGate.Check(context, _ => Task.CompletedTask, Problems.TooManyConnections);
         return context.Response.StatusCode;
     }
 
@@ -133,7 +134,7 @@ public sealed class ConnectionSpecs
         {
             isAnswered = true;
             return Task.CompletedTask;
-        });
+        }, Problems.TooManyConnections);
         return isAnswered;
     }
 

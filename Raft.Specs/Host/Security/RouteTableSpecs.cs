@@ -46,7 +46,7 @@ public sealed class RouteTableSpecs : IDisposable
         ["DELETE /v1/kv/{key}"] = Right.Write,
         ["DELETE /v1/kv"] = Right.Write,
         ["POST /v1/sessions"] = Right.Write,
-        ["POST /v1/txn"] = Right.Write,
+        ["POST /v1/txn"] = Right.Read,
         ["GET /v1/backup"] = Right.Admin,
         ["PUT /v1/demo/network"] = Right.Admin,
         ["POST /v1/demo/timeout"] = Right.Admin,
@@ -164,8 +164,8 @@ public sealed class RouteTableSpecs : IDisposable
         var store = new FakeStore();
         return HttpServer.Start(
             settings, store, operations, _window, users.Administration,
-            more: rights => new EtcdApi(
-                store, operations, rights, users.Administration, _window, settings, "raft", isAudited: false));
+            more: service => new EtcdApi(
+                service, users.Administration, _window, "raft", settings.RequestTimeout, settings.MaxRequestTimeout));
     }
 
     private HttpTls Tls()

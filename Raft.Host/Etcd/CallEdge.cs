@@ -1,0 +1,116 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Raft.Host.Store;
+
+namespace Raft.Host.Etcd;
+
+/// <summary>
+/// What each call passes, over gRPC and as JSON. Before: the token, the size of each request, and the wish for a
+/// leader. After: every exception becomes an error that clients know, and the outcome for the audit log.
+/// </summary>
+internal sealed class CallEdge(EtcdCalls calls)
+{
+    public UnaryServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
+        IMethod method, UnaryServerMethod<TRequest, TResponse> serve)
+        where TRequest : class
+        where TResponse : class => async (request, call) =>
+        {
+            try
+            {
+                await Admit(method, call);
+                return await serve(Checked(request), call);
+            }
+            catch (Exception failure)
+            {
+                throw ErrorOf(failure, call);
+            }
+        };
+
+    public ServerStreamingServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
+        IMethod method, ServerStreamingServerMethod<TRequest, TResponse> serve)
+        where TRequest : class
+        where TResponse : class => (request, responses, call) =>
+        Run(method, call, () => serve(Checked(request), new Responses<TResponse>(responses, call), call));
+
+    public DuplexStreamingServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
+        IMethod method, DuplexStreamingServerMethod<TRequest, TResponse> serve)
+        where TRequest : class
+        where TResponse : class => (requests, responses, call) => Run(
+        method, call,
+        () => serve(new Requests<TRequest>(requests, this), new Responses<TResponse>(responses, call), call));
+
+    private async Task Run(IMethod method, ServerCallContext call, Func<Task> serve)
+    {
+        try
+        {
+            await Admit(method, call);
+            await serve();
+        }
+        catch (Exception failure)
+        {
+            throw ErrorOf(failure, call);
+        }
+    }
+
+    /// <summary>A method that nobody has thought of needs a token.</summary>
+    private Task Admit(IMethod method, ServerCallContext call)
+    {
+        if (method.Name is not ("Authenticate" or "AuthStatus") && method.ServiceName != EtcdApi.HealthService)
+            EtcdCalls.CallerOf(call).Require(Demand.Token);
+        return EtcdCalls.NeedsLeader(call) ? CheckLeader(call) : Task.CompletedTask;
+    }
+
+    private async Task CheckLeader(ServerCallContext call)
+    {
+        if (!await calls.HasLeader(call))
+            throw EtcdError.NoLeader;
+    }
+
+    private T Checked<T>(T request) =>
+        ((IMessage)request!).CalculateSize() <= calls.Service.MaxCommandBytes ? request : throw EtcdError.TooLarge;
+
+    private static RpcException ErrorOf(Exception failure, ServerCallContext call)
+    {
+        var caller = EtcdCalls.CallerOf(call);
+        if (failure is OperationCanceledException or IOException && caller.Ending is { } ending)
+            failure = ending;
+        var (error, outcome) = failure switch
+        {
+            RefusalException refusal => (EtcdError.Of(refusal), AuditOutcome.Of(refusal)),
+            RpcException { StatusCode: StatusCode.Unavailable } down => (
+                down, down.Status.Equals(EtcdError.TimedOut.Status) ? AuditOutcome.Unknown : AuditOutcome.NotCommitted),
+            RpcException refused => (refused, AuditOutcome.Refused),
+            // The client is gone, its deadline has passed, or the heap is full.
+            TimeoutException or OperationCanceledException or IOException or OutOfMemoryException =>
+                (EtcdError.TimedOut, AuditOutcome.Unknown),
+            _ => (
+                new RpcException(new Status(
+                    StatusCode.Internal, $"This is a bug, please report it: {failure.GetType().Name}.")),
+                AuditOutcome.Unknown),
+        };
+        caller.Note?.Outcome ??= outcome;
+        return error;
+    }
+
+    private sealed class Requests<T>(IAsyncStreamReader<T> requests, CallEdge edge) : IAsyncStreamReader<T>
+    {
+        public T Current => edge.Checked(requests.Current);
+
+        public Task<bool> MoveNext(CancellationToken cancellationToken) => requests.MoveNext(cancellationToken);
+    }
+
+    /// <summary>A write also ends when the service ends the call: its client may never read.</summary>
+    private sealed class Responses<T>(IServerStreamWriter<T> responses, ServerCallContext call) : IServerStreamWriter<T>
+    {
+        private readonly Caller _caller = EtcdCalls.CallerOf(call);
+
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(T message)
+        {
+            // A cancelled write resets the stream, and the client would not learn the reason.
+            _caller.Cancel.ThrowIfCancellationRequested();
+            return responses.WriteAsync(message, _caller.Cancel);
+        }
+    }
+}

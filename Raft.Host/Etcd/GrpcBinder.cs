@@ -1,0 +1,51 @@
+using Google.Protobuf;
+using Grpc.AspNetCore.Server.Model;
+using Grpc.Core;
+
+namespace Raft.Host.Etcd;
+
+/// <summary>Serves the methods of etcd's API over gRPC.</summary>
+/// <param name="methods">Gets the methods.</param>
+/// <param name="edge">What each call passes.</param>
+internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, CallEdge edge) : ServiceBinderBase
+{
+    public override void AddMethod<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
+    {
+        var serve = edge.Around(method, handler!);
+        methods.AddUnaryMethod(Strict(method), [], (_, request, call) => serve(request, call));
+    }
+
+    public override void AddMethod<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
+    {
+        var serve = edge.Around(method, handler!);
+        methods.AddServerStreamingMethod(
+            Strict(method), [], (_, request, responses, call) => serve(request, responses, call));
+    }
+
+    public override void AddMethod<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, DuplexStreamingServerMethod<TRequest, TResponse>? handler)
+    {
+        var serve = edge.Around(method, handler!);
+        methods.AddDuplexStreamingMethod(
+            Strict(method), [], (_, requests, responses, call) => serve(requests, responses, call));
+    }
+
+    /// <summary>A message that cannot be read, such as one nested too deeply, would get the code Unknown.</summary>
+    private static Method<TRequest, TResponse> Strict<TRequest, TResponse>(Method<TRequest, TResponse> method)
+    {
+        var requests = Marshallers.Create(method.RequestMarshaller.ContextualSerializer, bytes =>
+        {
+            try
+            {
+                return method.RequestMarshaller.ContextualDeserializer(bytes);
+            }
+            catch (InvalidProtocolBufferException invalid)
+            {
+                throw EtcdError.Malformed(invalid.Message);
+            }
+        });
+        return new(method.Type, method.ServiceName, method.Name, requests, method.ResponseMarshaller);
+    }
+}

@@ -1,0 +1,55 @@
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Protocol;
+using Raft.Host.Http;
+
+namespace Raft.Host.Nodes;
+
+/// <summary>The operations of the node of a group.</summary>
+/// <param name="group">The node's group.</param>
+/// <param name="lastLeader">Returns the last leader.</param>
+internal sealed class NodeOperations(RaftGroup group, Func<NodeId?> lastLeader) : INodeOperations
+{
+    // A status is one message to an actor; a node that takes longer than this has a problem.
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly RaftClient _client = group.Client;
+
+    public NodeId? LastLeader => lastLeader();
+
+    public string? Autopilot => group.Autopilot;
+
+    public GroupMembers Members => _client.Members;
+
+    public async Task<NodeStatus?> Status(CancellationToken cancel)
+    {
+        try
+        {
+            return await _client.Status(StatusTimeout, cancel);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    public Task<string?> CatchUp(TimeSpan timeout, CancellationToken cancel) =>
+        CatchUp(new Freshness(ReadConsistency.Linearizable), timeout, cancel);
+
+    public Task<string?> CatchUp(Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
+        _client.CatchUp(freshness, timeout, cancel);
+
+    public Task<(NodeId? Leader, long Term)> NextLeader(long term, TimeSpan timeout, CancellationToken cancel) =>
+        group.Leadership.GetNextLeader(term, timeout, cancel);
+
+    public Task<CommandAnswer> Order(IClientRequest<CommandAnswer> order, TimeSpan timeout, CancellationToken cancel) =>
+        _client.Order(order, timeout, cancel);
+
+    public Task<LogPage> ReadLog(long from, int count, TimeSpan timeout, CancellationToken cancel) =>
+        _client.ReadLog(from, count, timeout, cancel);
+
+    public Task<StateHash> Hash(long index, TimeSpan timeout, CancellationToken cancel) =>
+        _client.Hash(index, timeout, cancel);
+
+    public Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel) => _client.Backup(timeout, cancel);
+}

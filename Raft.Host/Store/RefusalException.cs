@@ -1,0 +1,49 @@
+using Raft.Actors.Client;
+
+namespace Raft.Host.Store;
+
+/// <summary>Why the service does not serve a request.</summary>
+internal enum Refusal
+{
+    /// <summary>Clients need tokens, and this one has none.</summary>
+    NoToken,
+
+    /// <summary>The token is unknown, revoked or expired.</summary>
+    InvalidToken,
+
+    /// <summary>The client lacks a right.</summary>
+    Forbidden,
+
+    /// <summary>The node has not caught up since its start. Another node may serve the request.</summary>
+    Starting,
+
+    /// <summary>Unread responses use all the memory for responses.</summary>
+    NoMemory,
+
+    /// <summary>The node has as many watches as it may have.</summary>
+    TooManyWatches,
+
+    /// <summary>The node stops.</summary>
+    Stopped,
+
+    /// <summary>The store did not carry out the request: see <see cref="RefusalException.Reply"/>.</summary>
+    ByStore,
+}
+
+/// <summary>Ends a request. Each protocol translates it into its own error, in one place.</summary>
+/// <param name="kind">The kind.</param>
+/// <param name="reason">The reason, as a sentence.</param>
+internal sealed class RefusalException(Refusal kind, string reason) : Exception(reason)
+{
+    public Refusal Kind => kind;
+
+    /// <summary>The reply of the store, with <see cref="Refusal.ByStore"/>.</summary>
+    public KeyValueReply? Reply { get; private init; }
+
+    public static RefusalException NoMemory => new(
+        Refusal.NoMemory, "The node has no memory left for more responses, or for more to this address. Try again.");
+
+    /// <summary>A reply of the store that is no result.</summary>
+    public static RefusalException Of(KeyValueReply reply) =>
+        new(Refusal.ByStore, reply.GetType().Name) { Reply = reply };
+}

@@ -1,0 +1,83 @@
+using Raft.Actors.Machines;
+using Raft.Actors.Store;
+using Raft.Host.Security;
+using Raft.Host.Store.Watches;
+
+namespace Raft.Host.Store;
+
+/// <summary>Watches.</summary>
+internal sealed partial class StoreService
+{
+    /// <summary>Opens a stream for any number of watches. Dispose it.</summary>
+    public WatchSession OpenWatches(Caller caller)
+    {
+        caller.Require(Demand.Token);
+        return new WatchSession(_watches, caller, Responses.MostOfOne);
+    }
+
+    /// <summary>Adds a watch to a stream. Its client must be allowed to read all its keys.</summary>
+    /// <param name="session">The stream.</param>
+    /// <param name="id">The number of the watch in the stream.</param>
+    /// <param name="filter">What it wants.</param>
+    /// <param name="after">The last revision that its client does not want; null to begin now.</param>
+    /// <param name="timeout">How long a node that has just started may need to catch up.</param>
+    public async Task<Watcher> Watch(WatchSession session, long id, WatchFilter filter, long? after, TimeSpan timeout)
+    {
+        var (caller, demand) = (session.Caller, Demand.Of("watch", Right.Read, filter.Keys));
+        Watcher watch;
+        try
+        {
+            caller.Require(demand);
+            await (after is null ? SeeAnswered(caller, timeout) : SeeAnswered(caller));
+            watch = session.Add(id, filter, after, demand);
+        }
+        catch (RefusalException refused)
+        {
+            await caller.Record(AuditOutcome.Of(refused));
+            throw;
+        }
+
+        await caller.Record(AuditOutcome.Done);
+        return watch;
+    }
+
+    /// <summary>Opens a stream with one watch. It gets only the keys that its client may read. Dispose it.</summary>
+    public async Task<(WatchSession Session, Watcher Watch)> WatchReadable(
+        Caller caller, WatchFilter filter, long after)
+    {
+        var demand = Demand.Filtered("watch", filter.Keys);
+        caller.Require(demand);
+        var session = new WatchSession(_watches, caller, Responses.MostOfOne);
+        try
+        {
+            var watch = session.Add(0, filter, after, demand);
+            await caller.Record(AuditOutcome.Done);
+            return (session, watch);
+        }
+        catch
+        {
+            session.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// The present items of a range that are texts and that the client may read, for a watch whose changes are gone.
+    /// Dispose them.
+    /// </summary>
+    public ReadableItems Capture(Caller caller, KeyRange keys) =>
+        new(caller.Check(Demand.Filtered("watch", keys)), keys, _watches.Capture());
+
+    /// <summary>
+    /// Items at one revision. They can be read more than once, and a large store reads them from disk.
+    /// </summary>
+    public sealed class ReadableItems(Access access, KeyRange keys, KeyValueImage image) : IDisposable
+    {
+        public long Revision => image.Index;
+
+        public IEnumerable<KeyValueItem> Items => image.Where(item =>
+            KeyRange.Of(item.Key) is var key && keys.Contains(key) && access.May(Right.Read, key));
+
+        public void Dispose() => image.Dispose();
+    }
+}

@@ -1,0 +1,247 @@
+using Raft.Actors.Client;
+using Raft.Actors.Protocol;
+using Raft.Actors.Store;
+using Raft.Host.Audit;
+using Raft.Host.Security;
+using Raft.Host.Store.Watches;
+
+namespace Raft.Host.Store;
+
+/// <summary>
+/// The store as clients see it, under all protocols. Only this class has the store. Each method describes its request
+/// as a <see cref="Demand"/>, checks it, and reserves the memory of the response. It returns the result, or throws a
+/// <see cref="RefusalException"/>.
+/// </summary>
+internal sealed partial class StoreService : IDisposable
+{
+    // A node without a connection to the others still answers.
+    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(1);
+
+    // A write with ranges can hold the thread of each node for a whole budget, and a batch could have many of them.
+    private const int MaxRangeWrites = 4;
+
+    private static readonly Freshness Latest = new(ReadConsistency.Linearizable);
+
+    private readonly IServedStore _store;
+    private readonly IRunningNode _node;
+    private readonly WatchHub _watches;
+    private readonly SemaphoreSlim _rangeWrites = new(MaxRangeWrites);
+    private long _answered;
+
+    /// <param name="store">The store.</param>
+    /// <param name="node">The node.</param>
+    /// <param name="identities">Finds the rights of a token.</param>
+    /// <param name="watches">The changes of this node's store.</param>
+    /// <param name="audit">The audit log, or null.</param>
+    public StoreService(
+        IKeyValueStore store, IRunningNode node, Identities identities, WatchHub watches, AuditLog? audit = null)
+    {
+        (_store, _node, _watches) = (store as IServedStore ?? new PlainStore(store), node, watches);
+        Identities = identities;
+        OpenCalls = new OpenCalls(identities, watches.Closed);
+        Audit = audit is null ? null : new AuditTrail(audit);
+    }
+
+    /// <summary>The largest command, and so the largest request and the largest item.</summary>
+    public required int MaxCommandBytes { get; init; }
+
+    /// <summary>The memory for the responses of all protocols that their clients have not read yet.</summary>
+    public required MemoryBudget Responses { get; init; }
+
+    public Identities Identities { get; }
+
+    public OpenCalls OpenCalls { get; }
+
+    public AuditTrail? Audit { get; }
+
+    /// <summary>The revision of this node's store.</summary>
+    public long Revision => _watches.Revision;
+
+    public void Dispose()
+    {
+        OpenCalls.Dispose();
+        Audit?.Dispose();
+        _rangeWrites.Dispose();
+    }
+
+    /// <summary>The node, for a client that has a right.</summary>
+    public IRunningNode NodeFor(Caller caller, Demand demand)
+    {
+        caller.Require(demand);
+        return _node;
+    }
+
+    /// <summary>The node's status; null if it does not answer in time.</summary>
+    public Task<NodeStatus?> Status(CancellationToken cancel) => _node.Status(cancel);
+
+    /// <summary>Waits until the node has applied all that was committed before. Returns null, or why not.</summary>
+    public Task<string?> CatchUp(TimeSpan timeout, CancellationToken cancel) => _node.CatchUp(timeout, cancel);
+
+    /// <summary>Reads a range. A stale read includes all that this node has answered before.</summary>
+    public async Task<KeyValueReply.Ranged> Read(Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
+    {
+        caller.Require(Demand.Of("read", Right.Read, range.Keys));
+        if (freshness.Consistency == ReadConsistency.Stale)
+            await SeeAnswered(caller, timeout);
+        return await ReadRange(caller, range, freshness, timeout);
+    }
+
+    /// <summary>Runs a transaction. One without writes is a read.</summary>
+    /// <param name="caller">The request.</param>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="timeout">The time limit.</param>
+    /// <param name="place">Its number in a session, or null.</param>
+    /// <param name="mayBeStale">Whether this node may answer alone if the transaction only reads.</param>
+    public Task<KeyValueReply.Executed> Execute(
+        Caller caller, Transaction transaction, TimeSpan timeout, SessionPlace? place = null, bool mayBeStale = false)
+    {
+        var access = caller.Require(Demand.Of(transaction));
+        return transaction.HasWrites
+            ? Write(caller, transaction, OwnPlace(access, place), timeout)
+            : Query(caller, transaction, mayBeStale, timeout);
+    }
+
+    /// <summary>Drops the history before a revision. Returns the revision of the store.</summary>
+    public async Task<long> Compact(Caller caller, long revision, TimeSpan timeout)
+    {
+        caller.Note?.Change = $"compact {revision}";
+        caller.Require(Demand.WriteAll);
+        await _node.CatchUp(timeout, caller.Cancel);
+        var isNew = revision > _watches.OrderedCompaction;
+        var reply = await _store.Compact(revision, timeout, caller.Cancel);
+        // The store compacts by itself too. Clients expect this error only for what they have compacted.
+        var now = isNew && reply is KeyValueReply.Rejected { Problem: StoreProblem.Compacted }
+            ? Revision
+            : Expect<KeyValueReply.Done>(reply).Revision;
+        // The next watch of the client must not begin with a revision that is gone on the other nodes.
+        await _node.CatchUp(timeout, caller.Cancel);
+        return Answered(now);
+    }
+
+    /// <summary>
+    /// Waits until the store of this node has all changes that the node has answered. The leader has made them, but a
+    /// client expects to see its last change in the next call, also if this node serves that call alone. After a start
+    /// that is all that was committed before.
+    /// </summary>
+    public async Task SeeAnswered(Caller caller, TimeSpan timeout)
+    {
+        if (Identities.Problem is not null && await _node.CatchUp(timeout, caller.Cancel) is { } behind)
+            throw new RefusalException(Refusal.Starting, behind);
+        await SeeAnswered(caller);
+    }
+
+    /// <summary>The same for a call that a node answers also before it has caught up.</summary>
+    public Task SeeAnswered(Caller caller) => _watches.Reach(Volatile.Read(ref _answered), MaxLag, caller.Cancel);
+
+    private async Task<KeyValueReply.Ranged> ReadRange(
+        Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
+    {
+        var memory = new GrowingResult(caller, Responses.MostOfOne);
+        var found = memory.Expect<KeyValueReply.Ranged>(
+            await _store.Read(range, freshness, memory.Reserve, timeout, caller.Cancel));
+        Answered(found.Revision);
+        return found;
+    }
+
+    private async Task<KeyValueReply.Executed> Query(
+        Caller caller, Transaction transaction, bool mayBeStale, TimeSpan timeout)
+    {
+        if (mayBeStale)
+            await SeeAnswered(caller, timeout);
+        var memory = new GrowingResult(caller, Responses.MostOfOne);
+        var done = memory.Expect<KeyValueReply.Executed>(await _store.Query(
+            transaction, mayBeStale ? new Freshness(ReadConsistency.Stale) : Latest, memory.Reserve, timeout,
+            caller.Cancel));
+        Answered(done.Result.Revision);
+        return done;
+    }
+
+    private async Task<KeyValueReply.Executed> Write(
+        Caller caller, Transaction transaction, SessionPlace? place, TimeSpan timeout)
+    {
+        if (caller.Access!.Everywhere < Right.Write)
+        {
+            foreach (var lease in LeasesOf(transaction).Distinct())
+                await CheckKeysOf(caller, lease, timeout);
+        }
+
+        if (!HasRanges(transaction))
+            return await Apply(caller, transaction, place, timeout);
+        if (!await _rangeWrites.WaitAsync(timeout, caller.Cancel))
+            throw RefusalException.Of(new KeyValueReply.Busy("Too many writes with ranges are waiting. Try again."));
+        try
+        {
+            return await Apply(caller, transaction, place, timeout);
+        }
+        finally
+        {
+            _rangeWrites.Release();
+        }
+    }
+
+    /// <summary>The response to a write that is applied must be sent. So its worst case is reserved before.</summary>
+    private async Task<KeyValueReply.Executed> Apply(
+        Caller caller, Transaction transaction, SessionPlace? place, TimeSpan timeout)
+    {
+        var worst = Math.Min(ResultSize.Worst(transaction, MaxCommandBytes), Responses.MostOfOne);
+        if (!await caller.WaitForMemory(worst, timeout))
+            throw RefusalException.NoMemory;
+        var done = Expect<KeyValueReply.Executed>(await _store.Execute(transaction, place, timeout, caller.Cancel));
+        caller.Charge(ResultSize.Of(done.Result.Results));
+        Answered(done.Result.Revision);
+        return done;
+    }
+
+    /// <summary>A read of one item does not count: the locks of etcd's clients find their owner with it.</summary>
+    private static bool HasRanges(Transaction transaction) =>
+        transaction.If.Any(condition => condition.Keys.End is not null)
+        || transaction.Then.Any(HasRanges) || transaction.Else.Any(HasRanges);
+
+    private static bool HasRanges(Operation operation) => operation switch
+    {
+        Operation.Read { Range: var range } => range.Keys.End is not null && range.Limit != 1,
+        Operation.Delete delete => delete.Keys.End is not null,
+        Operation.Nested nested => HasRanges(nested.Inner),
+        _ => false,
+    };
+
+    private static IEnumerable<long> LeasesOf(Transaction transaction) =>
+        transaction.Then.Concat(transaction.Else).SelectMany(operation => operation switch
+        {
+            Operation.Put { Lease: not 0 and var lease } => [lease],
+            Operation.Nested nested => LeasesOf(nested.Inner),
+            _ => [],
+        });
+
+    private static T Expect<T>(KeyValueReply reply)
+        where T : KeyValueReply => reply as T ?? throw RefusalException.Of(reply);
+
+    private long Answered(long revision)
+    {
+        while (Volatile.Read(ref _answered) is var last && last < revision
+            && Interlocked.CompareExchange(ref _answered, revision, last) != last)
+        {
+        }
+
+        return revision;
+    }
+
+    /// <summary>Reserves the memory of a result page by page, while the store reads it.</summary>
+    private sealed class GrowingResult(Caller caller, long mostBytes)
+    {
+        private long _bytes;
+        private bool _isBusy;
+
+        public bool Reserve(long moreBytes) =>
+            (_bytes += moreBytes) <= mostBytes && !(_isBusy = !caller.TryReserve(_bytes));
+
+        public T Expect<T>(KeyValueReply reply)
+            where T : KeyValueReply
+        {
+            if (reply is T result)
+                return result;
+            caller.Charge(0);
+            throw _isBusy ? RefusalException.NoMemory : RefusalException.Of(reply);
+        }
+    }
+}
