@@ -208,6 +208,9 @@ internal sealed partial class ClientCalls(
             Complete(call, call.FinalAnswer(call.IsInDoubt
                 ? "no answer arrived in time"
                 : "no leader answered in time"));
+        else if (call is { IsNumberedHere: true, IsInDoubt: false, Request: ClientCommand { Session: not 0 } refused }
+            && !_session.IsLatest(refused))
+            NumberAgain(call, refused, now);
         else
         {
             if (call.Unanswered > 0)
@@ -264,7 +267,7 @@ internal sealed partial class ClientCalls(
 
     private TimeSpan OverdueAt(TimeSpan now) => now < _hurryUntil ? settings.Overdue / Hurry : settings.Overdue;
 
-    /// <summary>Sends the request again with the same number, if there is time left.</summary>
+    /// <summary>Sends the request again after a pause, if there is time left.</summary>
     private void TryAgain(PendingCall call, ClientAnswer answer, TimeSpan now)
     {
         var next = now + (Pause * (1 << Math.Min(call.Refusals, 3)));
@@ -299,6 +302,16 @@ internal sealed partial class ClientCalls(
             return;
         }
 
+        NumberAgain(call, command, now);
+    }
+
+    /// <summary>
+    /// Sends a command that no try has applied with a new number. Later commands may have passed it, and a session that
+    /// drops their results takes all lower numbers for answered: it would never apply this one.
+    /// </summary>
+    private void NumberAgain(PendingCall call, ClientCommand command, TimeSpan now)
+    {
+        _session.Answered(command.Session, command.Sequence);
         call.Request = command with { Session = 0, Sequence = 0, Acknowledged = 0 };
         Start(call, now);
     }

@@ -38,6 +38,9 @@ internal sealed class SessionNumbers(long sequenceBase = 0)
     public bool IsOver(TimeSpan now, TimeSpan idleLimit) =>
         Id == 0 || now - _usedAt >= idleLimit || _lastTaken - Acknowledged >= MaxInUse;
 
+    /// <summary>Whether no command has got a number after this one.</summary>
+    public bool IsLatest(ClientCommand command) => command.Session == Id && command.Sequence == _lastTaken;
+
     /// <summary>Records that a new session is requested.</summary>
     public void BeginOpening() => IsOpening = true;
 

@@ -119,7 +119,7 @@ public sealed class LargeAnswerSpecs
     public void A_thousand_requests_for_large_results_wait_for_the_budget_and_none_is_lost(int clients, bool isRead)
     {
         const int size = 128 * 1024;
-        var world = new LargeAnswerWorld(budget: 8 * size);
+        var world = new LargeAnswerWorld(budget: 8 * size) { DropsLowerNumbers = true };
         var callers = Enumerable.Range(0, clients).Select(_ => world.Connect()).ToList();
         callers[0].Ask(size);
         world.Run(1);
@@ -128,8 +128,28 @@ public sealed class LargeAnswerSpecs
         world.Run(60);
 
         Assert.All(outcomes, outcome => Assert.True(outcome.IsWhole));
+        Assert.Equal(isRead ? 1 : 1001, world.Applied);
         Assert.InRange(world.MostOutgoing, size, 16 * size);
         Assert.InRange(world.MostIncoming, size, 8 * size);
+    }
+
+    [Fact]
+    public void A_refused_command_is_applied_although_a_later_one_with_a_large_result_has_passed_it()
+    {
+        var world = new LargeAnswerWorld(budget: MiB) { DropsLowerNumbers = true };
+        var client = world.Connect();
+        var outcomes = new List<Outcome>();
+
+        for (var i = 0; i < 40; i++)
+        {
+            outcomes.Add(client.Ask(MiB));
+            world.Run(0.004);
+        }
+
+        world.Run(30);
+
+        Assert.True(world.Tries > 40, "no command was refused");
+        Assert.Equal((40, 40), (world.Applied, outcomes.Count(outcome => outcome.IsWhole)));
     }
 
     [Fact]

@@ -16,6 +16,7 @@ internal sealed class LargeAnswerWorld
 
     private readonly PriorityQueue<Action, (TimeSpan, long)> _events = new();
     private readonly HashSet<(long Session, long Sequence)> _applied = [];
+    private readonly Dictionary<long, long> _highest = [];
     private readonly Random _random;
     private readonly int _frame;
     private long _lastEvent;
@@ -38,6 +39,9 @@ internal sealed class LargeAnswerWorld
 
     /// <summary>Returns what arrives instead of a message: nothing, or several messages.</summary>
     public Func<object, IEnumerable<object>> Network { get; set; } = message => [message];
+
+    /// <summary>Whether a session takes all lower numbers for answered, as after a result above its limit.</summary>
+    public bool DropsLowerNumbers { get; init; }
 
     /// <summary>The time of a message on its way.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMilliseconds(1);
@@ -126,11 +130,18 @@ internal sealed class LargeAnswerWorld
     private ClientAnswer Apply(IClientRequest request) => request switch
     {
         ClientRead read => new ReadAnswer.Value(ResultOf(BitConverter.ToInt32(read.Query.Span)), _lastIndex),
-        ClientCommand command when _applied.Add((command.Session, command.Sequence)) =>
+        ClientCommand command when !IsOvertaken(command) && _applied.Add((command.Session, command.Sequence)) =>
             new CommandAnswer.Committed(++_lastIndex, 1, ResultOf(BitConverter.ToInt32(command.Command.Span))),
         ClientCommand => new CommandAnswer.Forgotten("the session no longer has the answer"),
         _ => new CommandAnswer.Committed(++_lastIndex, 1, default),
     };
+
+    private bool IsOvertaken(ClientCommand command)
+    {
+        var highest = Math.Max(_highest.GetValueOrDefault(command.Session), command.Sequence);
+        _highest[command.Session] = highest;
+        return DropsLowerNumbers && command.Sequence < highest;
+    }
 
     /// <summary>The result of a request. It is compared at once, so that the spec keeps no large result.</summary>
     internal sealed class Outcome(int size) : IWaiter
