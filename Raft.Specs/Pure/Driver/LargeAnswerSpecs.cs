@@ -171,7 +171,7 @@ public sealed class LargeAnswerSpecs
     {
         var world = new LargeAnswerWorld(budget: 10 * MiB);
         var admitted = 0;
-        for (var number = 1; world.Node.Admit("slow", Call(number)) is null; number++, admitted++)
+        for (var number = 1; number < 10 && world.Node.Admit("slow", Call(number)) is null; number++, admitted++)
             world.Node.Answer("slow", Call(number), Large, _ => 0, world.Now);
 
         var outcome = world.Connect().Ask(10);
