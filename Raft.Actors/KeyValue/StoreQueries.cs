@@ -19,8 +19,8 @@ internal readonly struct StoreQueries(VersionedStore store)
         {
             KeyValueQuery.Get => KeyValueAnswer.Missing.Instance,
             KeyValueQuery.List list => List(list),
-            KeyValueQuery.Range range => Refuse(range.Read) ?? Range(range.Read),
-            KeyValueQuery.Page page => Refuse(page.Read) ?? Page(page, needsItem: false),
+            KeyValueQuery.Range range => (KeyValueAnswer?)Refuse(range.Read) ?? Range(range.Read),
+            KeyValueQuery.Page page => (KeyValueAnswer?)Refuse(page.Read) ?? Page(page, needsItem: false),
             KeyValueQuery.Transact read => Transact(read.Transaction),
             KeyValueQuery.Lease lease => LeaseOf(lease.Id, withKeys: true),
             KeyValueQuery.LeaseTime lease => LeaseOf(lease.Id, lease.WithKeys) switch
@@ -36,7 +36,7 @@ internal readonly struct StoreQueries(VersionedStore store)
         });
     }
 
-    private KeyValueAnswer? Refuse(RangeRead read) =>
+    private KeyValueAnswer.Rejected? Refuse(RangeRead read) =>
         store.ProblemOf(read.Revision, store.OldestReadable) is { } problem ? Rejected(problem) : null;
 
     private KeyValueAnswer.Rejected Rejected(StoreProblem problem) =>

@@ -3,8 +3,9 @@ using System.Text.RegularExpressions;
 namespace Raft.Specs.Tidy;
 
 /// <summary>
-/// The folders of a project and the folders that they use, by their <c>using</c> lines and by the types of parent
-/// folders.
+/// The top folders of a project and the folders that they use. Public types keep their namespaces when their files
+/// move, so a use is a name of a type from a namespace that the file can see. The files beside the folders are the
+/// folder ".".
 /// </summary>
 internal sealed partial class FolderGraph
 {
@@ -14,38 +15,37 @@ internal sealed partial class FolderGraph
     {
     }
 
-    /// <summary>The graph of a project. Its namespaces are its folders.</summary>
-    public static FolderGraph Of(string project) => Of(Repository.Files(project, ".cs"));
+    /// <summary>Each use of another folder, with a file and a type that show it.</summary>
+    public IEnumerable<(string From, string To, string Where)> Uses =>
+        _uses.SelectMany(from => from.Value.Select(to => (from.Key, to.Key, to.Value)));
+
+    /// <summary>All folders with code.</summary>
+    public IEnumerable<string> Folders => _uses.Keys;
+
+    /// <summary>The graph of a project, without its samples.</summary>
+    public static FolderGraph Of(string project) => Of(Repository.Files(project, ".cs")
+        .Select(file => file with { Path = file.Path[(project.Length + 1)..] })
+        .Where(file => !file.Path.StartsWith("samples/", StringComparison.Ordinal)));
 
     public static FolderGraph Of(IEnumerable<Source> sources)
     {
         var files = sources.Select(source => new CodeFile(source)).Where(file => file.Namespace.Length > 0).ToList();
-        var types = files.ToLookup(file => file.Namespace, file => file.Types)
-            .ToDictionary(group => group.Key, group => group.SelectMany(names => names).ToHashSet());
+        var homes = files.SelectMany(file => file.Types, (file, type) => (File: file, Type: type))
+            .ToLookup(one => one.Type, one => one.File);
         var graph = new FolderGraph();
         foreach (var file in files)
         {
-            foreach (var used in file.Usings.Select(Known).OfType<string>())
-                graph.Add(file, used);
-            for (var above = Above(file.Namespace); above.Length > 0; above = Above(above))
+            if (!graph._uses.TryGetValue(file.Folder, out var used))
+                graph._uses.Add(file.Folder, used = new(StringComparer.Ordinal));
+            foreach (var word in file.Words)
             {
-                if (types.TryGetValue(above, out var names) && names.Overlaps(file.Words))
-                    graph.Add(file, above);
+                foreach (var home in homes[word].Where(home => home.Folder != file.Folder && file.Sees(home)))
+                    used.TryAdd(home.Folder, $"{word} in {Path.GetFileName(file.Path)}");
             }
         }
+
         return graph;
-
-        // The namespace, or the namespace of the type in a using of a type.
-        string? Known(string used)
-        {
-            while (used.Length > 0 && !types.ContainsKey(used))
-                used = Above(used);
-            return used.Length > 0 ? used : null;
-        }
     }
-
-    /// <summary>A line for each folder with the folders that it uses.</summary>
-    public IEnumerable<string> Lines() => _uses.Select(from => $"{from.Key} -> {string.Join(", ", from.Value.Keys)}");
 
     /// <summary>A cycle with a file for each step, or null.</summary>
     public string? Cycle()
@@ -62,48 +62,43 @@ internal sealed partial class FolderGraph
                 path.Skip(begun + 1).Append(at), (from, to) => $"{from} ({_uses[from][to]})");
             return string.Join(" -> ", steps.Append(at));
         }
-        if (done.Contains(at) || !_uses.TryGetValue(at, out var next))
+        if (done.Contains(at))
             return null;
         path.Add(at);
-        var circle = next.Keys.Select(used => Search(used, path, done)).FirstOrDefault(found => found is not null);
+        var circle = _uses[at].Keys.Select(used => Search(used, path, done)).FirstOrDefault(found => found is not null);
         path.RemoveAt(path.Count - 1);
         done.Add(at);
         return circle;
     }
 
-    private void Add(CodeFile file, string used)
-    {
-        if (used == file.Namespace)
-            return;
-        if (!_uses.TryGetValue(file.Namespace, out var all))
-            _uses.Add(file.Namespace, all = new(StringComparer.Ordinal));
-        all.TryAdd(used, Path.GetFileName(file.Path));
-    }
-
-    private static string Above(string name) => name.Contains('.') ? name[..name.LastIndexOf('.')] : "";
-
     /// <summary>The parts of a file that the graph needs.</summary>
     private sealed class CodeFile
     {
+        private readonly HashSet<string> _usings;
+
         public CodeFile(Source source)
         {
             var text = string.Join('\n', source.Lines);
             Path = source.Path;
             Namespace = NamespaceLine().Match(text).Groups[1].Value;
-            Usings = [.. UsingLine().Matches(text).Select(match => match.Groups[1].Value)];
+            _usings = [.. UsingLine().Matches(text).Select(match => match.Groups[1].Value)];
             Types = [.. TypeLine().Matches(text).Select(match => match.Groups[1].Value)];
             Words = [.. Word().Matches(NoCode().Replace(text, "")).Select(match => match.Value)];
         }
 
         public string Path { get; }
 
-        public string Namespace { get; }
+        public string Folder => Path.Contains('/') ? Path.Split('/')[0] : ".";
 
-        public IReadOnlyList<string> Usings { get; }
+        public string Namespace { get; }
 
         public IReadOnlyList<string> Types { get; }
 
         public HashSet<string> Words { get; }
+
+        public bool Sees(CodeFile other) =>
+            _usings.Contains(other.Namespace) || other.Types.Any(type => _usings.Contains($"{other.Namespace}.{type}"))
+            || $"{Namespace}.".StartsWith($"{other.Namespace}.", StringComparison.Ordinal);
     }
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
@@ -118,7 +113,7 @@ internal sealed partial class FolderGraph
         RegexOptions.Multiline)]
     private static partial Regex TypeLine();
 
-    // A name after a dot is a member, and not a type of a parent folder.
+    // A name after a dot is a member, and not a type.
     [GeneratedRegex(@"(?<![\w.])[A-Z]\w*")]
     private static partial Regex Word();
 

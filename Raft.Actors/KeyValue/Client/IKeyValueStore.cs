@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Client;
 
@@ -67,21 +66,6 @@ public interface IKeyValueStore
 /// <param name="Session">The session, which <see cref="IKeyValueStore.OpenSession"/> opened.</param>
 /// <param name="Sequence">The write's number in the session, from 1.</param>
 public readonly record struct SessionPlace(long Session, long Sequence);
-
-/// <summary>How fresh the answer to a read must be.</summary>
-/// <param name="Consistency">The consistency of the answer.</param>
-/// <param name="MaxStaleness">
-/// For stale reads: the largest staleness of the data, or null for no limit.
-/// <see cref="ClientRead.MaxStalenessMs"/> explains when the data can be older.
-/// </param>
-public readonly record struct Freshness(ReadConsistency Consistency, TimeSpan? MaxStaleness = null)
-{
-    /// <summary>The read of a query with this freshness.</summary>
-    internal ClientRead Query(ReadOnlyMemory<byte> query) => new(query, Consistency)
-    {
-        MaxStalenessMs = MaxStaleness is { } most ? (int)Math.Ceiling(most.TotalMilliseconds) : 0,
-    };
-}
 
 /// <summary>The reply to a request to an <see cref="IKeyValueStore"/>.</summary>
 public abstract partial record KeyValueReply
