@@ -30,6 +30,10 @@ public sealed class FolderSpecs
     }
 
     [Fact]
+    public void The_protocols_do_not_use_each_other() => Assert.DoesNotContain(
+        FolderGraph.Of("Raft.Host").Uses, use => use is { From: "Http" or "Etcd", To: "Http" or "Etcd" });
+
+    [Fact]
     public void A_cycle_is_reported_with_a_file_for_each_step()
     {
         var graph = FolderGraph.Of(
