@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
-using Raft.Host.Users;
+using Raft.Host.Store;
 
 namespace Raft.Host.Api;
 

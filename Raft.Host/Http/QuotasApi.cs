@@ -5,6 +5,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Server;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Host.Http;

@@ -4,7 +4,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
-using Raft.Host.Users;
+using Raft.Host.Store;
 
 namespace Raft.Host.Live;
 

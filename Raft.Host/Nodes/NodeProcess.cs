@@ -11,6 +11,7 @@ using Raft.Host.Etcd;
 using Raft.Host.Http;
 using Raft.Host.Live;
 using Raft.Host.Security;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Host.Nodes;

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 using System.Text.Json;
 using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
+using Raft.Host.Users;
 
-namespace Raft.Host.Users;
+namespace Raft.Host.Store;
 
 /// <summary>
 /// The state machine of Raft.Host: the keys, the users, the quotas, and the locks for leases of Akka.Coordination. The
@@ -14,11 +15,7 @@ namespace Raft.Host.Users;
 /// <param name="view">Gets the users for requests.</param>
 internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine
 {
-    /// <summary>
-    /// The first byte of a command and of an image that are about users. Those of the keys begin with 1.
-    /// </summary>
-    public const byte Mark = (byte)'U';
-
+    private const byte Mark = UserJson.Mark;
     private const byte LocksMark = (byte)'L';
     private const int HeadBytes = 1 + sizeof(int);
     private const int MostPartBytes = 256 << 20;
@@ -31,10 +28,6 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     private ContainerMachine _locks = new();
     private UserList _users = UserList.Empty;
     private long _clockMs;
-
-    /// <summary>A command in the format of the log.</summary>
-    public static ReadOnlyMemory<byte> Encode(UserCommand command) =>
-        (byte[])[Mark, .. JsonSerializer.SerializeToUtf8Bytes(command, UserJson.Default.UserCommand)];
 
     /// <summary>
     /// The change of users or of locks in an entry of the log, as text; null if the entry is for keys.

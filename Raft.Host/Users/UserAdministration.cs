@@ -57,7 +57,7 @@ internal sealed class UserAdministration(
     public async Task<(UserOutcome? Outcome, CommandAnswer Answer)> Execute(
         UserCommand command, TimeSpan timeout, CancellationToken cancel)
     {
-        var answer = await execute(HostMachine.Encode(command), timeout, cancel);
+        var answer = await execute(UserJson.Encode(command), timeout, cancel);
         if (answer is not CommandAnswer.Committed done)
             return (null, answer);
         var outcome = done.Result.Length == 1 ? (UserOutcome)done.Result.Span[0] : UserOutcome.Unreadable;

@@ -190,6 +190,15 @@ internal sealed record UserImage(
 [JsonSerializable(typeof(UserImage))]
 internal sealed partial class UserJson : JsonSerializerContext
 {
+    /// <summary>
+    /// The first byte of a command and of an image that are about users. Those of the keys begin with 1.
+    /// </summary>
+    public const byte Mark = (byte)'U';
+
+    /// <summary>A command in the format of the log.</summary>
+    public static ReadOnlyMemory<byte> Encode(UserCommand command) =>
+        (byte[])[Mark, .. JsonSerializer.SerializeToUtf8Bytes(command, Default.UserCommand)];
+
     /// <summary>Reads a command; null for bytes that this build cannot read.</summary>
     public static UserCommand? Read(ReadOnlySpan<byte> bytes)
     {

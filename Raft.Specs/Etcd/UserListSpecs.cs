@@ -1,5 +1,6 @@
 using Raft.Actors.Machines;
 using Raft.Host.Security;
+using Raft.Host.Store;
 using Raft.Host.Users;
 using Raft.Specs.Host.Security;
 
@@ -41,7 +42,7 @@ public sealed class UserListSpecs : IDisposable
         ];
         foreach (var (command, at) in commands.Select((command, at) => (command, at)))
         {
-            var bytes = HostMachine.Encode(command);
+            var bytes = UserJson.Encode(command);
             Assert.Equal(3, machine.LevelOf(bytes));
             Assert.Equal([(byte)UserOutcome.Done], machine.Apply(new(at + 1, 1), bytes).ToArray());
         }
@@ -62,7 +63,7 @@ public sealed class UserListSpecs : IDisposable
     {
         var before = new UserView(TimeProvider.System, _file) { IsComplete = true };
         new HostMachine(new KeyValueMachine(), before).Apply(
-            new(1, 1), HostMachine.Encode(new UserCommand.NeedTokens(true)));
+            new(1, 1), UserJson.Encode(new UserCommand.NeedTokens(true)));
 
         var after = new UserView(TimeProvider.System, _file);
         Assert.True(after.NeedsTokens);
@@ -97,10 +98,10 @@ public sealed class UserListSpecs : IDisposable
         var view = new UserView(TimeProvider.System) { Closed = () => reports++ };
         using var machine = new HostMachine(new KeyValueMachine(), view);
 
-        machine.Apply(new(1, 1), HostMachine.Encode(new UserCommand.AddRole("shop")));
+        machine.Apply(new(1, 1), UserJson.Encode(new UserCommand.AddRole("shop")));
         Assert.Equal(0, reports);
-        machine.Apply(new(2, 1), HostMachine.Encode(new UserCommand.NeedTokens(true)));
-        machine.Apply(new(3, 1), HostMachine.Encode(new UserCommand.AddRole("other")));
+        machine.Apply(new(2, 1), UserJson.Encode(new UserCommand.NeedTokens(true)));
+        machine.Apply(new(3, 1), UserJson.Encode(new UserCommand.AddRole("other")));
 
         Assert.Equal(1, reports);
     }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Host.Nodes;
+using Raft.Host.Store;
 using Raft.Host.Users;
 using Raft.Specs.Host;
 using Raft.Specs.Processes;

@@ -3,6 +3,7 @@ using System.Runtime.Loader;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
+using Raft.Host.Store;
 using Raft.Host.Users;
 using Raft.Specs.Pure.KeyValue;
 using static Raft.Specs.Pure.KeyValue.TestStore;
@@ -32,7 +33,7 @@ public sealed class SameResultsSpecs
             };
             both.Apply(new KeyValueCommand.EndLeases());
             if (seed % 2 == 0)
-                both.Apply(HostMachine.Encode(new UserCommand.SetQuota(seed % 4 == 0 ? "" : "a", 12)));
+                both.Apply(UserJson.Encode(new UserCommand.SetQuota(seed % 4 == 0 ? "" : "a", 12)));
             for (var step = 0; step < 300; step++)
             {
                 both.ClockMs += random.Next(40) == 0 ? 400_000 : random.Next(300);

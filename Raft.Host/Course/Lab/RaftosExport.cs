@@ -3,6 +3,7 @@ using Raft.Actors.Offline;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Nodes;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Host.Course.Lab;

@@ -2,6 +2,7 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
 using Raft.Host.Security;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Specs.Host.Security;
@@ -84,8 +85,8 @@ public class HostMachineSpecs
     public void An_image_has_the_keys_and_the_users_and_the_same_state_gives_the_same_bytes()
     {
         var (machine, _) = Machine();
-        machine.Apply(new(1, 1, 70), HostMachine.Encode(new UserCommand.Add("ana", new NewToken(Salt, "A1", 30))));
-        machine.Apply(new(2, 1, 70), HostMachine.Encode(new UserCommand.Allow("ana", Orders)));
+        machine.Apply(new(1, 1, 70), UserJson.Encode(new UserCommand.Add("ana", new NewToken(Salt, "A1", 30))));
+        machine.Apply(new(2, 1, 70), UserJson.Encode(new UserCommand.Allow("ana", Orders)));
         machine.Apply(new(3, 1, 90), Put("a", "1"));
         var image = Bytes(machine.Capture());
 
@@ -108,7 +109,7 @@ public class HostMachineSpecs
         var image = Bytes(before.Capture());
 
         var (machine, view) = Machine();
-        machine.Apply(new(1, 1), HostMachine.Encode(new UserCommand.Add("ana", new NewToken(Salt, "A1"))));
+        machine.Apply(new(1, 1), UserJson.Encode(new UserCommand.Add("ana", new NewToken(Salt, "A1"))));
         machine.Restore(new MemoryStream(image), 1);
 
         Assert.Equal(0, view.List.Count);
@@ -134,7 +135,7 @@ public class HostMachineSpecs
     public void A_damaged_image_is_refused()
     {
         var (machine, _) = Machine();
-        machine.Apply(new(1, 1), HostMachine.Encode(new UserCommand.Add("ana", new NewToken(Salt, "A1"))));
+        machine.Apply(new(1, 1), UserJson.Encode(new UserCommand.Add("ana", new NewToken(Salt, "A1"))));
         var image = Bytes(machine.Capture());
 
         for (var length = 0; length < image.Length; length++)
@@ -148,11 +149,11 @@ public class HostMachineSpecs
         var command = new UserCommand.Add("ana", users.Administration.HashToken(Token, null));
 
         Assert.DoesNotContain(
-            Token, Encoding.UTF8.GetString(HostMachine.Encode(command).Span), StringComparison.Ordinal);
+            Token, Encoding.UTF8.GetString(UserJson.Encode(command).Span), StringComparison.Ordinal);
         Assert.NotEqual(
             users.Administration.HashToken(Token, null).Hash,
             new LocalUsers().Administration.HashToken(Token, null).Hash);
-        Assert.Equal("add user ana", HostMachine.TextOf(HostMachine.Encode(command)));
+        Assert.Equal("add user ana", HostMachine.TextOf(UserJson.Encode(command)));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Specs.Host.Security;
@@ -41,7 +42,7 @@ internal sealed class LocalUsers : TimeProvider
     public UserOutcome Do(UserCommand command)
     {
         lock (_gate)
-            return (UserOutcome)_apply(new(++_index, 1, NowMs), HostMachine.Encode(command)).Span[0];
+            return (UserOutcome)_apply(new(++_index, 1, NowMs), UserJson.Encode(command)).Span[0];
     }
 
     private CommandAnswer.Committed Execute(ReadOnlyMemory<byte> command)

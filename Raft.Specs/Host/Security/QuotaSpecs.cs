@@ -1,6 +1,7 @@
 using System.Text;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
+using Raft.Host.Store;
 using Raft.Host.Users;
 
 namespace Raft.Specs.Host.Security;
@@ -99,7 +100,7 @@ public class QuotaSpecs
     }
 
     private void Set(string prefix, long bytes) =>
-        _machine.Apply(new(++_index, 1), HostMachine.Encode(new UserCommand.SetQuota(prefix, bytes)));
+        _machine.Apply(new(++_index, 1), UserJson.Encode(new UserCommand.SetQuota(prefix, bytes)));
 
     private long Used(string prefix) => _view.Quotas.Single(use => use.Quota.Prefix == prefix).Used;
 

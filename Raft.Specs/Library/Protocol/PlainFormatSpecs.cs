@@ -8,6 +8,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Replicated;
+using Raft.Host.Store;
 using Raft.Host.Users;
 using Raft.Specs.Pure.Protocol;
 using Raft.Specs.Pure.Replicated;
@@ -230,7 +231,7 @@ public sealed class PlainFormatSpecs
     {
         var keys = new KeyValueMachine();
         var machine = new HostMachine(keys, new UserView(TimeProvider.System));
-        machine.Apply(new CommandContext(1, 1, 5), HostMachine.Encode(new UserCommand.SetQuota("a", 1000)));
+        machine.Apply(new CommandContext(1, 1, 5), UserJson.Encode(new UserCommand.SetQuota("a", 1000)));
         return BytesOf(machine.Capture())[..^BytesOf(keys.Capture()).Length];
     }
 
