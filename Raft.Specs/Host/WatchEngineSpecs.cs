@@ -165,8 +165,7 @@ public sealed class WatchEngineSpecs : IDisposable
         Assert.NotNull(Add(other, 1));
     }
 
-    private static Operation PutOf(string key, int bytes) =>
-        new Operation.Put(Encoding.UTF8.GetBytes(key), new byte[bytes]);
+    private static Operation.Put PutOf(string key, int bytes) => new(Encoding.UTF8.GetBytes(key), new byte[bytes]);
 
     private static KeyRange AnyRange(Random random) => random.Next(4) switch
     {

@@ -15,7 +15,7 @@ namespace Raft.Specs.Processes;
 /// the whole result of a model, or is refused and changes nothing. <c>RAFT_SEED</c> chooses other requests.
 /// </summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
-public sealed class LargeRequestSpecs
+public sealed class LargeRequestSpecs : IDisposable
 {
     private const int Keys = 12, Steps = 60, LargestValue = 1536 * 1024, LargestOverHttp = 1 << 20;
 
@@ -25,6 +25,8 @@ public sealed class LargeRequestSpecs
     private ThreeProtocols _client = null!;
     private int _refused;
     private long _largest;
+
+    public void Dispose() => _client?.Dispose();
 
     [Fact]
     public async Task A_follower_gives_the_whole_result_or_refuses_before_anything_changes()
@@ -36,7 +38,7 @@ public sealed class LargeRequestSpecs
                 node, "--set", "raft.host.request-timeout=60s",
                 "--set", $"raft.state-memory={(node == 2 ? 1 : 99)}MiB");
         var follower = (await cluster.Leader() % 3) + 1;
-        using var client = _client = new ThreeProtocols(cluster.AddressOf(follower));
+        _client = new ThreeProtocols(cluster.AddressOf(follower));
         for (var n = 0; n < Keys; n++)
             await Send(new TxnRequest { Success = { PutOf(n, LargestValue) } }, asJson: false);
 

@@ -15,7 +15,6 @@ public abstract class ServiceFixture : IAsyncLifetime
     protected const int BudgetBytes = 16 << 20;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("raft-service-").FullName;
-    private AuditLog _audit = null!;
     private bool _isStopped;
 
     protected static string Admin => TokenOf("admin");
@@ -29,11 +28,13 @@ public abstract class ServiceFixture : IAsyncLifetime
 
     internal MemoryBudget Responses { get; } = new(BudgetBytes, smallBytes: MemoryBudget.SmallBytes);
 
+    private AuditLog Log { get; set; } = null!;
+
     public async Task InitializeAsync()
     {
-        _audit = new AuditLog(new AuditSettings(_folder, Reads: false, 64 << 20, 1), Assert.Fail);
+        Log = new AuditLog(new AuditSettings(_folder, Reads: false, 64 << 20, 1), Assert.Fail);
         Node = await FakeNode.Start(
-            tokens: AccessTokens.None.With(Right.Admin, Admin), audit: _audit, responses: Responses);
+            tokens: AccessTokens.None.With(Right.Admin, Admin), audit: Log, responses: Responses);
         Node.Users.Add("ana", Ana, "write a/");
         Client = new ThreeProtocols(Node.Address);
     }
@@ -79,6 +80,6 @@ public abstract class ServiceFixture : IAsyncLifetime
         _isStopped = true;
         Client.Dispose();
         await Node.DisposeAsync();
-        await _audit.DisposeAsync();
+        await Log.DisposeAsync();
     }
 }
