@@ -36,18 +36,23 @@ internal sealed class EventsApi(NodeFeed feed, Func<CancellationToken, Task<Node
         {
             var caller = Callers.Of(context);
             await caller.Open(Demand.ReadAll);
+            using var ending = CancellationTokenSource.CreateLinkedTokenSource(caller.Cancel, feed.Closed);
             context.Response.ContentType = "text/event-stream";
             if (RequestReader.Target(context).IsHead)
                 return;
-            await Write(context, "retry: 1000\n\n"u8.ToArray(), caller.Cancel);
-            await Write(context, await First(caller.Cancel), caller.Cancel);
+            await Write(context, "retry: 1000\n\n"u8.ToArray(), ending.Token);
+            await Write(context, await First(ending.Token), ending.Token);
             while (true)
             {
-                await client.Wait(MaxInterval, caller.Cancel);
+                await client.Wait(MaxInterval, ending.Token);
                 caller.Check(Demand.ReadAll);
-                await Write(context, Next(client), caller.Cancel);
-                await Task.Delay(MinInterval, caller.Cancel);
+                await Write(context, Next(client), ending.Token);
+                await Task.Delay(MinInterval, ending.Token);
             }
+        }
+        catch (OperationCanceledException) when (feed.Closed.IsCancellationRequested)
+        {
+            // The node stops.
         }
         finally
         {
