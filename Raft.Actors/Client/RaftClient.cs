@@ -137,9 +137,20 @@ public sealed class RaftClient
     public Task<CommandAnswer> OpenSession(TimeSpan timeout, CancellationToken cancel = default) =>
         Submit(Protocol.OpenSession.Instance, timeout, cancel);
 
+    /// <summary>Makes another node the leader. The outcome is committed when the leader has stepped down.</summary>
+    /// <param name="to">The next leader, or null for the best voter.</param>
+    /// <param name="timeout">The time limit for all tries.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<CommandAnswer> TransferLeadership(NodeId? to, TimeSpan timeout, CancellationToken cancel = default) =>
+        Submit(new TransferLeadership(to), timeout, cancel);
+
+    /// <summary>Takes a snapshot on this process's node now.</summary>
+    public Task<CommandAnswer> TakeSnapshot(TimeSpan timeout, CancellationToken cancel = default) =>
+        Submit(Protocol.TakeSnapshot.Instance, timeout, cancel);
+
     /// <summary>
-    /// Sends an operator's order: <see cref="ChangeMembership"/>, <see cref="TransferLeadership"/> or
-    /// <see cref="TakeSnapshot"/>.
+    /// Sends an admin request: <see cref="ChangeMembership"/>, <see cref="Protocol.TransferLeadership"/> or
+    /// <see cref="Protocol.TakeSnapshot"/>.
     /// </summary>
     public Task<CommandAnswer> Order(
         IClientRequest<CommandAnswer> order, TimeSpan timeout, CancellationToken cancel = default) =>

@@ -69,8 +69,8 @@ internal sealed class TypedRequests<TCommand, TQuery, TAnswer>(TypedClient<TComm
         if (request is TypedQuery read)
         {
             var options = new ClientRead(default, read.Consistency) { MinIndex = read.MinIndex };
-            return await client.Read((TQuery)read.Query, options, timeout, default).ConfigureAwait(false)
-                with { Request = read.Query };
+            var found = await client.Read((TQuery)read.Query, options, timeout, default).ConfigureAwait(false);
+            return found with { Request = read.Query };
         }
 
         var command = ((TypedCommand)request).Command;

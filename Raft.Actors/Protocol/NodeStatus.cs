@@ -74,6 +74,13 @@ public sealed record NodeStatus : ClientAnswer
 
     /// <summary>All other members, as this node knows them.</summary>
     public required IReadOnlyList<PeerStatus> Peers { get; init; }
+
+    /// <summary>The role, the indexes and the other members.</summary>
+    public override string ToString() => string.Create(
+        System.Globalization.CultureInfo.InvariantCulture,
+        $"NodeStatus {{ Node = {Node}, Role = {Role}, Term = {Term}, Leader = {Leader}, CommitIndex = {CommitIndex}, "
+        + $"AppliedIndex = {AppliedIndex}, LastIndex = {LastIndex}, SnapshotIndex = {SnapshotIndex}, "
+        + $"Peers = [{string.Join(", ", Peers)}] }}");
 }
 
 /// <summary>Another member, as a node knows it.</summary>

@@ -10,10 +10,13 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// The converters of dictionaries, sets and stacks. Each is an array, and a dictionary one of pairs, so a key can have
-/// any type. A string comparer is stored before the array: <c>{"Ordinal":[…]}</c>.
+/// any type. A string comparer is stored before the array: <c>{"Ordinal":[…]}</c>. So is the fact that a
+/// collection behind an interface is sorted: <c>{"SortedOrdinal":[…]}</c>.
 /// </summary>
 internal sealed class JsonCollections : JsonConverterFactory
 {
+    private const string Sorted = "Sorted";
+
     private static readonly Type[] MapTypes =
     [
         typeof(Dictionary<,>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>), typeof(SortedDictionary<,>),
@@ -53,6 +56,14 @@ internal sealed class JsonCollections : JsonConverterFactory
     private static JsonTypeInfo<T> Contract<T>(JsonSerializerOptions options) =>
         (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
 
+    private static string SortedKindOf(string face) => face switch
+    {
+        "IImmutableDictionary`2" => "ImmutableSortedDictionary`2",
+        "IImmutableSet`1" => "ImmutableSortedSet`1",
+        "ISet`1" or "IReadOnlySet`1" => "SortedSet`1",
+        _ => "SortedDictionary`2",
+    };
+
     private static void Next(ref Utf8JsonReader reader, JsonTokenType expected)
     {
         if (!reader.Read() || reader.TokenType != expected)
@@ -64,11 +75,16 @@ internal sealed class JsonCollections : JsonConverterFactory
     {
         public override TAll Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
-            StringComparer? comparer = null;
-            if (reader.TokenType == JsonTokenType.StartObject)
+            var (kind, comparer) = (typeof(TAll).Name, default(StringComparer));
+            var hasHead = reader.TokenType == JsonTokenType.StartObject;
+            if (hasHead)
             {
                 Next(ref reader, JsonTokenType.PropertyName);
-                comparer = Comparers.GetValueOrDefault(reader.GetString()!) ?? throw new JsonException();
+                var head = reader.GetString()!;
+                if (head.StartsWith(Sorted, StringComparison.Ordinal))
+                    (kind, head) = (typeof(TAll).IsInterface ? SortedKindOf(kind) : kind, head[Sorted.Length..]);
+                if (head.Length > 0 && !Comparers.TryGetValue(head, out comparer))
+                    throw new JsonException();
                 reader.Read();
             }
 
@@ -77,19 +93,19 @@ internal sealed class JsonCollections : JsonConverterFactory
             var items = new List<TItem>();
             while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
                 items.Add(ReadItem(ref reader, options));
-            if (comparer is not null)
+            if (hasHead)
                 Next(ref reader, JsonTokenType.EndObject);
-            return (TAll)Create(
-                typeof(TAll).Name, items, comparer as IEqualityComparer<TKey>, comparer as IComparer<TKey>);
+            return (TAll)Create(kind, items, comparer as IEqualityComparer<TKey>, comparer as IComparer<TKey>);
         }
 
         public override void Write(Utf8JsonWriter writer, TAll value, JsonSerializerOptions options)
         {
-            var comparer = NameOf(ComparerOf(value));
-            if (comparer is not null)
+            var isSorted = typeof(TAll).IsInterface && value.GetType().Name.Contains(Sorted, StringComparison.Ordinal);
+            var head = $"{(isSorted ? Sorted : "")}{NameOf(ComparerOf(value))}";
+            if (head.Length > 0)
             {
                 writer.WriteStartObject();
-                writer.WritePropertyName(comparer);
+                writer.WritePropertyName(head);
             }
 
             // The hash code of a string differs from process to process, and all nodes must write the same bytes.
@@ -101,7 +117,7 @@ internal sealed class JsonCollections : JsonConverterFactory
             foreach (var item in items)
                 WriteItem(writer, item, options);
             writer.WriteEndArray();
-            if (comparer is not null)
+            if (head.Length > 0)
                 writer.WriteEndObject();
         }
 

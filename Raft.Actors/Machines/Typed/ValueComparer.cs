@@ -41,9 +41,17 @@ internal sealed class ValueComparer
     private static bool IsIgnored(MemberInfo member) =>
         member.GetCustomAttributes().Any(one => IgnoreAttributes.Contains(one.GetType().Name));
 
+    private static bool IsOfDotNet(Type type) => type.Namespace?.Split('.')[0] == "System";
+
+    private static bool IsCollection(Type type) => type.IsAssignableTo(typeof(IEnumerable));
+
+    // Such an ImmutableArray throws if it is enumerated.
+    private static bool IsDefaultArray(object value) => value is ValueType and IList
+        && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
+
     private static Shape ShapeOf(Type type) => Shapes.GetOrAdd(type, static one =>
     {
-        var isOfDotNet = one.Namespace?.Split('.')[0] == "System";
+        var isOfDotNet = IsOfDotNet(one);
         var hasEquals = one.GetMethod(nameof(Equals), [typeof(object)])!.DeclaringType != typeof(object);
         return new Shape(
             IsAtom: one.IsEnum || typeof(ISurrogated).IsAssignableFrom(one)
@@ -56,7 +64,8 @@ internal sealed class ValueComparer
 
     private static IEnumerable<Member> MembersOf(Type? type, bool isTuple)
     {
-        for (; type is not null; type = type.BaseType)
+        // The collections of .NET have only their items.
+        for (; type is not null && !(IsOfDotNet(type) && IsCollection(type)); type = type.BaseType)
         {
             var properties = type.GetProperties(Own);
             foreach (var field in type.GetFields(Own))
@@ -92,21 +101,25 @@ internal sealed class ValueComparer
             (JsonNode a, JsonNode b) => JsonNode.DeepEquals(a, b) ? null : changes,
             (byte[] a, byte[] b) => a.AsSpan().SequenceEqual(b) ? null : changes,
             _ when shape.IsAtom => changes,
-            (IEnumerable a, IEnumerable b) => CompareItems(a, b, shape),
+            _ when IsDefaultArray(one) || IsDefaultArray(other) => changes,
+            (IEnumerable a, IEnumerable b) => CompareItems(a, b, shape)
+                ?? (one.GetType() == other.GetType() ? CompareMembers(one, other, shape, withPrivate: false) : null),
             _ when one.GetType() != other.GetType() => $" comes back as a {TypeNames.Show(other.GetType())}",
             _ when shape.ToArray is { } copy => Compare(copy.Invoke(one, null), copy.Invoke(other, null)),
-            _ => CompareMembers(one, other, shape),
+            _ => CompareMembers(one, other, shape, _hasPrivateFields),
         };
     }
 
-    private string? CompareMembers(object one, object other, Shape shape)
+    private string? CompareMembers(object one, object other, Shape shape, bool withPrivate)
     {
+        if (shape.Members.Length == 0)
+            return null;
         // Objects can refer to each other.
         if (one is not ValueType && !(_seen ??= new(ReferenceEqualityComparer.Instance)).Add(one))
             return null;
         foreach (var (field, name, isPublic) in shape.Members)
         {
-            if ((isPublic || _hasPrivateFields) && Compare(field.GetValue(one), field.GetValue(other)) is { } found)
+            if ((isPublic || withPrivate) && Compare(field.GetValue(one), field.GetValue(other)) is { } found)
                 return isPublic
                     ? $".{name}{found}"
                     : $".{name} is not stored. Mark it with [JsonInclude], or with [JsonIgnore] if it is a cache";

@@ -3,7 +3,6 @@ using Akka.Hosting;
 using Akka.TestKit.Xunit2;
 using Raft.Actors;
 using Raft.Actors.Client;
-using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Testing;

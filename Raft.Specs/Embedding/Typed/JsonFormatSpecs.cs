@@ -55,6 +55,8 @@ public sealed partial class JsonFormatSpecs
         Assert.Equal([1, 2], Back(ImmutableQueue.Create(1, 2)));
         Assert.Equal([1, 2], Back(ImmutableArray.Create(1, 2)).ToArray());
         Assert.Equal([1], Back<IReadOnlyList<int>>([1]));
+        Assert.IsType<SortedDictionary<int, int>>(Back<IDictionary<int, int>>(new SortedDictionary<int, int>()));
+        Assert.IsType<ImmutableSortedSet<int>>(Back<IImmutableSet<int>>(ImmutableSortedSet.Create(1)));
     }
 
     [Fact]
@@ -87,6 +89,7 @@ public sealed partial class JsonFormatSpecs
     public void A_state_that_would_not_come_back_is_not_written()
     {
         Assert.Contains("Hidden._secret is not stored", ProblemOf(new Hidden(7)), StringComparison.Ordinal);
+        Assert.Contains("Titled.Title is lost", ProblemOf(new Titled { Title = "a" }), StringComparison.Ordinal);
         Assert.Contains("Derived is a Plain without a name", ProblemOf<Plain>(new Derived()), StringComparison.Ordinal);
         Assert.Contains(
             "comparer", ProblemOf(new SortedSet<int>(Comparer<int>.Create((a, b) => b - a))), StringComparison.Ordinal);
@@ -133,11 +136,11 @@ public sealed partial class JsonFormatSpecs
         Versioned[] commands =
         [
             new First(1), new First(1, Times: 0), new First(1, Speed: Speed.Fast), new First(1) { Tags = ["a"] },
-            new Next(),
+            new First(1) { Marks = [] }, new Next(),
         ];
 
         Assert.Equal((1005, 1001), (machine.Level, old.Level));
-        Assert.Equal([0, 1002, 1003, 1004, 1005], commands.Select(one => machine.LevelOf(machine.Write(one))));
+        Assert.Equal([0, 1002, 1003, 1004, 1004, 1005], commands.Select(one => machine.LevelOf(machine.Write(one))));
         Assert.Equal(1002, old.LevelOf(machine.Write(commands[1])));
     }
 
@@ -206,6 +209,11 @@ public sealed partial class JsonFormatSpecs
         public int Twice => _secret * 2;
     }
 
+    private sealed class Titled : List<int>
+    {
+        public string? Title { get; init; }
+    }
+
     private record Plain;
 
     private sealed record Derived : Plain;
@@ -258,6 +266,9 @@ public sealed partial class JsonFormatSpecs
     {
         [Since(4)]
         public IReadOnlyList<string> Tags { get; init; } = [];
+
+        [Since(4)]
+        public ImmutableArray<int> Marks { get; init; }
     }
 
     [RaftType("deposit", Version = 5)]

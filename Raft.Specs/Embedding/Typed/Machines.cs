@@ -61,13 +61,13 @@ internal static class Calls
         new TypedClient<TCommand, string, long>(node.Group()).Read("sum", ReadConsistency.Linearizable, Limit)).Value;
 
     public static CommandAnswer Snapshot(this RaftTestCluster cluster, TestNode node) =>
-        cluster.Wait(node.Group().Client.Order(TakeSnapshot.Instance, Limit));
+        cluster.Wait(node.Group().Client.TakeSnapshot(Limit));
 
     public static TestNode Lead(this RaftTestCluster cluster, TestNode node)
     {
         cluster.Advance(TimeSpan.FromSeconds(1));
         var client = cluster.WaitForLeader().Group().Client;
-        cluster.Wait(client.Order(new TransferLeadership(node.Group().Settings.Node), Limit));
+        cluster.Wait(client.TransferLeadership(node.Group().Settings.Node, Limit));
         cluster.Advance(TimeSpan.FromSeconds(2));
         Assert.Same(node, cluster.WaitForLeader());
         return node;

@@ -85,7 +85,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
 
     // Only a new leader appends what old nodes may not read.
     private static void LeadWith(RaftTestCluster cluster, TestNode node) => cluster.Wait(cluster.WaitForLeader().Group()
-        .Client.Order(new TransferLeadership(node.Group().Settings.Node), TimeSpan.FromSeconds(5)));
+        .Client.TransferLeadership(node.Group().Settings.Node, TimeSpan.FromSeconds(5)));
 
     private void Work(RaftTestCluster cluster)
     {
@@ -97,7 +97,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
                 case 0: cluster.Restart(node); break;
                 case 1 or 2: cluster.Isolate(node); break;
                 case 3 or 4 or 5: cluster.Heal(); break;
-                case 6 or 7: _ = node.Group().Client.Order(TakeSnapshot.Instance, TimeSpan.FromSeconds(1)); break;
+                case 6 or 7: _ = node.Group().Client.TakeSnapshot(TimeSpan.FromSeconds(1)); break;
                 default: _calls.Add(_versions[node].Execute(node.Group(), _random)); break;
             }
 

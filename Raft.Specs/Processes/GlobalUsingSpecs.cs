@@ -1,0 +1,53 @@
+using Raft.Specs.Released;
+
+namespace Raft.Specs.Processes;
+
+/// <summary>The package adds a global using only to a project that needs it.</summary>
+[Collection("processes")]
+public sealed class GlobalUsingSpecs : IDisposable
+{
+    private readonly UserFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_program_of_the_first_version_compiles_and_so_does_one_with_a_Backup_of_its_own()
+    {
+        await _folder.Pack("Raft.Actors");
+        await _folder.Write("program.csproj", """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <Nullable>enable</Nullable>
+                <RestorePackagesPath>obj/packages</RestorePackagesPath>
+              </PropertyGroup>
+              <ItemGroup><PackageReference Include="RaftAkka.Actors" Version="*" /></ItemGroup>
+            </Project>
+            """);
+        var first = Directory.GetFiles(Release.All[0].Folder, "*.cs.txt")
+            .Select(file => (Name: Path.GetFileName(file)[..^4], file));
+        foreach (var (name, file) in first)
+            await _folder.Write(name, await File.ReadAllTextAsync(file));
+        Assert.Equal(["global using Raft.Actors.Client;"], await Build());
+
+        foreach (var (name, _) in first)
+            await _folder.Write(name, "");
+        await _folder.Write("Own.cs", """
+            using Raft.Actors;
+            using Shop.Domain;
+
+            public sealed record Nightly(Backup Last, RaftGroup Group);     // no TypedClient<A, B, C> here
+            namespace Shop.Domain { public sealed record Backup; }
+            """);
+        Assert.Empty(await Build());
+    }
+
+    private async Task<IEnumerable<string>> Build()
+    {
+        await _folder.Dotnet("build", "-v", "q");
+        var usings = Path.Combine(_folder.Path, "obj", "Debug", "net10.0", "program.GlobalUsings.g.cs");
+        return (await File.ReadAllLinesAsync(usings)).Where(line => line.Contains("Raft", StringComparison.Ordinal));
+    }
+}
