@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Configuration;
+using Raft.Actors;
 
 namespace Raft.Host.Configuration;
 
@@ -35,6 +36,34 @@ internal sealed partial record OldSettings(Config Replaced, IReadOnlyList<string
 
     /// <summary>Whether a setting has no effect any more. It is no error.</summary>
     public static bool HasNoEffect(string key) => AdviceFor(key) is not null;
+
+    /// <summary>
+    /// The default of the largest command has grown from 1,032 KiB. A file whose other limits have room only for that
+    /// size keeps it.
+    /// </summary>
+    /// <param name="written">The user's settings.</param>
+    /// <param name="defaults">The defaults.</param>
+    public static Config CommandSize(Config written, Config defaults)
+    {
+        const string key = "raft.max-command-size";
+        var (all, size) = (written.WithFallback(defaults), defaults.GetByteSize(key));
+        return IsBelow("raft.pending.max-size", size)
+            || IsBelow("akka.remote.dot-netty.tcp.maximum-frame-size", size + RaftSettings.FrameOverheadBytes)
+            ? ConfigurationFactory.ParseString($"{key} = 1032KiB")
+            : Config.Empty;
+
+        bool IsBelow(string limit, long? needed)
+        {
+            try
+            {
+                return all.GetByteSize(limit, null) < needed;
+            }
+            catch (Exception wrong) when (wrong is FormatException or OverflowException)
+            {
+                return false;                   // the reader of this setting says what is wrong
+            }
+        }
+    }
 
     /// <summary>Finds the old settings among those that the user wrote.</summary>
     /// <param name="written">The settings.</param>

@@ -92,7 +92,7 @@ public sealed class HttpServer : IAsyncDisposable
         var service = new StoreService(store, operations, identities, monitor?.Watches ?? unwatched!, audit)
         {
             MaxCommandBytes = settings.MaxCommandBytes,
-            Responses = settings.Responses ?? MemoryBudget.ForResponses(),
+            Responses = settings.Responses ?? MemoryBudget.ForResponses(settings.Limits.MaxResponseMemory),
         };
         var builder = Listener.Prepare(
             new IPEndPoint(settings.Address, settings.Port), settings.Limits, settings.Tls, MaxDiscardedBytes,

@@ -119,6 +119,7 @@ public sealed record HostSettings(
         IdleTimeout = read.Span("raft.host.http.idle-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
         MaxConnectionsPerAddress = read.Count("raft.host.http.max-connections-per-address", 1, 1_000_000),
         MaxBodyMemory = read.Size("raft.host.http.max-body-memory", 1 << 20, 1L << 36),
+        MaxResponseMemory = read.Size("raft.host.http.max-response-memory", 0, 1L << 36),
         MinBodyBytesPerSecond = read.Count("raft.host.http.min-body-rate", 1, 1_000_000_000),
         MaxRequestsPerSecond = read.Count("raft.host.http.max-requests-per-second", 1, 10_000_000),
     };

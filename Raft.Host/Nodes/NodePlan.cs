@@ -60,6 +60,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
         var reference = Reference();
         source.Check(reference);
         var defaults = SmallMemory.Defaults(reference, SmallMemory.Available).WithFallback(reference);
+        defaults = OldSettings.CommandSize(source.Config, defaults).WithFallback(defaults);
         var old = OldSettings.Of(source.Written, reference);
         var config = Beside(source, old.Replaced.WithFallback(source.Config).WithFallback(defaults));
         try

@@ -59,6 +59,9 @@ public sealed record HttpLimits
     /// <summary>The most bytes that the bodies of all open requests may use together.</summary>
     public long MaxBodyMemory { get; init; } = 64L << 20;
 
+    /// <summary>The most bytes of the responses that clients have not read yet; 0 for 1/8 of the memory.</summary>
+    public long MaxResponseMemory { get; init; }
+
     /// <summary>The most requests a second from one address.</summary>
     public int MaxRequestsPerSecond { get; init; } = 200_000;
 }

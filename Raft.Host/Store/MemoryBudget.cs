@@ -28,9 +28,11 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
     /// <summary>The most bytes of one address.</summary>
     public long MostOfOne { get; } = Math.Max(budget / 2, least);
 
-    /// <summary>The budget for responses that their clients have not read yet: an eighth of the memory.</summary>
-    public static MemoryBudget ForResponses() => new(
-        Math.Max(2L * StoreLimits.MaxResultBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8),
+    /// <summary>The budget for responses that their clients have not read yet.</summary>
+    /// <param name="bytes">Its size, or 0 for an eighth of the memory.</param>
+    public static MemoryBudget ForResponses(long bytes = 0) => new(
+        Math.Max(
+            2L * StoreLimits.MaxResultBytes, bytes > 0 ? bytes : GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8),
         StoreLimits.MaxResultBytes * 5L / 4, SmallBytes);
 
     /// <summary>A part of the budget for one request. Dispose it at the end of the request.</summary>

@@ -192,14 +192,14 @@ internal sealed partial class StoreService : IDisposable
         return done;
     }
 
-    /// <summary>A read of one item does not count: the locks of etcd's clients find their owner with it.</summary>
+    /// <summary>A range with a limit counts too: an order or a filter visits all its keys.</summary>
     private static bool HasRanges(Transaction transaction) =>
         transaction.If.Any(condition => condition.Keys.End is not null)
         || transaction.Then.Any(HasRanges) || transaction.Else.Any(HasRanges);
 
     private static bool HasRanges(Operation operation) => operation switch
     {
-        Operation.Read { Range: var range } => range.Keys.End is not null && range.Limit != 1,
+        Operation.Read read => read.Range.Keys.End is not null,
         Operation.Delete delete => delete.Keys.End is not null,
         Operation.Nested nested => HasRanges(nested.Inner),
         _ => false,

@@ -37,6 +37,14 @@ public sealed class OldSettingsSpecs : IDisposable
         Assert.Contains(
             "only for existing files", Assert.Single(Read(setting).SettingWarnings), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("", 1552)]
+    [InlineData("raft.pending.max-size = 1100KiB", 1032)]
+    [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 1100KiB", 1032)]
+    [InlineData("raft.pending.max-size = 1100KiB, raft.max-command-size = 500KiB", 500)]
+    public void Limits_without_room_for_the_larger_command_keep_its_earlier_size(string setting, int kibibytes) =>
+        Assert.Equal(kibibytes * 1024, Read(setting).Raft.Consensus.MaxCommandBytes);
+
     [Fact]
     public void The_old_names_of_classes_mean_the_present_ones()
     {
