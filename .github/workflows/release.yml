@@ -29,6 +29,9 @@ jobs:
       - name: Run all specs
         run: ./raft test --all
       - name: Pack
+        env:
+          # The links on the pages of the packages lead there: see Directory.Build.props.
+          RepositoryUrl: ${{ github.server_url }}/${{ github.repository }}
         run: |
           dotnet pack Raft.Actors -c Release -o packages -p:ContinuousIntegrationBuild=true
           dotnet pack Raft.Specs/TestKit -c Release -o packages -p:ContinuousIntegrationBuild=true

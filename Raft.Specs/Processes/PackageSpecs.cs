@@ -6,6 +6,8 @@ namespace Raft.Specs.Processes;
 [Collection("processes")]
 public sealed class PackageSpecs : IDisposable
 {
+    private const string RelativeLink = @"\]\((?!https://|#)";
+
     private readonly PackedBuild _packages = new();
 
     public void Dispose() => _packages.Dispose();
@@ -20,6 +22,7 @@ public sealed class PackageSpecs : IDisposable
         Assert.Equal(["lib/net10.0/Raft.Actors.dll"], NamesIn(package).Where(name => name.EndsWith(".dll")));
         foreach (var name in new[] { "README.md", "icon.png", "lib/net10.0/Raft.Actors.xml" })
             Assert.Contains(name, NamesIn(package));
+        Assert.DoesNotMatch(RelativeLink, TextOf(package, "README.md"));
         foreach (var akka in new[] { "Akka", "Akka.Cluster", "Akka.Coordination", "Akka.Persistence", "Akka.Remote" })
             Assert.Contains($"<dependency id=\"{akka}\" version=\"1.5.", nuspec, StringComparison.Ordinal);
         Assert.Contains("<license type=\"expression\">Apache-2.0</license>", nuspec, StringComparison.Ordinal);
@@ -35,25 +38,32 @@ public sealed class PackageSpecs : IDisposable
 
         Assert.Contains("<Command Name=\"raft\" EntryPoint=\"Raft.Host.dll\"", tool, StringComparison.Ordinal);
         Assert.Contains("tools/net10.0/any/hocon/three.conf", NamesIn(package));
+        Assert.Contains("`Raft.Host/docs/http.md` in the", TextOf(package, "README.md"), StringComparison.Ordinal);
+        Assert.DoesNotMatch(RelativeLink, TextOf(package, "README.md"));
     }
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task The_test_kit_is_a_package_with_a_readme()
+    public async Task The_test_kit_is_a_package_whose_readme_links_to_the_repository()
     {
-        using var package = await Pack("Raft.Specs/TestKit", "RaftAkka.TestKit");
+        const string repository = "https://example.com/raft";
+        var version = typeof(PackageSpecs).Assembly.GetName().Version!.ToString(3);
+
+        using var package = await Pack("Raft.Specs/TestKit", "RaftAkka.TestKit", $"-p:RepositoryUrl={repository}");
 
         Assert.Equal(["lib/net10.0/Raft.TestKit.dll"], NamesIn(package).Where(name => name.EndsWith(".dll")));
-        Assert.Contains("README.md", NamesIn(package));
+        var readme = TextOf(package, "README.md");
+        Assert.Contains($"]({repository}/blob/v{version}/Raft.Actors/README.md#", readme, StringComparison.Ordinal);
+        Assert.DoesNotMatch(RelativeLink, readme);
         Assert.Contains(
             "<dependency id=\"RaftAkka.Actors\"",
             TextOf(package, "RaftAkka.TestKit.nuspec"),
             StringComparison.Ordinal);
     }
 
-    private async Task<ZipArchive> Pack(string project, string id)
+    private async Task<ZipArchive> Pack(string project, string id, params string[] options)
     {
-        await _packages.Pack(project);
+        await _packages.Pack(project, options);
         return ZipFile.OpenRead(Directory.GetFiles(_packages.Folder, $"{id}.*.nupkg").Single());
     }
 

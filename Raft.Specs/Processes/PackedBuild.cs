@@ -18,8 +18,8 @@ internal sealed class PackedBuild : IDisposable
     public void Dispose() => Directory.Delete(Folder, recursive: true);
 
     /// <summary>Packs a project of this repository.</summary>
-    public Task Pack(string project) => Dotnet(
-        Repository.Root, "pack", project, "--no-build", "-c", Configuration, "-o", Folder, "-nologo");
+    public Task Pack(string project, params string[] options) => Dotnet(
+        Repository.Root, ["pack", project, "--no-build", "-c", Configuration, "-o", Folder, "-nologo", .. options]);
 
     /// <summary>Runs a command of the .NET SDK. Returns its output.</summary>
     public static async Task<string> Dotnet(string folder, params string[] arguments)
