@@ -14,7 +14,7 @@ public sealed class ReferenceSpecs
     [Fact]
     public void Every_verb_has_a_row()
     {
-        var table = Rows("Raft.Host/docs/verbs.md");
+        var table = Rows("Raft.Host/docs/commands.md");
         var verbs = CommandLine.Root().Subcommands.Where(verb => verb is not CloneVerb).Select(verb => verb.Name);
 
         Assert.All(verbs, verb => Assert.Contains(table, row => Begins(row, verb)));
