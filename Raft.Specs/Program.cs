@@ -36,7 +36,7 @@ internal static class Program
         if (args.Length > 0 && Verbs.TryGetValue(args[0], out var verb))
             return verb.Run(args[1..]);
 
-        Console.Error.WriteLine($"raft: no such verb in Raft.Specs: {(args.Length > 0 ? args[0] : "(none)")}");
+        Console.Error.WriteLine($"raft: no such command in Raft.Specs: {(args.Length > 0 ? args[0] : "(none)")}");
         foreach (var (name, (usage, _)) in Verbs)
             Console.Error.WriteLine($"  {name} {usage}");
         return 2;

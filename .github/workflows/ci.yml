@@ -1,4 +1,4 @@
-# Checks every change on all systems, with the usual verbs (see .ci/run).
+# Checks every change on all systems, with the usual commands (see .ci/run).
 name: ci
 
 on:

@@ -156,7 +156,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     {
         if (!_cluster.State.Unreachable.Contains(lost))
             return;
-        _log.Info("Group {0}: removes {1} from the cluster, because it does not answer", _group, lost.Address);
+        _log.Info("Group {0}: removes {1} from the cluster, because it does not respond", _group, lost.Address);
         _cluster.Down(lost.Address);
     }
 

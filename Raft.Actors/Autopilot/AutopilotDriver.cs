@@ -92,7 +92,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
             return new($"{up.Count} of {settings.BootstrapExpect} nodes are up to bootstrap the group "
                 + "(raft.autopilot.bootstrap-expect)");
         if (nodes.FirstOrDefault(n => n.Name is null) is { } silent)
-            return new($"{silent.Address} has not answered yet whether it is in a group");
+            return new($"{silent.Address} has not said yet whether it is in a group");
         if (nodes.GroupBy(n => n.Name).FirstOrDefault(n => n.Count() > 1) is { } same)
             return SameName(string.Join(" and ", same.Select(n => n.Address)), same.Key!.Value);
         var members = up.Select(n => new Member(n.Name!.Value, n.Address)).ToList();
@@ -113,7 +113,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         return failed.Count == 0
             ? new($"{string.Join(", ", target.Except(now.Voters))} must catch up before the members change")
             : Order(AutopilotAction.Abort, own, Reconfiguration.Abort(now),
-                $"Aborts the membership change: {failed[0]} does not answer");
+                $"Aborts the membership change: {failed[0]} does not respond");
     }
 
     /// <summary>Updates the address of a member that is back at another address.</summary>
@@ -151,7 +151,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
             return "it left the cluster";
         var silence = _health.SilentFor(member.Node);
         return silence >= settings.DeadServer
-            ? string.Create(CultureInfo.InvariantCulture, $"it has not answered for {silence.TotalSeconds:0} s")
+            ? string.Create(CultureInfo.InvariantCulture, $"it has not responded for {silence.TotalSeconds:0} s")
             : null;
     }
 

@@ -46,7 +46,7 @@ internal sealed class VoterPlan(
         if (Present.Except(Ready).FirstOrDefault() is { Value: not null } coming)
             return new($"{coming} must keep up for {settings.Stabilisation.TotalSeconds:0.#} s before it may vote");
         if (voters.FirstOrDefault(v => !health.IsAlive(v)) is { Value: not null } silent)
-            return new($"{silent} does not answer. It is removed when it has left the cluster, or after "
+            return new($"{silent} does not respond. It is removed when it has left the cluster, or after "
                 + $"{settings.DeadServer.TotalSeconds:0} s");
         if (voters.Count > wanted && SurplusVoter() is { } surplus
             && Reconfiguration.As(_members, surplus, votes: false) is { } fewer && ReasonToKeep(fewer.Voters) is null)
@@ -72,7 +72,7 @@ internal sealed class VoterPlan(
     {
         if (voters.Count < _members.Voters.Count && voters.Count < settings.MinQuorum)
             return $"there would be fewer than {settings.MinQuorum} voters (raft.autopilot.min-quorum)";
-        return health.IsMajorityAlive(voters) ? null : "no majority of the remaining voters answers";
+        return health.IsMajorityAlive(voters) ? null : "no majority of the remaining voters responds";
     }
 
     /// <summary>The best number of voters: as many as possible, odd, and at most <c>max-voters</c>.</summary>

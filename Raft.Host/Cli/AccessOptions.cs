@@ -26,8 +26,8 @@ internal sealed class AccessOptions
         File("--token-file", $"A file with the bearer token (default: ${TokenFileVariable})");
 
     private readonly Option<string?> _authority =
-        File("--ca", "With https: the authority that signed the nodes' certificates, in PEM "
-            + $"(default: ${AuthorityVariable}, or the authorities that this machine trusts)");
+        File("--ca", "With https: the CA that signed the nodes' certificates, in PEM "
+            + $"(default: ${AuthorityVariable}, or the CAs that this machine trusts)");
 
     private readonly Option<string?> _certificate =
         File("--cert", "With https: a client certificate, in PEM, if the nodes ask for one");

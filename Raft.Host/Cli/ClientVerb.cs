@@ -18,7 +18,7 @@ internal abstract class ClientVerb : Verb
 
     private const string DemoNodes = "http://127.0.0.1:8001,http://127.0.0.1:8002,http://127.0.0.1:8003";
 
-    private readonly Option<bool> _json = new("--json") { Description = "Print the answer of the HTTP API, in JSON" };
+    private readonly Option<bool> _json = new("--json") { Description = "Print the HTTP API's response, in JSON" };
 
     private readonly Option<string?> _nodes = new("--nodes")
     {

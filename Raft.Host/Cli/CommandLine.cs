@@ -94,7 +94,7 @@ public static class CommandLine
         {
             var name = word.Split('=')[0];
             if (command.Options.Any(option => option.Name == name))
-                return $"options come after the verb: {string.Join(' ', [ProgramName, .. Path(line), name])} …";
+                return $"options come after the command: {string.Join(' ', [ProgramName, .. Path(line), name])} …";
             return $"there is no option '{name}'{Meant(name, command.Options.Select(option => option.Name))}";
         }
 
@@ -103,7 +103,7 @@ public static class CommandLine
         var meant = command is RootCommand && NameHere(verb) is { } here
             ? $"; did you mean {here}?"
             : Meant(verb, command.Subcommands.Select(known => known.Name));
-        return $"there is no verb '{string.Join(' ', [.. Path(line), verb])}'{meant}";
+        return $"there is no command '{string.Join(' ', [.. Path(line), verb])}'{meant}";
     }
 
     /// <summary>A message of the library in one line, without the names of .NET types.</summary>

@@ -113,7 +113,7 @@ internal sealed partial class HelpText(HelpAction help) : SynchronousCommandLine
         var width = groups.Max(group => group.Key.Length) + 4;
         foreach (var group in groups)
             lines.AddRange(Wrapped($"  {group.Key}".PadRight(width), group.Select(verb => verb.Name)));
-        lines.AddRange(["", $"What each verb does, and the exit codes: {CommandLine.ProgramName} help | more"]);
+        lines.AddRange(["", $"What each command does, and the exit codes: {CommandLine.ProgramName} help | more"]);
         return lines;
     }
 
@@ -121,8 +121,8 @@ internal sealed partial class HelpText(HelpAction help) : SynchronousCommandLine
     [
         program.Description!,
         "",
-        $"Usage: {CommandLine.ProgramName} VERB [options]",
-        $"       {CommandLine.ProgramName} VERB --help     options and examples",
+        $"Usage: {CommandLine.ProgramName} COMMAND [options]",
+        $"       {CommandLine.ProgramName} COMMAND --help  options and examples",
         $"       {CommandLine.ProgramName} help settings   what a node's file can have",
     ];
 

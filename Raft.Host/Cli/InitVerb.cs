@@ -26,7 +26,7 @@ internal sealed class InitVerb : Verb
 
     private readonly Option<string?> _renew = new("--renew")
     {
-        Description = "Replace the certificate and the key of a node, or the certificate of the authority "
+        Description = "Replace the certificate and the key of a node, or the certificate of the CA "
             + $"({ClusterFolder.AuthorityName})",
         HelpName = "NODE",
     };
@@ -41,7 +41,7 @@ internal sealed class InitVerb : Verb
     private readonly Option<bool> _certificates = new("--with-certificates")
     {
         Description = "HTTPS, TLS between the nodes, a secret and tokens, "
-            + "from a new private authority",
+            + "from a new private CA",
     };
 
     private readonly Option<bool> _trusted = new("--trusted-network")
@@ -77,7 +77,7 @@ internal sealed class InitVerb : Verb
             "raft init --nodes 10.0.0.1,10.0.0.2,10.0.0.3 --out prod --with-certificates",
             "raft init --nodes a=db-1.lan,b=db-2.lan,c=db-3.lan --out lan --trusted-network",
             "raft init --add node-4=10.0.0.4 --out my-cluster   # later: one more node",
-            "raft init --renew node-1 --out my-cluster          # a new certificate before the old one ends")
+            "raft init --renew node-1 --out my-cluster          # a new certificate before the old one expires")
     {
         foreach (var option in new Option[]
         {
@@ -268,7 +268,7 @@ internal sealed class InitVerb : Verb
         output.WriteLine();
         TellStart(output, folder, nodes);
         output.WriteLine();
-        output.WriteLine("For the other verbs, set:");
+        output.WriteLine("For the other commands, set:");
         output.WriteLine($"  export {ClientVerb.NodesVariable}={urls}");
         if (!certificates)
             return;

@@ -42,7 +42,7 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
         var (answer, refusal) = await cluster.Open(
             node.Address, "/v1/backup", cancel, isSlow: true, (InspectionApi.FormatHeader, "2"));
         if (answer is null)
-            return refusal ?? HttpAnswer.Unavailable($"{node.Address.Authority} did not answer in time");
+            return refusal ?? HttpAnswer.Unavailable($"{node.Address.Authority} did not respond in time");
         using (answer)
         {
             await using var source = await answer.Content.ReadAsStreamAsync(cancel);

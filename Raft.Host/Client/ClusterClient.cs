@@ -176,7 +176,7 @@ public sealed class ClusterClient : IDisposable
     {
         var clock = Stopwatch.StartNew();
         var last = HttpAnswer.Unavailable(
-            $"no node answered within {Durations.Text(_timeout)} at {string.Join(", ", _nodes.Select(Short))}");
+            $"no node responded within {Durations.Text(_timeout)} at {string.Join(", ", _nodes.Select(Short))}");
         for (; _timeout - clock.Elapsed > RetryDelay; await Task.Delay(RetryDelay, cancel))
         {
             var (node, nothingListens, denied) = await Choose(_timeout - clock.Elapsed, cancel);
@@ -278,11 +278,11 @@ public sealed class ClusterClient : IDisposable
         }
         catch (HttpRequestException)
         {
-            return HttpAnswer.Unknown($"{request.RequestUri!.Authority} closed the connection before it answered");
+            return HttpAnswer.Unknown($"{request.RequestUri!.Authority} closed the connection before it responded");
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            var silent = $"{request.RequestUri!.Authority} did not answer in time";
+            var silent = $"{request.RequestUri!.Authority} did not respond in time";
             return write ? HttpAnswer.Unknown(silent) : HttpAnswer.Unavailable(silent);
         }
     }
@@ -362,7 +362,7 @@ public sealed class ClusterClient : IDisposable
     {
         var why = broken.InnerException is AuthenticationException { InnerException: null } untrusted
             ? $"the certificate of {node.Authority} is not trusted ({untrusted.Message}): "
-                + "use --ca with the authority that signed it"
+                + "use --ca with the CA that signed it"
             : $"no secure connection to {node.Authority}: {(broken.InnerException ?? broken).Message}";
         return PermanentFailure(node, why);
     }

@@ -76,9 +76,9 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
             .Order(StringComparer.Ordinal).ToList();
         var (up, needed) = (voters.Count - down.Count, (voters.Count / 2) + 1);
         return up < needed
-            ? $"No leader: {up} of {voters.Count} voters {(up == 1 ? "answers" : "answer")}, {needed} are needed. "
+            ? $"No leader: {up} of {voters.Count} voters {(up == 1 ? "responds" : "respond")}, {needed} are needed. "
                 + $"Down: {string.Join(", ", down)}."
-            : $"No leader yet: {up} of {voters.Count} voters answer, so an election can succeed. "
+            : $"No leader yet: {up} of {voters.Count} voters respond, so an election can succeed. "
                 + $"They reach each other at {string.Join(", ", Addresses(voters))}; if they have moved, see "
                 + $"{ProgramName.Typed} help move.";
     }

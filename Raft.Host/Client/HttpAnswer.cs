@@ -52,6 +52,6 @@ public sealed record HttpAnswer(HttpStatusCode Status, byte[] Body, ProblemBody 
         catch (JsonException)
         {
         }
-        return new ProblemBody(status.ToString(), (int)status, $"The node answered {(int)status} ({status}).");
+        return new ProblemBody(status.ToString(), (int)status, $"The node returned {(int)status} ({status}).");
     }
 }

@@ -49,9 +49,9 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
             if (answer is null)
             {
                 if (isFirst && clock.Elapsed > timeout)
-                    Refusal = HttpAnswer.Unavailable($"no node answered within {Durations.Text(timeout)}");
+                    Refusal = HttpAnswer.Unavailable($"no node responded within {Durations.Text(timeout)}");
                 else if (!isFirst && !isReported && clock.Elapsed > Silence)
-                    notify("no node answers; still trying");
+                    notify("no node responds; still trying");
                 isReported |= !isFirst && clock.Elapsed > Silence;
                 _failed = node;
                 await Task.Delay(Pause, cancel);

@@ -153,7 +153,7 @@ export class Model {
         this.#addEvent(`${node.name} is down`, "dead");
     } else if (link === "silent") {
       node.timer = null;
-      this.#addEvent(`${node.name} does not answer`, "dead");
+      this.#addEvent(`${node.name} does not respond`, "dead");
     }
     this.#mark(node);
   }

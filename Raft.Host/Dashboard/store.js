@@ -68,7 +68,7 @@ export class Store {
     const [key, value] = [byId("key").value, byId("value").value];
     const [node] = this.alive();
     if (!node) {
-      this.#showResult("No node answers.", false);
+      this.#showResult("No node responds.", false);
       return;
     }
     this.#showResult(verb === "get" ? `Asking ${node.name}…` : `Sent to ${node.name}…`, null);
@@ -83,7 +83,7 @@ export class Store {
       const took = `${Math.round(performance.now() - began)} ms, through ${node.name}`;
       this.#showResult(answer.ok ? `${sentence(verb, key, value, body)} (${took})` : failure(answer, body), answer.ok);
     } catch (error) {
-      this.#showResult(error.name === "TimeoutError" ? "No answer in time. The write may or may not be committed." : `${node.name} failed before it answered. The write may or may not be committed.`, false);
+      this.#showResult(error.name === "TimeoutError" ? "No answer in time. The write may or may not be committed." : `${node.name} failed before it responded. The write may or may not be committed.`, false);
     }
   }
 

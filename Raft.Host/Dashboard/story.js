@@ -11,7 +11,7 @@ const LIST = new Intl.ListFormat("en");
 export function story(model, demo, origins) {
   const all = [...model.nodes.values()];
   if (all.every((node) => node.link !== "open"))
-    return all.every((node) => node.link === "connecting") ? "Connecting to the nodes…" : "No node answers.";
+    return all.every((node) => node.link === "connecting") ? "Connecting to the nodes…" : "No node responds.";
   const nodes = model.voters;
   const connected = largestGroup(nodes, demo);
   const missing = reasons(nodes, connected, demo);

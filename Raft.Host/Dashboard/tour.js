@@ -50,7 +50,7 @@ const STEPS = [
   {
     title: "A partition with two leaders and two clients",
     text: "The old leader is cut off from the majority, which elects another one. Both accept a write, but only the one with a majority can "
-      + "commit. The old leader steps down when a majority does not answer.",
+      + "commit. The old leader steps down when a majority does not respond.",
     play: async (tour) => {
       const [old, ...others] = [tour.leader, ...tour.names.filter((name) => name !== tour.leader)];
       await tour.demo.slow(SLOWER);
@@ -116,7 +116,7 @@ export class Tour {
       setText(line, `${client}: ${KEY} = ${value} at ${node} is `
         + (answer.ok ? `committed at index ${count(body.index)}, term ${body.term}.` : `not confirmed: ${body.detail}`));
     } catch (error) {
-      setText(line, `${client}: ${node} failed before it answered.`);
+      setText(line, `${client}: ${node} failed before it responded.`);
     }
   }
 

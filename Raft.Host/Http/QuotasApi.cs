@@ -36,7 +36,7 @@ internal sealed class QuotasApi(UserAdministration users, INodeOperations node, 
             return;
         var quotas = users.View.Quotas;
         if (wanted is not { Prefix: not null, Bytes: >= 0 })
-            await Problems.BadRequest(context, "prefix must be a text, and bytes a number from 0.");
+            await Problems.BadRequest(context, "prefix must be a string, and bytes a number from 0.");
         else if (wanted.Prefix.Length > 0 && KeyValueLimits.KeyProblem(wanted.Prefix) is { } problem)
             await Problems.BadRequest(context, problem.Replace("key", "prefix", StringComparison.Ordinal));
         else if (quotas.Count >= QuotaEnforcer.MaxQuotas && quotas.All(use => use.Quota.Prefix != wanted.Prefix))

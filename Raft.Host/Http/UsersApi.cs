@@ -161,7 +161,7 @@ internal sealed class UsersApi(
         if (word == "admin")
             right = Security.Right.Admin;
         var problem = right is null ? "right must be read, write or admin."
-            : prefix is null ? "prefix must be a text."
+            : prefix is null ? "prefix must be a string."
             : prefix.Length == 0 ? null
             : right == Security.Right.Admin ? "admin is a right for the whole cluster, without a prefix."
             : KeyValueLimits.KeyProblem(prefix)?.Replace("key", "prefix", StringComparison.Ordinal);

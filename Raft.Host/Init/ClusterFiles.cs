@@ -168,7 +168,7 @@ internal sealed class ClusterFiles(
               # The hashes of the tokens that clients send: read.token, write.token and admin.token.
               host.http.tokens.file = "tokens"
 
-              # The authority that signed the nodes' certificates.
+              # The CA that signed the nodes' certificates.
               host.peers.tls.authority = "certificates/ca.pem"
 
             """;
@@ -235,7 +235,7 @@ internal sealed class ClusterFiles(
     private void AddCertificate(PrivateAuthority authority, PlannedNode node)
     {
         if (node.Name == ClusterFolder.AuthorityName)
-            throw new UsageException($"{node.Name}: is the name of the authority's files; use another name");
+            throw new UsageException($"{node.Name}: is the name of the CA's files; use another name");
         var (certificate, key) = authority.Sign(node, names);
         Add(CertificateOf(node), certificate);
         Add(KeyOf(node), key);

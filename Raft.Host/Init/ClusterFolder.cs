@@ -76,7 +76,7 @@ internal sealed class ClusterFolder
         var node = _nodes.Find(known => known.Name == name);
         if (node is null && name != AuthorityName)
             throw new UsageException($"--renew {name}: must be one of "
-                + $"{string.Join(", ", _nodes.Select(known => known.Name))}, or {AuthorityName} for the authority");
+                + $"{string.Join(", ", _nodes.Select(known => known.Name))}, or {AuthorityName} for the CA");
         if (node is not null)
         {
             using var signing = Signing();

@@ -144,7 +144,7 @@ internal static class NodeProcess
     {
         if (shutdown is CoordinatedShutdown.ClusterDowningReason)
         {
-            printError($"{plan.Host.Node} was removed from the cluster because it did not answer: start it again");
+            printError($"{plan.Host.Node} was removed from the cluster because it did not respond: start it again");
             return ExitCode.Unavailable;
         }
 

@@ -163,7 +163,7 @@ internal sealed record NodeSecurity(
         const string key = $"{PeerSection}.authority";
         if (config.GetString(key, "").Length == 0)
             throw new RaftConfigException(
-                key, "", "names no file: it must name the authority that signed the nodes' certificates");
+                key, "", "names no file: it must name the CA that signed the nodes' certificates");
         var nodes = Reloaded(
             config, PeerSection, ["authority", "revoked"], () => TrustOf(config, PeerSection, "authority"));
         var own = Reloaded(
@@ -182,7 +182,7 @@ internal sealed record NodeSecurity(
             throw new RaftConfigException(
                 $"{PeerSection}.certificate",
                 config.GetString($"{PeerSection}.certificate"),
-                wrong.Replace("this cluster's authority", key, StringComparison.Ordinal)
+                wrong.Replace("this cluster's CA", key, StringComparison.Ordinal)
                     + (DateTime.Now > identity.Certificate.NotAfter ? ": make a new one (raft init --renew)" : ""))
             {
                 // The clock of a machine that has just booted can be wrong.

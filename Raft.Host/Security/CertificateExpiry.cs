@@ -54,7 +54,7 @@ internal sealed class CertificateExpiry : IDisposable
         foreach (var one in _used().Where(one => one.End - now < Notice))
         {
             var what = one.Use == "authority"
-                ? "the authority's certificate"
+                ? "the CA's certificate"
                 : $"the node's certificate for {one.Use}";
             var end = $"{(one.End < now ? "expired" : "expires")} on {one.End:yyyy-MM-dd}";
             var remedy = one.Use switch

@@ -105,7 +105,7 @@ internal static class PemFiles
         var isValid = chain.Build(shown);
         var flags = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
         if (!IsBelow(chain, trust.Authority) || flags.HasFlag(X509ChainStatusFlags.NotSignatureValid))
-            return "is not signed by this cluster's authority";
+            return "is not signed by this cluster's CA";
         foreach (var element in chain.ChainElements)
         {
             if (Lapse(element.Certificate) is { } lapse)

@@ -15,7 +15,7 @@ internal static class TextFile
         try
         {
             if (new FileInfo(path) is { Exists: true, Length: > MaxBytes })
-                throw wrong("is larger than a mebibyte");
+                throw wrong("is larger than 1 MiB");
             return File.ReadAllText(path);
         }
         catch (Exception broken) when (broken is FileNotFoundException or DirectoryNotFoundException)

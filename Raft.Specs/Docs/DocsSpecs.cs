@@ -80,7 +80,7 @@ public sealed partial class DocsSpecs(ITestOutputHelper output)
     private static IEnumerable<string> Unknown(Dictionary<string, Command> verbs, string path, string[] words)
     {
         if (!verbs.TryGetValue(words[0], out var verb))
-            return [$"{path}: there is no verb {words[0]}"];
+            return [$"{path}: there is no command {words[0]}"];
         return words.Where(word => word.StartsWith("--", StringComparison.Ordinal))
             .Select(word => word.TrimEnd('…', ']', '.', ','))
             .Where(word => word != "--help"

@@ -14,7 +14,7 @@ public sealed class ClusterViewSpecs
 
         Assert.Equal(["node-2"], view.VotersWithoutData);
         Assert.Equal(
-            "No leader: 1 of 3 voters answers, 2 are needed. Down: node-2, node-3.", view.WhyNoLeader());
+            "No leader: 1 of 3 voters responds, 2 are needed. Down: node-2, node-3.", view.WhyNoLeader());
     }
 
     [Fact]

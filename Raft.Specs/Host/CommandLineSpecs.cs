@@ -95,21 +95,21 @@ public sealed partial class CommandLineSpecs
     }
 
     [Theory]
-    [InlineData("sett", "raft: there is no verb 'sett'; did you mean set?\nTry: raft --help\n")]
-    [InlineData("stauts", "raft: there is no verb 'stauts'; did you mean status?\nTry: raft --help\n")]
-    [InlineData("put", "raft: there is no verb 'put'; did you mean set?\nTry: raft --help\n")]
-    [InlineData("del", "raft: there is no verb 'del'; did you mean delete?\nTry: raft --help\n")]
-    [InlineData("ls", "raft: there is no verb 'ls'; did you mean show?\nTry: raft --help\n")]
-    [InlineData("frobnicate", "raft: there is no verb 'frobnicate'\nTry: raft --help\n")]
+    [InlineData("sett", "raft: there is no command 'sett'; did you mean set?\nTry: raft --help\n")]
+    [InlineData("stauts", "raft: there is no command 'stauts'; did you mean status?\nTry: raft --help\n")]
+    [InlineData("put", "raft: there is no command 'put'; did you mean set?\nTry: raft --help\n")]
+    [InlineData("del", "raft: there is no command 'del'; did you mean delete?\nTry: raft --help\n")]
+    [InlineData("ls", "raft: there is no command 'ls'; did you mean show?\nTry: raft --help\n")]
+    [InlineData("frobnicate", "raft: there is no command 'frobnicate'\nTry: raft --help\n")]
     public async Task An_unknown_verb_is_exit_code_2(string verb, string message)
     {
         Assert.Equal(new Cli(2, "", message), await Cli.Run(verb));
     }
 
     [Theory]
-    [InlineData("options come after the verb: raft get --json …", "get", "--json", "get", "ana")]
+    [InlineData("options come after the command: raft get --json …", "get", "--json", "get", "ana")]
     [InlineData("there is no option '--jsn'; did you mean --json?", "get", "get", "ana", "--jsn")]
-    [InlineData("there is no verb 'lab elction'; did you mean election?", "lab", "lab", "elction")]
+    [InlineData("there is no command 'lab elction'; did you mean election?", "lab", "lab", "elction")]
     [InlineData("Required argument 'KEY' missing for command: 'store'.", "controller store", "controller", "store")]
     public async Task A_misspelled_word_is_answered_with_a_suggestion_and_the_help_to_read(
         string message, string verb, params string[] line)

@@ -106,7 +106,7 @@ public sealed class InitVerbSpecs : IDisposable
         await Init("--nodes", "2", "--with-certificates");
 
         Assert.Equal(
-            new Cli(2, "", "raft: --renew node-3: must be one of node-1, node-2, or ca for the authority\n"),
+            new Cli(2, "", "raft: --renew node-3: must be one of node-1, node-2, or ca for the CA\n"),
             await Cli.Run("init", "--renew", "node-3", "--out", Out));
     }
 
@@ -180,7 +180,7 @@ public sealed class InitVerbSpecs : IDisposable
     [InlineData("--nodes 3 --http-port 8001 --peer-port 8003",
         "--http-port and --peer-port: the two ranges of ports overlap; change one of them")]
     [InlineData("--nodes ca=127.0.0.1 --with-certificates",
-        "ca: is the name of the authority's files; use another name")]
+        "ca: is the name of the CA's files; use another name")]
     [InlineData("--nodes 2 --also-named a:1", "--also-named a:1: must be a host such as raft.example.com")]
     [InlineData("--nodes 3 --name a/b", "--name a/b: must be 1 to 64 letters, digits, '-', '_' or '.'")]
     [InlineData("--nodes 10.0.0.1", "--nodes 10.0.0.1: other machines can reach this host: add --with-certificates, "

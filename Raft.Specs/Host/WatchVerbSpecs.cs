@@ -78,7 +78,7 @@ public sealed class WatchVerbSpecs
     {
         var result = await Cli.Run("watch", "--nodes", $"127.0.0.1:{FreePort.Next()}", "--timeout", "300ms");
 
-        Assert.Equal(new Cli(3, "", "raft: no node answered within 300ms\n"), result);
+        Assert.Equal(new Cli(3, "", "raft: no node responded within 300ms\n"), result);
     }
 
     [Theory]

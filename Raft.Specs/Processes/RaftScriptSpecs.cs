@@ -62,7 +62,7 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
     {
         Assert.Equal("node-2 is killed\n", (await Order("kill", "node-2")).Output);
         Assert.Equal("node-3 is killed\n", (await Order("kill", "node-3")).Output);
-        const string why = "raft: No leader: 1 of 3 voters answers, 2 are needed. Down: node-2, node-3.\n";
+        const string why = "raft: No leader: 1 of 3 voters responds, 2 are needed. Down: node-2, node-3.\n";
         await Until("status says why", async () => await Run("status") is { Code: 1 } status && status.Error == why);
         // On a busy machine the node may answer too late. Then the result is unknown.
         await Until("a write is refused with the reason", async () =>

@@ -62,7 +62,7 @@ public sealed class SecuredClusterSpecs : IDisposable
         await cluster.Until("two of three serve", async () => (await Verb(cluster, "set", "ana", "4")).Code == 0);
         await cluster.Until("it logs the reason", () => Task.FromResult(
             cluster.Logged(1, 2).Contains(
-                "a certificate that is not signed by this cluster's authority", StringComparison.Ordinal)));
+                "a certificate that is not signed by this cluster's CA", StringComparison.Ordinal)));
 
         Assert.DoesNotContain("node-3 follows", cluster.Logged(3), StringComparison.Ordinal);
         Assert.DoesNotContain("node-3 leads", cluster.Logged(3), StringComparison.Ordinal);

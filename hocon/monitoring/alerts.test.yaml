@@ -52,8 +52,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: "No node answers Prometheus"
-              action: "Run raft status. If the nodes run, Prometheus has a wrong address, token or authority."
+              summary: "No node responds to Prometheus"
+              action: "Run raft status. If the nodes run, Prometheus has a wrong address, token or CA."
 
   - name: Prometheus has no target, because its configuration is wrong
     interval: 5s
@@ -64,8 +64,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: "No node answers Prometheus"
-              action: "Run raft status. If the nodes run, Prometheus has a wrong address, token or authority."
+              summary: "No node responds to Prometheus"
+              action: "Run raft status. If the nodes run, Prometheus has a wrong address, token or CA."
 
   - name: One certificate expires in 20 days, and another in two years
     interval: 1m
@@ -79,4 +79,4 @@ tests:
           - exp_labels: { severity: warning, node: node-1, use: clients }
             exp_annotations:
               summary: "A certificate of node-1 (clients) expires in 19d 23h 55m 0s"
-              action: "Run raft init --renew node-1. For the authority it is raft init --renew ca."
+              action: "Run raft init --renew node-1. For the CA it is raft init --renew ca."

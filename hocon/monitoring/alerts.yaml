@@ -11,21 +11,21 @@ groups:
           summary: "{{ $labels.group }} has no leader: no write is committed"
           action: "Run raft status. It names the nodes that are down. Start them."
 
-      # If no node answers there is no raft_role, and the rule above has nothing to add up.
+      # If no node responds there is no raft_role, and the rule above has nothing to add up.
       - alert: RaftDown
         expr: (sum(up{job="raft"}) or vector(0)) == 0
         for: 15s
         labels: { severity: critical }
         annotations:
-          summary: "No node answers Prometheus"
-          action: "Run raft status. If the nodes run, Prometheus has a wrong address, token or authority."
+          summary: "No node responds to Prometheus"
+          action: "Run raft status. If the nodes run, Prometheus has a wrong address, token or CA."
 
       - alert: RaftNodeDown
         expr: up{job="raft"} == 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} does not respond"
           action: "Read the node's last log lines. After exit code 2 correct a setting and start the node yourself."
 
       - alert: RaftOneFailureFromStop
@@ -65,4 +65,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A certificate of {{ $labels.node }} ({{ $labels.use }}) expires in {{ $value | humanizeDuration }}"
-          action: "Run raft init --renew {{ $labels.node }}. For the authority it is raft init --renew ca."
+          action: "Run raft init --renew {{ $labels.node }}. For the CA it is raft init --renew ca."

@@ -52,7 +52,7 @@ internal sealed partial class ClientCalls
             if (ended.Answer is { } whole)
                 Handle(call, whole, now);
             else
-                TryAgain(call, new CommandAnswer.Unknown("the transfer of its large answer has failed"), now);
+                TryAgain(call, new CommandAnswer.Unknown("the transfer of its large result has failed"), now);
         }
 
         if (parts.DueAt is { } at)

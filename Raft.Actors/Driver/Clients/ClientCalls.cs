@@ -203,11 +203,11 @@ internal sealed partial class ClientCalls(
         if (call.Waiter is null && !_inOrder.Any(c => c.NeedsNumber))
             Remove(call);                       // no caller needs the new session
         else if (now >= call.Until + Grace && parts?.Has(call.Number) == true)
-            Complete(call, call.FinalAnswer("the request was carried out, but its answer did not arrive in time"));
+            Complete(call, call.FinalAnswer("the request was carried out, but its result did not arrive in time"));
         else if (now >= call.Until + Grace)
             Complete(call, call.FinalAnswer(call.IsInDoubt
-                ? "no answer arrived in time"
-                : "no leader answered in time"));
+                ? "no response arrived in time"
+                : "no leader responded in time"));
         else if (call is { IsNumberedHere: true, IsInDoubt: false, Request: ClientCommand { Session: not 0 } refused }
             && !_session.IsLatest(refused))
             NumberAgain(call, refused, now);

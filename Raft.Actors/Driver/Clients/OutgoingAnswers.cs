@@ -175,7 +175,7 @@ internal sealed class OutgoingAnswers(AnswerMemory memory, int frameBytes, Rando
             case LogPage { Entries.Count: > 1 } page:
                 var half = page with { Entries = [.. page.Entries.Take(page.Entries.Count / 2)] };
                 return SizeOf(half) <= room ? half : Shorten(call, half, room, why);
-            default: return PendingCall.OutcomeUnknown(call.Request, $"the answer cannot be sent: {why}");
+            default: return PendingCall.OutcomeUnknown(call.Request, $"the response cannot be sent: {why}");
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed class BenchVerb : Verb
 
     private readonly Option<string?> _nodes = new("--nodes")
     {
-        Description = "Addresses of nodes: with http as for the other verbs, with akka such as "
+        Description = "Addresses of nodes: with http as for other commands, with akka such as "
             + $"akka.tcp://raft@127.0.0.1:9001 (default: ${ClientVerb.NodesVariable} with http, or the demo's three)",
         HelpName = "ADDRESS,ADDRESS…",
     };
@@ -97,7 +97,7 @@ internal sealed class BenchVerb : Verb
             "bench",
             "Measure a running cluster under load. Writes keys that begin with bench-, and deletes them afterwards. "
                 + "Columns: target, writes or reads, requests, requests per second, latency in milliseconds (p50, p90, "
-                + "p99, p99.9, maximum). Ctrl-C ends it early and prints the results so far (exit code 130).",
+                + "p99, p99.9, maximum). Ctrl-C stops it early and prints the results so far (exit code 130).",
             "raft bench --clients 64                       # writes over HTTP for ten seconds",
             "raft bench --transport akka --reads 90        # mostly reads, over Akka.Remote",
             "raft bench --count 10000 --value-size 1000    # a fixed number of requests",

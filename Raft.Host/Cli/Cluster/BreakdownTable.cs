@@ -11,8 +11,8 @@ internal static class BreakdownTable
     public static void Show(BenchReport report, Breakdown breakdown)
     {
         var times = Table("where the time of a write goes", "mean ms");
-        times.AddRow("client: from sending to the answer", Milliseconds(report.Writes.Mean));
-        times.AddRow("leader: from taking the command to its answer", Milliseconds(breakdown.Commit));
+        times.AddRow("client: from sending to the response", Milliseconds(report.Writes.Mean));
+        times.AddRow("leader: from taking the command to its response", Milliseconds(breakdown.Commit));
         times.AddRow(
             Invariant($"- its journal, for a batch of {breakdown.BatchEntries:0.0} entries"),
             Milliseconds(breakdown.Journal));

@@ -30,7 +30,7 @@ internal sealed class HashVerb : ClientVerb
         var seen = nodes.Where(node => node.Status is not null).Select(node => node.Status!.AppliedIndex).ToList();
         if (seen.Count == 0)
         {
-            WriteError(line, $"no node answers at {string.Join(", ", nodes.Select(node => node.Address.Authority))}");
+            WriteError(line, $"no node responds at {string.Join(", ", nodes.Select(node => node.Address.Authority))}");
             return ExitCode.Unavailable;
         }
 

@@ -53,7 +53,7 @@ internal sealed class StatusVerb : ClientVerb
         }
         if (view.Nodes.FirstOrDefault(node => node.Denied is not null)?.Denied is { } denied)
             return Fail(line, denied);
-        WriteError(line, $"no node answers at {string.Join(", ", view.Nodes.Select(node => node.Address.Authority))}");
+        WriteError(line, $"no node responds at {string.Join(", ", view.Nodes.Select(node => node.Address.Authority))}");
         return ExitCode.Unavailable;
     }
 

@@ -41,8 +41,8 @@ internal sealed class TopVerb : ClientVerb
             "top",
             "Show all nodes on one screen, with their load. Columns: node, address, role, term, commit index, applied "
                 + "index, lag in entries, writes per second, latency of writes in milliseconds (p50 and p99, on the "
-                + "leader) and of the journal (p99). q or Ctrl-C exits. With --once: exit code 3 if no node answers, 1 "
-                + "without a leader.",
+                + "leader) and of the journal (p99). q or Ctrl-C exits. With --once: exit code 3 if no node responds, "
+                + "1 without a leader.",
             "raft top",
             "raft top --once                 # one table, also for a file or a pipe",
             "raft top --interval 5s --json   # one line of JSON per update, until Ctrl-C",
@@ -94,7 +94,7 @@ internal sealed class TopVerb : ClientVerb
             PrintLines(line.InvocationConfiguration.Output, rows);
         if (rows.All(row => row.Role is null))
         {
-            WriteError(line, $"no node answers at {string.Join(", ", rows.Select(row => row.Address))}");
+            WriteError(line, $"no node responds at {string.Join(", ", rows.Select(row => row.Address))}");
             return ExitCode.Unavailable;
         }
         return rows.Any(row => row.Role == "leader") ? ExitCode.Done : ExitCode.NotFound;

@@ -69,7 +69,7 @@ internal sealed class NewTokenOptions
 
     private readonly Option<string?> _file = new("--new-token-file")
     {
-        Description = "A file with the token for the user (default: the node creates one, and the verb prints it)",
+        Description = "A file with the token for the user (default: the node creates one, and it is printed)",
         HelpName = "FILE",
     };
 
@@ -175,7 +175,7 @@ internal sealed class GrantVerb : UserTaskVerb
         : base(
             allow ? "grant" : "revoke",
             allow ? "Give a user a right. It takes effect on all nodes within a second."
-                : "Revoke a right, with the RIGHT and PREFIX of its grant. It ends on all nodes within a second.",
+                : "Revoke a right, with the RIGHT and PREFIX of its grant. It takes effect within a second.",
             $"raft user {(allow ? "grant" : "revoke")} ana read /orders/",
             $"raft user {(allow ? "grant" : "revoke")} ana write \"\"      # all keys",
             $"raft user {(allow ? "grant" : "revoke")} ana admin")

@@ -38,18 +38,18 @@ internal abstract class ControllerRequestVerb : Verb
 
     private readonly Option<string?> _to = new("--to")
     {
-        Description = "One of these nodes, or an address (default: the first that answers; for an order, the first)",
+        Description = "One of these nodes, or an address (default: the first; for a query, the first that responds)",
         HelpName = "NAME|HOST:PORT",
     };
 
     private readonly Option<string> _wait = new("--wait")
     {
-        Description = "How long to wait for an answer",
+        Description = "How long to wait for a response",
         HelpName = "TIME",
         DefaultValueFactory = _ => "1s",
     };
 
-    private readonly Option<bool> _json = new("--json") { Description = "Print the answer unchanged" };
+    private readonly Option<bool> _json = new("--json") { Description = "Print the response unchanged" };
 
     protected ControllerRequestVerb(string name, string description, params string[] examples)
         : base(name, description, examples)
@@ -108,7 +108,7 @@ internal abstract class ControllerRequestVerb : Verb
     /// <summary>Reports that the node did not answer.</summary>
     protected static int NoAnswer(ParseResult line, ControlledAddress node, int code)
     {
-        WriteError(line, $"{node.Name} does not answer at {node.Host}:{node.Port}: "
+        WriteError(line, $"{node.Name} does not respond at {node.Host}:{node.Port}: "
             + "it is down, or raft.host.controller is off there");
         return code;
     }

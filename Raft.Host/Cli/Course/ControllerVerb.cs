@@ -28,7 +28,7 @@ internal sealed class ControllerVerb : Verb
         Add(new ControllerLeaderInfoVerb());
         Add(new ControllerOrderVerb(
             "shutdown", ControllerRequest.Shutdown,
-            "Suspend a node while its process runs. It sends no answer.", "will take no part"));
+            "Suspend a node while its process runs. It sends no response.", "will take no part"));
         Add(new ControllerOrderVerb(
             "restart", ControllerRequest.Restart, "Start a suspended node again from its disk.",
             "will start again"));
@@ -52,7 +52,7 @@ internal sealed class ControllerStoreVerb : ControllerRequestVerb
     public ControllerStoreVerb()
         : base(
             "store",
-            "Store a value. The protocol has no answer to this request, so the verb then looks for the value in "
+            "Store a value. The protocol has no response to this, so the command then looks for the value in "
                 + "the log.",
             "raft controller store k1 v1     # prints: k1 is stored, in term 3")
     {

@@ -24,7 +24,7 @@ internal sealed class SetVerb : ClientVerb
 
     private readonly Option<string?> _timeToLive = new("--ttl")
     {
-        Description = "Delete the key after this time, such as 30s",
+        Description = "The key expires after this time, such as 30s",
         HelpName = "TIME",
     };
 
@@ -35,7 +35,7 @@ internal sealed class SetVerb : ClientVerb
             "raft set ana 4                  # prints: ana set to 4",
             "raft set photo < cat.jpg        # any bytes, up to 1 MiB",
             "raft set lock me --if-index 0   # only if there is no such key; else exit code 1",
-            "raft set job me --ttl 30s       # the key ends by itself",
+            "raft set job me --ttl 30s       # the key expires",
             "raft set n -- -5                # a value that looks like an option")
     {
         Add(_key);

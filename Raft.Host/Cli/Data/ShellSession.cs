@@ -26,7 +26,7 @@ internal sealed class ShellSession(ClusterClient client, bool noForward, bool js
         ("show", "show [PREFIX]", "list keys and values"),
         ("status", "status", "every node: role, term, leader, log"),
         ("help", "help", "this list"),
-        ("exit", "exit", "end the shell; Ctrl-D does the same"),
+        ("exit", "exit", "leave the shell; Ctrl-D does the same"),
     ];
 
     /// <summary>Runs one line. Returns its exit code, or null after <c>exit</c>.</summary>

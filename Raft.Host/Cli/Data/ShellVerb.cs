@@ -31,12 +31,12 @@ internal sealed class ShellVerb : ClientVerb
         : base(
             "shell",
             "Type commands at a prompt: get, set, delete, show and status. Arrow keys edit the line and show earlier "
-                + "ones, Tab completes commands and keys, Ctrl-D ends the shell. Without a terminal it reads commands "
+                + "ones, Tab completes commands and keys, Ctrl-D exits the shell. Without a terminal it reads commands "
                 + "from standard input, and the exit code is that of the first command that failed.",
             "raft shell",
             "raft shell --nodes 127.0.0.1:8002 --no-forward   # this node only",
             "echo 'get ana' | raft shell     # prints: GET response: 4",
-            "raft shell < commands.txt       # one answer for each line",
+            "raft shell < commands.txt       # one response for each line",
             "raft shell --classic localhost:10000   # an empty line ends it")
     {
         Add(_noForward);

@@ -41,7 +41,7 @@ internal sealed class WatchVerb : ClientVerb
             "watch",
             "Print every change as it happens. One line each: index, set or delete, key, value. "
                 + "Reconnects to another node on failure and misses no change. "
-                + "Ctrl-C ends it (exit code 0; 130 if --count was not reached).",
+                + "Ctrl-C stops it (exit code 0; 130 if --count was not reached).",
             "raft watch                      # everything",
             "raft watch user/                # only keys that begin with user/",
             "raft watch deploy --exact --count 1   # wait until the key deploy changes",

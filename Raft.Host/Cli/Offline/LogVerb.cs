@@ -86,7 +86,7 @@ internal sealed class LogVerb : ClientVerb
             return ExitCode.Done;
         if (last is not null)
             return Fail(line, last);
-        WriteError(line, "no node answers");
+        WriteError(line, "no node responds");
         return ExitCode.Unavailable;
     }
 

@@ -30,9 +30,9 @@ public sealed class CertificateCheckSpecs : IDisposable
         Assert.Null(Problem(issuing.Sign("node").Certificate, issuing));
         Assert.Null(Problem(issuing.Sign("node").Certificate, issuing, issuing.File, _root.File));
         Assert.Equal(
-            "is not signed by this cluster's authority",
+            "is not signed by this cluster's CA",
             Problem(another.Sign("stranger").Certificate, issuing, another.File, _root.File));
-        Assert.Equal("is not signed by this cluster's authority", Problem(_root.Sign("server").Certificate, issuing));
+        Assert.Equal("is not signed by this cluster's CA", Problem(_root.Sign("server").Certificate, issuing));
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class CertificateCheckSpecs : IDisposable
         var elsewhere = Directory.CreateDirectory(Path.Combine(_folder, "elsewhere")).FullName;
         using var other = new Authority(elsewhere);
 
-        Assert.Equal("is not signed by this cluster's authority", Problem(other.Sign("node").Certificate, _root));
+        Assert.Equal("is not signed by this cluster's CA", Problem(other.Sign("node").Certificate, _root));
     }
 
     [Fact]

@@ -120,7 +120,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         "holds no private key in PEM that belongs to the certificate")]
     [InlineData("raft.host.http.tls { certificate = tokens, key = node.key }", "holds no certificate in PEM")]
     [InlineData("raft.host.peers.tls { certificate = node.pem, key = node.key }",
-        "raft.host.peers.tls.authority is not set: names no file: it must name the authority that signed the "
+        "raft.host.peers.tls.authority is not set: names no file: it must name the CA that signed the "
             + "nodes' certificates")]
     [InlineData("raft.host.peers.tls { certificate = foreign.pem, key = foreign.key, authority = authority.pem }",
         "is not signed by raft.host.peers.tls.authority")]

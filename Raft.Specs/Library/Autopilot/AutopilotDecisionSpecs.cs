@@ -37,7 +37,7 @@ public sealed class AutopilotDecisionSpecs
 
         Assert.Equal(AutopilotState.NeedsOperator, decision.State);
         Assert.Equal(
-            "Cannot remove n3 (it has not answered for 31 s): "
+            "Cannot remove n3 (it has not responded for 31 s): "
                 + "there would be fewer than 3 voters (raft.autopilot.min-quorum)",
             decision.Reason);
     }

@@ -10,7 +10,8 @@ public sealed class VoterPlanSpecs
     public void A_voter_stays_if_no_majority_of_the_others_answers()
     {
         Assert.Equal(
-            "Cannot remove n3 (it has left): no majority of the remaining voters answers", Remove(answering: 3).Reason);
+            "Cannot remove n3 (it has left): no majority of the remaining voters responds",
+            Remove(answering: 3).Reason);
         Assert.Equal(AutopilotAction.Remove, Remove(answering: 4).Order?.Action);
     }
 
