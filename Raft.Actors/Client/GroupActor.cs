@@ -110,6 +110,10 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
         var problem = "the state machine of this group is no TypedMachine: send a ClientCommand or a ClientRead";
         if (_requests?.Wrap(message, out problem) is not { } request)
             Refuse(problem);
+        else if (_local is not null && Sender.IsRemote()
+            && AkkaFormat.Of(Context.System).DoubtfulMemberOf(TypedRequests.ContentOf(request)) is { } member)
+            Refuse($"{member} is zero, as it is from a sender with an older version, because Akka's JSON knows no "
+                + "defaults. Send this message with TypedClient.ProxyProps");
         else if (_pending >= MaxPending)
             Reply(Sender, _requests.NotSent(request, $"{MaxPending} requests are waiting already", isBusy: true));
         else

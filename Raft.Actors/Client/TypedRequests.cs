@@ -11,6 +11,10 @@ internal abstract class TypedRequests
     public static TypedRequests Of(ITypedMachine machine, RaftClient client, ActorSystem system) =>
         machine.Accept(new Factory(client, system));
 
+    /// <summary>The command or the query in an envelope, or else the message itself.</summary>
+    public static object ContentOf(object message) =>
+        (message as TypedCommand)?.Command ?? (message as TypedQuery)?.Query ?? message;
+
     /// <summary>The types of the commands and of the responses.</summary>
     public abstract (Type Command, Type Answer) Types { get; }
 
@@ -47,7 +51,7 @@ internal sealed class TypedRequests<TCommand, TQuery, TAnswer>(TypedClient<TComm
 
     public override object? Wrap(object message, out string problem)
     {
-        var name = ((message as TypedCommand)?.Command ?? (message as TypedQuery)?.Query ?? message).GetType().Name;
+        var name = ContentOf(message).GetType().Name;
         object? request = message switch
         {
             TypedCommand { Command: TCommand } or TypedQuery { Query: TQuery } => message,

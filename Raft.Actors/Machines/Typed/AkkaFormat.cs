@@ -44,6 +44,18 @@ internal sealed class AkkaFormat
     public static AkkaFormat Of(ActorSystem system) =>
         BySystem.GetValue(system, static one => new AkkaFormat((ExtendedActorSystem)one));
 
+    /// <summary>
+    /// A later member of a remote message that is zero instead of its default, or null. Akka's JSON gives the same zero
+    /// if the sender has a version without this member.
+    /// </summary>
+    public string? DoubtfulMemberOf(object message) => IsJson(message)
+        ? message.GetType().GetConstructors().SelectMany(constructor => constructor.GetParameters())
+            .FirstOrDefault(parameter => parameter.IsDefined(typeof(SinceAttribute))
+                && message.GetType().GetProperty(parameter.Name!) is { } member
+                && JsonContracts.ZeroOf(parameter.ParameterType) is var zero
+                && Equals(member.GetValue(message), zero) && !Equals(JsonContracts.DefaultOf(parameter), zero))?.Name
+        : null;
+
     /// <summary>Whether Akka's JSON writes an object.</summary>
     public bool IsJson(object value) => _system.Serialization.FindSerializerFor(value) is NewtonSoftJsonSerializer;
 

@@ -36,6 +36,18 @@ public sealed class RealThreadSpecs : IDisposable
     }
 
     [Fact]
+    public async Task A_later_member_that_arrives_as_zero_from_a_remote_actor_is_refused()
+    {
+        var group = RaftGroups.Get(Start()).Start("sum", () => new Sum<Times>(one => one.Factor));
+        var sum = Start().ActorSelection(group.Node.Path.ToStringWithAddress(AddressOf(group)));
+
+        var refused = await Assert.ThrowsAnyAsync<Exception>(() => sum.Ask<TypedAnswer<long>>(new Times(0), MaxWait));
+
+        Assert.StartsWith("Factor is zero", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(2, (await sum.Ask<TypedAnswer<long>>(new Times(2), MaxWait)).Value);
+    }
+
+    [Fact]
     public async Task With_a_secret_a_remote_actor_needs_the_proxy()
     {
         var group = RaftGroups.Get(Start(Secret)).Start("bank", () => new Bank());
@@ -81,6 +93,9 @@ public sealed class RealThreadSpecs : IDisposable
             """).WithFallback(RaftSettings.DefaultConfig())));
         return _systems[^1];
     }
+
+    [RaftType("times")]
+    private sealed record Times([Since(2)] long Factor = 1);
 
     private sealed class Slow(SemaphoreSlim begun, SemaphoreSlim mayEnd) : TypedMachine<Go, string, int, int>
     {
