@@ -15,7 +15,14 @@ internal sealed class KeyCounts
     /// <summary>A new part has room to grow.</summary>
     private const long NewWeight = MostWeight * 3 / 4;
 
+    /// <summary>
+    /// The starts of all parts are in memory. Each is the shortest text between two keys, and long keys can make it long.
+    /// So the part before it must weigh this many times as much.
+    /// </summary>
+    private const long WeightOfStartByte = 256;
+
     private readonly List<Part> _parts;
+    private StoredItem? _last;                  // of AddLast
 
     private KeyCounts(List<Part> parts) => _parts = parts;
 
@@ -37,6 +44,7 @@ internal sealed class KeyCounts
         var counts = new KeyCounts();
         foreach (var item in items)
             counts.AddLast(item);
+        counts._last = null;
         return counts;
     }
 
@@ -44,10 +52,10 @@ internal sealed class KeyCounts
     public static KeyCounts Of(ItemPages items)
     {
         var counts = new KeyCounts();
-        foreach (var (first, keys, bytes) in items.Sizes)
+        foreach (var (first, last, keys, bytes) in items.Sizes)
         {
             if (WeightOf(keys, bytes) <= NewWeight)
-                counts.AddLast(first, keys, bytes);
+                counts.AddLast(first, last, keys, bytes);
             else
             {
                 foreach (var item in items.From(first.Key).Take(keys))
@@ -62,7 +70,7 @@ internal sealed class KeyCounts
     public KeyCounts Copy() => new([.. _parts]) { Keys = Keys, Bytes = Bytes };
 
     /// <summary>Counts an item whose key is after all others.</summary>
-    public void AddLast(StoredItem item) => AddLast(item, 1, item.DataBytes);
+    public void AddLast(StoredItem item) => AddLast(item, item, 1, item.DataBytes);
 
     /// <summary>Counts a change.</summary>
     /// <param name="key">The changed key.</param>
@@ -73,7 +81,7 @@ internal sealed class KeyCounts
     {
         var at = PartOf(key);
         Add(at, keys, bytes);
-        if (_parts[at] is { Keys: > 1, Weight: > MostWeight })
+        if (_parts[at] is { Keys: > 1, Weight: > MostWeight } part && part.Weight > part.SplitWeight)
             Split(at, items);
         else if (keys < 0)
             Join(Math.Max(0, Math.Min(at, _parts.Count - 2)));
@@ -117,7 +125,10 @@ internal sealed class KeyCounts
         var counts = new KeyCounts([]);
         for (var left = reader.Number(); left > 0; left--)
         {
-            counts._parts.Add(new Part(reader.Key().ToArray(), 0, 0));
+            // 0.1.0 wrote whole keys, of any length. The parts of such keys are joined.
+            var start = reader.Key();
+            if (counts._parts.Count == 0 || counts.MayFollow(start))
+                counts._parts.Add(new Part(start.ToArray(), 0, 0));
             counts.Add(counts._parts.Count - 1, reader.Number(), reader.Number());
         }
 
@@ -126,12 +137,18 @@ internal sealed class KeyCounts
 
     private static long WeightOf(long keys, long bytes) => (keys * WeightOfKey) + bytes;
 
-    private void AddLast(StoredItem first, long keys, long bytes)
+    private void AddLast(StoredItem first, StoredItem last, long keys, long bytes)
     {
-        if (_parts[^1].Keys > 0 && _parts[^1].Weight + WeightOf(keys, bytes) > NewWeight)
-            _parts.Add(new Part(first.Key.ToArray(), 0, 0));
+        if (_last is not null && _parts[^1].Weight + WeightOf(keys, bytes) > NewWeight
+            && first.Key[..Math.Min(first.Key.Length, first.Key.CommonPrefixLength(_last.Key) + 1)] is var start
+            && MayFollow(start))
+            _parts.Add(new Part(start.ToArray(), 0, 0));
         Add(_parts.Count - 1, keys, bytes);
+        _last = last;
     }
+
+    private bool MayFollow(ReadOnlySpan<byte> start) =>
+        start.Length <= WeightOfKey || _parts[^1].Weight >= start.Length * WeightOfStartByte;
 
     private void Add(int at, long keys, long bytes)
     {
@@ -160,6 +177,7 @@ internal sealed class KeyCounts
     {
         var all = _parts[at];
         var pieces = Of(items.From(all.Start).Take((int)all.Keys))._parts;
+        pieces = pieces.ConvertAll(piece => piece with { SplitWeight = piece.Weight * 4 / 3 });
         _parts[at] = pieces[0] with { Start = all.Start };
         _parts.InsertRange(at + 1, pieces[1..]);
     }
@@ -180,5 +198,8 @@ internal sealed class KeyCounts
     private readonly record struct Part(byte[] Start, long Keys, long Bytes)
     {
         public long Weight => WeightOf(Keys, Bytes);
+
+        /// <summary>A part that stayed large, because its keys are long, is split only after it has grown.</summary>
+        public long SplitWeight { get; init; }
     }
 }

@@ -40,9 +40,9 @@ internal sealed class ItemPages : IItems
     /// <summary>The bytes of all keys and values.</summary>
     public long DataBytes => Sizes.Sum(page => page.Bytes);
 
-    /// <summary>The numbers of items and of their bytes in each page, with the first key of the page.</summary>
-    public IEnumerable<(StoredItem First, int Keys, long Bytes)> Sizes =>
-        _pages.Take(_used).Where(page => page.Count > 0).Select(page => (page.Items[0], page.Count, page.DataBytes));
+    /// <summary>The numbers of items and of their bytes in each page, with its first and its last item.</summary>
+    public IEnumerable<(StoredItem First, StoredItem Last, int Keys, long Bytes)> Sizes => _pages.Take(_used)
+        .Where(page => page.Count > 0).Select(page => (page.Items[0], page.Items[^1], page.Count, page.DataBytes));
 
     /// <summary>Copies the map for reads. The copy does not know the items of a lease.</summary>
     public ItemPages Copy()

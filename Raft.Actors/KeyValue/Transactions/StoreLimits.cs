@@ -34,6 +34,12 @@ internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long 
     /// <summary>The most bytes of the result of a transaction.</summary>
     public const long MaxResultBytes = 32 << 20;
 
+    /// <summary>
+    /// The most bytes with which two keys may both begin. A store on the disk has a text between two keys in memory for
+    /// each of its parts.
+    /// </summary>
+    public const int MaxCommonPrefixBytes = 16 << 10;
+
     /// <summary>The most leases. They are always in memory.</summary>
     public const int MaxLeases = 1_000_000;
 

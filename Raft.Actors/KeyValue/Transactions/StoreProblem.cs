@@ -52,6 +52,9 @@ public enum StoreProblem
 
     /// <summary>A key of the lease was written after the caller had read its keys.</summary>
     LeaseChanged = 15,
+
+    /// <summary>A new key has the same first 16 KiB as another key, and both are longer.</summary>
+    CommonPrefixTooLong = 16,
 }
 
 /// <summary>The problems as sentences.</summary>
@@ -91,6 +94,9 @@ internal static class StoreProblemText
             + "lease.",
         StoreProblem.LeaseOfAnotherKey => "The lease is the TTL of another key. Grant a lease that keys can share.",
         StoreProblem.LeaseChanged => "A key of the lease was written meanwhile. Try again.",
+        StoreProblem.CommonPrefixTooLong =>
+            $"Long keys must differ within their first {StoreLimits.MaxCommonPrefixBytes >> 10} KiB. Store large data "
+            + "in values.",
         _ => "A key is empty, a number is negative, or a lease or a TTL is not possible.",
     };
 }

@@ -138,10 +138,22 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
     private void Plan(Operation.Put put)
     {
         var before = Find(put.Key);
+        if (before is null && put.Key.Length > StoreLimits.MaxCommonPrefixBytes && limits.HasBudget)
+            CheckPrefix(put.Key[..StoreLimits.MaxCommonPrefixBytes]);
         var value = put.KeepValue ? (ReadOnlyMemory<byte>?)null : put.Value;
         var lease = put.KeepLease ? before!.Lease : put.TimeToLiveMs > 0 ? Leases.NewId() : put.Lease;
         Add(new(before, StoredItem.After(before, put.Key, value, at.Index, at.Term, lease), put.TimeToLiveMs));
         Result.Put(put.WithPrevious ? before?.ToVersion() : null);
+    }
+
+    private void CheckPrefix(ReadOnlyMemory<byte> prefix)
+    {
+        var longer = KeyRange.Prefix(prefix).After(prefix);
+        foreach (var (visited, item) in Changes.Over(store.Scan(longer, 0, false), longer, false))
+        {
+            if (!budget.Visit(1, visited.DataBytes) || !budget.Check(item is null, StoreProblem.CommonPrefixTooLong))
+                return;
+        }
     }
 
     private void Plan(Operation.Delete delete)

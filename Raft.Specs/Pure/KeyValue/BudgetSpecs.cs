@@ -81,6 +81,18 @@ public sealed class BudgetSpecs : IDisposable
     }
 
     [Fact]
+    public void Long_keys_must_differ_early()
+    {
+        var same = new string('k', StoreLimits.MaxCommonPrefixBytes);
+        _store.Run(Put("a"));
+        IsRefused(StoreProblem.CommonPrefixTooLong, Transaction.Of(Put($"{same}1"), Put($"{same}2")));
+        Assert.IsType<KeyValueAnswer.Executed>(_store.Run(Put(same), Put($"{same}1"), Put($"{same[1..]}a2")));
+
+        IsRefused(StoreProblem.CommonPrefixTooLong, Transaction.Of(Put($"{same}2")));
+        Assert.IsType<KeyValueAnswer.Executed>(_store.Run(Put($"{same}1")));
+    }
+
+    [Fact]
     public void A_lease_takes_only_keys_whose_end_fits_into_one_command()
     {
         _store.Apply(new KeyValueCommand.Grant(7, 1000));

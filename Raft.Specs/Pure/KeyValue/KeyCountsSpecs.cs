@@ -54,6 +54,29 @@ public sealed class KeyCountsSpecs
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16_000)]
+    public void Long_keys_are_not_in_memory(int commonBytes)
+    {
+        var (random, items, counts) = (new Random(1), new ItemPages(), new KeyCounts());
+        for (var step = 0; step < 60; step++)
+        {
+            var key = new byte[400_000];
+            random.NextBytes(key.AsSpan(commonBytes, 8));
+            items.Set(StoredItem.Copy(key, [], step + 1, 1));
+            counts.Add(key, 1, key.Length, items);
+        }
+
+        foreach (var one in new[] { counts, KeyCounts.Of(items), KeyCounts.Of(items.From([])) })
+        {
+            var bytes = new MemoryStream();
+            one.WriteTo(new BinaryWriter(bytes));
+            Assert.InRange(bytes.Length, 0, one.Bytes / 200);
+            Check(Copied(one), items, items.From([]).ElementAt(random.Next(60)).Key.ToArray());
+        }
+    }
+
     private static void Check(KeyCounts counts, ItemPages items, byte[] key)
     {
         var before = items.From([]).TakeWhile(item => item.Key.SequenceCompareTo(key) < 0).ToList();
