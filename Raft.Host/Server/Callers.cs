@@ -52,7 +52,8 @@ internal static class Callers
         int? status = null;
         try
         {
-            await next(context);
+            // The writers of large JSON flush by themselves.
+            await (IsGrpc(context) ? PacedBody.Serve(context, next) : next(context));
             status = context.Response.StatusCode;
         }
         finally

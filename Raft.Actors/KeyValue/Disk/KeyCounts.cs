@@ -16,8 +16,8 @@ internal sealed class KeyCounts
     private const long NewWeight = MostWeight * 3 / 4;
 
     /// <summary>
-    /// The starts of all parts are in memory. Each is the shortest text between two keys, and long keys can make it long.
-    /// So the part before it must weigh this many times as much.
+    /// The starts of all parts are in memory. Each is the shortest text between two keys, and long keys can make it
+    /// long. So the part before it must weigh this many times as much.
     /// </summary>
     private const long WeightOfStartByte = 256;
 

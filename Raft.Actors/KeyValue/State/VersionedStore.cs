@@ -92,6 +92,9 @@ internal sealed partial class VersionedStore
     {
         _limits = limits;
         _leases.Enter(at);
+        // A revision that is larger than the history makes room before the next command needs as much.
+        if (limits.HasBudget && BytesFor(limits) > limits.HistoryBytes && _changes[^_replicated].At.Index == _revision)
+            DropHistory();
         var isOtherEpoch = at.Index >> EpochShift != _revision >> EpochShift;
         if (HasHistory && !isOtherEpoch)
             return;
@@ -128,11 +131,9 @@ internal sealed partial class VersionedStore
 
         foreach (var (first, last) in changes.Emptied)
             _items.Emptied(first.Key, last.Key);
-        if (!changes.IsTooLargeForHistory)
-            return;
         // The next change would drop all this anyway.
-        _changes.Clear();
-        (_replicated, _replicatedBytes, Compacted, Oldest) = (0, default, at.Index + 1, at.Index + 1);
+        if (changes.IsTooLargeForHistory)
+            DropHistory();
     }
 
     /// <summary>Drops the changes before a revision. Returns the problem, or null.</summary>
@@ -171,6 +172,12 @@ internal sealed partial class VersionedStore
     public StoreCapture Capture() => new(_items.Capture(), Count, _revision, HasHistory
         ? new StoreHistory(Compacted, _leases.Capture(), _replicated, _changes[^_replicated..])
         : null);
+
+    private void DropHistory()
+    {
+        _changes.Clear();
+        (_replicated, _replicatedBytes, Compacted, Oldest) = (0, default, _revision + 1, _revision + 1);
+    }
 
     private void WriteItem(ItemChange change, IStoreQuotas? quotas)
     {

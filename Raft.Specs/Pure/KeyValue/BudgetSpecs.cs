@@ -116,6 +116,10 @@ public sealed class BudgetSpecs : IDisposable
         _store.ClockMs = 1000;
         _store.Apply(new KeyValueCommand.EndLeases());
         Assert.Equal(65, _store.Machine.Count);
+        var large = _store.Index;
+        Assert.Equal(65, _store.Machine.ReadChanges(large - 1, 1).Changes.Count);
+        _store.Apply(new KeyValueCommand.Renew([]));
+        Assert.Equal(large + 1, _store.Machine.ReadChanges(large - 1, 1).Compacted);    // it has made room
         _store.Apply(new KeyValueCommand.EndLeases());
         Assert.Equal(0, _store.Machine.Count);
     }
