@@ -17,8 +17,8 @@ internal sealed class SnapshotSender(Replica replica, Rounds rounds)
     }
 
     /// <summary>
-    /// Sends unacknowledged chunks again if the follower does not answer, because chunks or answers may be lost. If the
-    /// follower has all chunks, an empty chunk asks whether it has installed the snapshot.
+    /// Sends a probe if the transfer makes no progress, because chunks or answers may be lost. If the follower has all
+    /// chunks, the probe asks whether it has installed the snapshot.
     /// </summary>
     public void SendAgain(NodeId peer, Progress progress, Turn turn)
     {
@@ -33,12 +33,10 @@ internal sealed class SnapshotSender(Replica replica, Rounds rounds)
             }
 
             progress.NeedsSnapshot(latest, turn.Now);
-            transfer = progress.Transfer;
+            SendChunks(peer, progress.Transfer, turn);
         }
-
-        if (transfer.Acknowledged >= transfer.Snapshot.SizeBytes)
-            SendChunk(peer, transfer, transfer.Snapshot.SizeBytes, 0, turn);
-        SendChunks(peer, transfer, turn);
+        else
+            SendChunk(peer, transfer, transfer.Probe(rounds.Latest), 0, turn);
     }
 
     /// <summary>Handles a follower's answer. Returns whether it has installed the snapshot.</summary>
@@ -52,7 +50,7 @@ internal sealed class SnapshotSender(Replica replica, Rounds rounds)
             return true;
         }
 
-        transfer.Answered(reply.NextOffset, turn.Now, replica.Settings);
+        transfer.Answered(reply.NextOffset, reply.Round, turn.Now);
         SendChunks(from, transfer, turn);
         return false;
     }

@@ -7,12 +7,19 @@ namespace Raft.Actors.Consensus;
 /// the position of the first byte that it needs. The follower may have some bytes from an earlier leader or from before
 /// a restart.
 /// </summary>
+/// <remarks>
+/// Neither silence nor an answer without progress proves a loss: the link may be slow, and a duplicate gets such an
+/// answer too. So the leader first sends a probe, an empty chunk after all others. It sends chunks again only if the
+/// probe's answer shows no progress.
+/// </remarks>
 /// <param name="snapshot">The snapshot. It stays the same if the leader takes newer ones.</param>
 /// <param name="now">The time at which the transfer starts.</param>
 internal sealed class SnapshotTransfer(SnapshotHeader snapshot, TimeSpan now)
 {
     private TimeSpan _movedAt = now;
-    private TimeSpan _sentAgainAt = TimeSpan.MinValue;
+    private long? _probedIn;                    // the round of the first probe since the last progress or resend
+    private bool _isInDoubt;
+    private bool _isResending;
 
     /// <summary>The snapshot.</summary>
     public SnapshotHeader Snapshot => snapshot;
@@ -27,7 +34,8 @@ internal sealed class SnapshotTransfer(SnapshotHeader snapshot, TimeSpan now)
     public (long Offset, int Length)? NextChunk(ConsensusSettings settings)
     {
         var chunk = settings.SnapshotChunkBytes;
-        var window = Math.Min(settings.WindowBytes, (long)chunk * settings.WindowMessages);
+        // After a loss one chunk must arrive first: a follower that installs another snapshot refuses them all.
+        var window = _isResending ? chunk : Math.Min(settings.WindowBytes, (long)chunk * settings.WindowMessages);
         if (Next >= snapshot.SizeBytes || (Next > Acknowledged && Next - Acknowledged + chunk > window))
             return null;
         var offset = Next;
@@ -36,27 +44,35 @@ internal sealed class SnapshotTransfer(SnapshotHeader snapshot, TimeSpan now)
     }
 
     /// <summary>Records the follower's answer: it needs the bytes from <paramref name="offset"/> on.</summary>
-    /// <remarks>
-    /// An answer without progress means that a chunk was lost, or that the answer is late. So the leader sends the
-    /// window again, but at most once per heartbeat interval.
-    /// </remarks>
-    public void Answered(long offset, TimeSpan now, ConsensusSettings settings)
+    /// <param name="offset">The position.</param>
+    /// <param name="round">The round of the chunk that the follower answers.</param>
+    /// <param name="now">The time.</param>
+    public void Answered(long offset, long round, TimeSpan now)
     {
-        if (offset > Acknowledged)
-            Next = Math.Max(Next, offset);
-        else if (_sentAgainAt == TimeSpan.MinValue || now - _sentAgainAt >= settings.HeartbeatInterval)
-            (Next, _sentAgainAt) = (offset, now);
-        else
+        var hasMoved = offset > Acknowledged;
+        if (!hasMoved && (_probedIn is not { } probed || round < probed))
+        {
+            _isInDoubt = true;
             return;
-        (Acknowledged, _movedAt) = (offset, now);
+        }
+
+        Next = hasMoved ? Math.Max(Next, offset) : offset;
+        (Acknowledged, _movedAt, _probedIn, _isInDoubt, _isResending) = (offset, now, null, false, !hasMoved);
     }
 
-    /// <summary>Whether the follower has not answered for so long that the leader must send the window again.</summary>
+    /// <summary>Whether it is time for a probe: soon after an answer without progress, or after a silence.</summary>
     public bool IsOverdue(TimeSpan now, ConsensusSettings settings)
     {
-        if (now - _movedAt < settings.ElectionTimeoutMin)
+        if (now - _movedAt < (_isInDoubt ? settings.HeartbeatInterval : settings.ElectionTimeoutMin))
             return false;
-        (Next, _movedAt) = (Acknowledged, now);
+        (_movedAt, _isInDoubt) = (now, false);
         return true;
+    }
+
+    /// <summary>Records a probe, which is the first chunk of its round. Returns its position.</summary>
+    public long Probe(long round)
+    {
+        _probedIn ??= round;
+        return Next;
     }
 }

@@ -26,7 +26,7 @@ public sealed class SnapshotSpecs
         return leader;
     }
 
-    private static SnapshotReply Stored(long nextOffset) => new(2, 20, nextOffset, false, 1);
+    private static SnapshotReply Stored(long nextOffset, long round = 1) => new(2, 20, nextOffset, false, round);
 
     /// <summary>A follower gets a chunk, and its disk stores what it writes.</summary>
     private static Turn Takes(Follower follower, InstallSnapshot chunk)
@@ -106,18 +106,25 @@ public sealed class SnapshotSpecs
             leader.Receive(Other, new AppendReply(2, true, 21, 0, 0, beat.Sent<AppendEntries>(Other).Round, 1), at);
         }
 
-        Assert.Equal(40, Assert.Single(again).Offset);
+        var probe = Assert.Single(again);
+        Assert.Equal((100, 0), (probe.Offset, probe.Length));
+        Assert.Equal(40, Assert.Single(leader.Receive(Third, Stored(40, probe.Round), at).Chunks).Offset);
     }
 
     [Fact]
-    public void After_answers_without_progress_the_window_is_sent_again_once_per_heartbeat()
+    public void An_answer_without_progress_causes_a_probe_and_only_the_answer_to_that_a_resend()
     {
-        var leader = Compacted();
+        var leader = Compacted(new ConsensusSettings { SnapshotChunkBytes = 20 });
         Refuses(leader);
 
-        Assert.Equal([0L], leader.Receive(Third, Stored(0), Now + Ms(10)).Chunks.Select(c => c.Offset));
-        Assert.Empty(leader.Receive(Third, Stored(0), Now + Ms(20)).Chunks);
-        Assert.Equal([0L], leader.Receive(Third, Stored(0), Now + Ms(110)).Chunks.Select(c => c.Offset));
+        Assert.Empty(leader.Receive(Third, Stored(0), Now + Ms(10)).Chunks);
+        var probe = Assert.Single(leader.On(HeartbeatDue.Instance, Now + Ms(110)).Chunks);
+        Assert.Equal(0, probe.Length);
+        Assert.Empty(leader.Receive(Third, Stored(0), Now + Ms(120)).Chunks);
+
+        Assert.Equal([0L], leader.Receive(Third, Stored(0, probe.Round), Now + Ms(130)).Chunks.Select(c => c.Offset));
+        Assert.Empty(leader.Receive(Third, Stored(0, probe.Round), Now + Ms(140)).Chunks);
+        Assert.Equal(4, leader.Receive(Third, Stored(20, probe.Round), Now + Ms(150)).Chunks.Count);
     }
 
     [Fact]

@@ -24,6 +24,9 @@ internal sealed record FaultMix
     /// <summary>Whether a message can arrive before an earlier one.</summary>
     public bool Reorders { get; init; } = true;
 
+    /// <summary>The bandwidth of each link between two nodes, or 0 for no limit.</summary>
+    public long BytesPerSecond { get; init; }
+
     /// <summary>The minimum time of a write.</summary>
     public TimeSpan WriteMin { get; init; } = TimeSpan.Zero;
 

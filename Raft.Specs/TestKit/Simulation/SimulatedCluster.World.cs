@@ -10,6 +10,7 @@ internal sealed partial class SimulatedCluster
 {
     private readonly bool[,] _cut = new bool[MaxNodes, MaxNodes];
     private readonly TimeSpan[,] _lastArrival = new TimeSpan[MaxNodes, MaxNodes];
+    private readonly TimeSpan[,] _busyUntil = new TimeSpan[MaxNodes, MaxNodes];
     private readonly long[] _injected = new long[32];
     private readonly List<Action> _delayed = [];
     private int _cuts;
@@ -137,6 +138,8 @@ internal sealed partial class SimulatedCluster
         var delay = Faults.Delay(NetworkRandom);
         if (delay > Faults.DelayMax)
             Count(FaultKinds.LongDelay);
+        if (Faults.BytesPerSecond > 0)
+            delay += TimeOnLink(ref _busyUntil[from.Ordinal, to.Ordinal], message);
         ref var last = ref _lastArrival[from.Ordinal, to.Ordinal];
         var at = Now + delay;
         if (at < last)
@@ -162,6 +165,20 @@ internal sealed partial class SimulatedCluster
             if (disks == to.Disks)              // a node with a new disk is a new process with new connections
                 Deliver(from, to, received);
         });
+    }
+
+    /// <summary>A link carries one message at a time. Returns the time until it has carried this one.</summary>
+    private TimeSpan TimeOnLink(ref TimeSpan busyUntil, PeerMessage message)
+    {
+        const int headBytes = 50;
+        var bytes = headBytes + message switch
+        {
+            AppendEntries append => append.Entries.Sum(entry => entry.SizeBytes),
+            InstallSnapshot chunk => chunk.Data.Length,
+            _ => 0,
+        };
+        busyUntil = (busyUntil > Now ? busyUntil : Now) + TimeSpan.FromSeconds((double)bytes / Faults.BytesPerSecond);
+        return busyUntil - Now;
     }
 
     private void Deliver(SimulatedNode from, SimulatedNode to, Received received)
