@@ -274,6 +274,8 @@ internal abstract class Role(Replica replica)
     {
         if (request.AsksLogEnd)
         {
+            // The sender requests no vote, so a voter with priority 0 learns only here that it may have to lead.
+            replica.HasNewerLog |= !EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), Log.End);
             turn.Role.OnVoteRefused(turn.Now);
             turn.Promise(from, new VoteReply(Ledger.Term, request.Term, false, request.PreVote, incarnation)
             {
