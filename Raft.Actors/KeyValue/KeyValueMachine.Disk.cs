@@ -3,16 +3,28 @@ using Raft.Actors.Store.Disk;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>The key-value store on the disk.</summary>
+/// <summary>
+/// The key-value store on the disk. It leaves the disk only when it restores a whole image, because snapshots with
+/// changes need the file.
+/// </summary>
 public sealed partial class KeyValueMachine
 {
     private StoreFolder? _folder;
     private long _memoryBytes = long.MaxValue;
     private IStoreDisk? _found;                 // what is on the disk, until the node restores the state
+    private bool _fittedAtStart;
+    private bool _isReplacing;
 
     int IStateMachine.Level => StoreLimits.SinceLevel;
 
-    long IDurableStateMachine.UncommittedBytes => _store.UncommittedBytes;
+    long IDurableStateMachine.UncommittedBytes => IsLeavingDisk ? 0 : _store.UncommittedBytes;
+
+    /// <summary>
+    /// Whether a store on the disk has room in memory, and had it at its start. Its snapshots have the whole state
+    /// then, so the next start reads it into memory.
+    /// </summary>
+    private bool IsLeavingDisk =>
+        _fittedAtStart && _store.Bytes <= _memoryBytes && _store.UncommittedBytes <= _memoryBytes;
 
     /// <inheritdoc/>
     /// <exception cref="InvalidDataException">A file of the state is damaged.</exception>
@@ -28,7 +40,7 @@ public sealed partial class KeyValueMachine
     {
         lock (_gate)
         {
-            return _folder is null || (!_store.IsOnDisk && _store.Bytes <= _memoryBytes)
+            return _folder is null || IsLeavingDisk || (!_store.IsOnDisk && _store.Bytes <= _memoryBytes)
                 ? null
                 : new Changes(this, _store, _store.BeginCommit(index, _folder.Create));
         }
@@ -62,7 +74,7 @@ public sealed partial class KeyValueMachine
                     disk.Commit(read);
                     return true;
                 });
-            Replace(VersionedStore.Open(_local, disk!, _memoryBytes));
+            Replace(VersionedStore.Open(_local, disk!));
         }
         catch
         {
@@ -70,7 +82,8 @@ public sealed partial class KeyValueMachine
             throw;
         }
 
-        _folder!.DeleteOld(isLastUsed: true);
+        _fittedAtStart = _store.Bytes <= _memoryBytes;
+        _folder!.DeleteOthers();
         ReportRestore(index);
     }
 
@@ -85,16 +98,32 @@ public sealed partial class KeyValueMachine
     private VersionedStore Load(Stream image, long index)
     {
         var found = TakeFound();
-        if (found?.Head!.Position == index)
-            return VersionedStore.Open(_local, found, _memoryBytes);
+        if (found?.Head is { } head && head.Position == index && head.Counts.MemoryBytes > _memoryBytes)
+        {
+            _folder!.DeleteOthers();
+            return VersionedStore.Open(_local, found);
+        }
+
         found?.Dispose();
-        using var loader = new ItemLoader(_memoryBytes, () => _folder!.Create());
+        using var loader = new ItemLoader(_memoryBytes, ReplaceFile);
         var store = KeyValueImage.Read(image, reader => new KeyValueImageReader(reader, loader).Read(_local, index));
         if (store.IsOnDisk)
-            Commit(store, store.BeginCommit(index, _folder!.Create));
+            Commit(store, store.BeginCommit(index, ReplaceFile));
         else
-            _folder?.DeleteOld(isLastUsed: false);
+            _folder?.Clear();
         return store;
+    }
+
+    /// <summary>The image is durable, so the old file is not needed. The new one gets its room on the disk.</summary>
+    private IStoreDisk ReplaceFile()
+    {
+        lock (_gate)
+        {
+            _isReplacing = _store.IsOnDisk;
+            _store.Dispose();
+        }
+
+        return _folder!.Create();
     }
 
     private void Commit(VersionedStore store, StoreChanges changes)
@@ -102,15 +131,13 @@ public sealed partial class KeyValueMachine
         store.Commit(changes);
         lock (_gate)
             store.EndCommit(changes.Head.Position);
-        if (changes.Since == 0)
-            _folder!.DeleteOld(isLastUsed: true);
     }
 
     private void Replace(VersionedStore store)
     {
         VersionedStore old;
         lock (_gate)
-            (old, _store) = (_store, store);
+            (old, _store, _fittedAtStart, _isReplacing) = (_store, store, false, false);
         old.Dispose();
     }
 

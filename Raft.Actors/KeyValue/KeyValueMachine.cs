@@ -64,20 +64,25 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         && StoreCommands.NeedsBudget(_store, KeyValueCodec.DecodeCommand(command, out _));
 
     /// <summary>Captures all items. This is fast, and any thread may call it.</summary>
+    /// <exception cref="IOException">A large image is replacing the store on the disk.</exception>
     public KeyValueImage Capture()
     {
         lock (_gate)
-            return new KeyValueImage(_store.Capture());
+        {
+            return _isReplacing
+                ? throw new IOException("a snapshot is replacing this node's state")
+                : new KeyValueImage(_store.Capture());
+        }
     }
 
     IMachineImage IStateMachine.Capture() => Capture();
 
     /// <inheritdoc/>
-    /// <exception cref="InvalidDataException">The bytes are not a valid image. The state has not changed.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid image. A state in memory stays.</exception>
     public void Restore(Stream image) => Restore(image, 0);
 
     /// <inheritdoc/>
-    /// <exception cref="InvalidDataException">The bytes are not a valid image. The state has not changed.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid image. A state in memory stays.</exception>
     public void Restore(Stream image, long index)
     {
         Replace(Load(image, index));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Raft.Actors.Protocol;
 using SQLitePCL;
 
 namespace Raft.Actors.Store.Disk;
@@ -72,9 +73,7 @@ internal sealed class Database : IDisposable
     }
 
     /// <summary>The error for a damaged file.</summary>
-    public InvalidDataException DamageOf(string problem) => new(
-        $"{_file} is damaged: {problem}. Check the disk. Then remove this node from the cluster, and add it again with "
-        + "an empty data folder");
+    public InvalidDataException DamageOf(string problem) => DamagedFileException.Of(_file, problem);
 
     public void Dispose() => _handle.Dispose();
 }

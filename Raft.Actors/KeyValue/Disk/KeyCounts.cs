@@ -38,6 +38,9 @@ internal sealed class KeyCounts
     /// <summary>The bytes of all keys and values.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The approximate memory of the items if all are in memory, in bytes.</summary>
+    public long MemoryBytes => Bytes + (Keys * ItemPages.ItemOverhead);
+
     /// <summary>Counts items that are in order.</summary>
     public static KeyCounts Of(IEnumerable<StoredItem> items)
     {

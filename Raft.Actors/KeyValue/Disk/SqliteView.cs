@@ -1,3 +1,4 @@
+using System.Text;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Store.Disk;
@@ -64,6 +65,24 @@ internal class SqliteView : IStoreView
         var view = new SqliteView(_file, ViewCacheBytes);
         view._database.Run("BEGIN; SELECT id FROM state");          // the first read takes the view
         return view;
+    }
+
+    /// <summary>
+    /// Checks what the checksums of the items cannot show: that a search finds each item. It compares the indexes with
+    /// the rows, and the number of rows with that of the state. This reads the whole file.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    public void Verify()
+    {
+        using (var check = _database.Prepare("PRAGMA integrity_check(1)"))
+        {
+            if ((check.Step() ? Encoding.UTF8.GetString(check.Blob(0)) : "no result") is not "ok" and var problem)
+                throw _database.DamageOf(problem.Split('\n')[^1]);
+        }
+
+        var (found, written) = (_database.Number("SELECT count(*) FROM item"), Head!.Counts.Keys);
+        if (found != written)
+            throw _database.DamageOf($"it has {found} keys instead of {written}");
     }
 
     public virtual void Dispose()

@@ -4,7 +4,8 @@ using Raft.Actors.Security;
 namespace Raft.Actors.Store.Disk;
 
 /// <summary>
-/// The files of a store. A new whole state gets a new file, and the old one is deleted when the new one is complete.
+/// The files of a store. A new whole state gets a new file. No file is deleted before the caller knows that the latest
+/// snapshot does not need it.
 /// </summary>
 /// <param name="folder">The folder. It may not exist.</param>
 /// <param name="memoryBytes">The memory for the state. A part of it is for pages of the file.</param>
@@ -13,54 +14,55 @@ internal sealed class StoreFolder(string folder, long memoryBytes)
     private const string Prefix = "store-", Ending = ".db";
     private const int CacheShare = 4;
 
-    private int _last;
+    private int _highest;                       // a deleted file can still be open, so its number is not used again
+    private int _opened;
 
-    /// <summary>Opens the last whole state, or returns null if there is none.</summary>
+    /// <summary>Opens and verifies the last whole state, or returns null if there is none.</summary>
     /// <exception cref="InvalidDataException">A file is damaged.</exception>
     public IStoreDisk? Open()
     {
-        if (!Directory.Exists(folder))
-            return null;
-        SqliteStore? found = null;
         foreach (var number in Numbers().OrderDescending())
         {
-            if (found is null)
+            _highest = Math.Max(_highest, number);
+            var found = SqliteStore.Open(PathOf(number), memoryBytes / CacheShare);
+            try
             {
-                _last = Math.Max(_last, number);
-                found = SqliteStore.Open(PathOf(number), memoryBytes / CacheShare);
-                if (found.Head is not null)
+                if (found.Head is null)
                     continue;
-                found.Dispose();
-                found = null;
+                found.Verify();
+                _opened = number;
+                return found;
             }
-
-            Delete(number);
+            finally
+            {
+                if (_opened != number)
+                    found.Dispose();
+            }
         }
 
-        return found;
+        return null;
     }
 
-    /// <summary>Creates an empty store. Other users of the machine cannot read it.</summary>
+    /// <summary>
+    /// Creates an empty store in the place of all others: the latest snapshot must have the whole state. Other users of
+    /// the machine cannot read it.
+    /// </summary>
     public IStoreDisk Create()
     {
+        Clear();
         OwnFile.MakeFolder(folder);
-        Delete(++_last);
-        OwnFile.Open(PathOf(_last), FileMode.CreateNew).Dispose();      // SQLite gives its other files the same mode
-        return SqliteStore.Open(PathOf(_last), memoryBytes / CacheShare, isNew: true);
+        Delete(_opened = ++_highest);
+        OwnFile.Open(PathOf(_opened), FileMode.CreateNew).Dispose();    // SQLite gives its other files the same mode
+        return SqliteStore.Open(PathOf(_opened), memoryBytes / CacheShare, isNew: true);
     }
 
-    /// <summary>Deletes all files but the last one.</summary>
-    /// <param name="isLastUsed">Whether the last one stays.</param>
-    public void DeleteOld(bool isLastUsed)
-    {
-        foreach (var number in Directory.Exists(folder) ? Numbers() : [])
-        {
-            if (number != _last || !isLastUsed)
-                Delete(number);
-        }
-    }
+    /// <summary>Deletes all files but the one that was opened or created last.</summary>
+    public void DeleteOthers() => Numbers().FindAll(number => number != _opened).ForEach(Delete);
 
-    private List<int> Numbers() =>
+    /// <summary>Deletes all files.</summary>
+    public void Clear() => Numbers().ForEach(Delete);
+
+    private List<int> Numbers() => !Directory.Exists(folder) ? [] :
     [
         .. Directory.GetFiles(folder, $"{Prefix}*{Ending}")
             .Select(path => Path.GetFileName(path)[Prefix.Length..^Ending.Length])

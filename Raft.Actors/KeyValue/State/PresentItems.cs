@@ -27,9 +27,7 @@ internal sealed class PresentItems : IItems, IDisposable
     public long Count => _counts?.Keys ?? _layers.Changed.Count;
 
     /// <summary>The approximate memory of the items if all are in memory, in bytes.</summary>
-    public long Bytes => _counts is { } counts
-        ? counts.Bytes + (counts.Keys * ItemPages.ItemOverhead)
-        : _layers.Changed.Bytes;
+    public long Bytes => _counts?.MemoryBytes ?? _layers.Changed.Bytes;
 
     /// <summary>The memory of the changes that wait for the next commit, in bytes.</summary>
     public long UncommittedBytes => _counts is null ? 0 : _layers.Changed.Bytes;

@@ -6,26 +6,17 @@ internal sealed partial class VersionedStore : IDisposable
     /// <summary>Whether the items are on the disk.</summary>
     public bool IsOnDisk => _items.Disk is not null;
 
-    /// <summary>
-    /// Opens the state of the last commit. If the memory has room for it, it is read into memory. Then the disk is
-    /// closed, and keeps its state.
-    /// </summary>
+    /// <summary>Opens the state of the last commit. The store owns the disk.</summary>
     /// <param name="local">The history that this node keeps for itself.</param>
     /// <param name="disk">The disk.</param>
-    /// <param name="memoryBytes">The most memory for the state.</param>
-    public static VersionedStore Open(HistoryLimits local, IStoreDisk disk, long memoryBytes)
+    public static VersionedStore Open(HistoryLimits local, IStoreDisk disk)
     {
         var head = disk.Head ?? throw new InvalidDataException("The key-value store on the disk is not whole.");
         var (index, history) = HistoryOf(disk, head);
-        var items = new PresentItems(disk, head.Counts, new ItemPages());
-        if (items.Bytes > memoryBytes)
-            return new VersionedStore(local, items, index, history) { _committed = head.Position };
-        var pages = new ItemPages();
-        foreach (var item in disk.From([]))
-            pages.Set(item);
-        var store = new VersionedStore(local, new PresentItems(pages), index, history);
-        disk.Dispose();
-        return store;
+        return new VersionedStore(local, new PresentItems(disk, head.Counts, new ItemPages()), index, history)
+        {
+            _committed = head.Position,
+        };
     }
 
     /// <summary>The whole state in a view of the disk. It disposes the view.</summary>

@@ -102,21 +102,39 @@ public sealed class StoreDiskSpecs : IDisposable
     }
 
     [Fact]
-    public void A_store_returns_to_a_memory_that_has_become_large_enough()
+    public void The_old_file_makes_room_before_a_large_image_is_loaded()
     {
         Grow();
         Commit();
-        for (var restart = 0; restart < 2; restart++)
+        Grow();
+        using var whole = _machine.Capture();
+        var files = new List<string>();
+        using var image = new WatchedImage(DurableStore.BytesOf(whole), () =>
         {
-            _machine.Dispose();
-            _machine = new KeyValueMachine();
-            Assert.Equal(_index, _machine.Open(_folder, 100 * MemoryBytes));
-            _machine.Resume(Stream.Null, _index);
+            files.AddRange(Directory.GetFiles(_folder, "*.db").Select(file => Path.GetFileName(file)));
+            Assert.Throws<IOException>(_machine.Capture);
+        });
 
-            // The last snapshot still needs the file, until the whole image is durable.
-            Assert.Null(_machine.CaptureChanges(_index));
-            Assert.Equal(10, _machine.Capture().Count);
-        }
+        _machine.Restore(image, _index);
+
+        Assert.Equal(["store-2.db"], files.Distinct());
+        using var restored = _machine.Capture();
+        Assert.Equal(10, restored.Count);
+    }
+
+    [Fact]
+    public void A_start_that_fails_deletes_no_file()
+    {
+        Grow();
+        Commit();
+        _machine.Dispose();
+        var file = Assert.Single(Directory.GetFiles(_folder, "*.db"));
+        using (var database = new Database(file, 0))
+            database.Run("DELETE FROM state");
+
+        _machine = Open(MemoryBytes);
+
+        Assert.True(File.Exists(file));
     }
 
     [Fact]
@@ -262,4 +280,14 @@ public sealed class StoreDiskSpecs : IDisposable
     }
 
     private long DiskBytes() => Directory.GetFiles(_folder).Sum(file => new FileInfo(file).Length);
+
+    private sealed class WatchedImage(byte[] bytes, Action atEnd) : MemoryStream(bytes)
+    {
+        public override int ReadByte()
+        {
+            if (Position == Length)
+                atEnd();
+            return base.ReadByte();
+        }
+    }
 }
