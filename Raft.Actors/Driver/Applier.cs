@@ -23,6 +23,17 @@ internal sealed class Applier(IStateMachine machine)
     private ulong _hash;
     private long _epoch;
     private int _level;
+    private (long StateBytes, int Level)? _beforeRestore;
+
+    /// <summary>
+    /// Whether another thread restores the state machine. Then the node's thread must not call it, and reports the size
+    /// and the level from before.
+    /// </summary>
+    public bool IsRestoring
+    {
+        get => _beforeRestore is not null;
+        set => _beforeRestore = value ? (StateBytes, MachineLevel) : null;
+    }
 
     /// <summary>The index of the last applied entry.</summary>
     public long AppliedIndex { get; private set; }
@@ -31,13 +42,13 @@ internal sealed class Applier(IStateMachine machine)
     public long ClockMs { get; private set; }
 
     /// <summary>The approximate size of the state in bytes, or 0 if the state machine does not report it.</summary>
-    public long StateBytes => machine.StateBytes;
+    public long StateBytes => _beforeRestore?.StateBytes ?? machine.StateBytes;
 
     /// <summary>The disk of a state machine whose state can rest there.</summary>
     public StateOnDisk Disk { get; } = new(machine);
 
     /// <summary>The highest feature level that the state machine knows.</summary>
-    public int MachineLevel => machine.Level;
+    public int MachineLevel => _beforeRestore?.Level ?? machine.Level;
 
     /// <summary>The memory of the changes that wait for a snapshot, or 0.</summary>
     public long UncommittedBytes => (machine as IDurableStateMachine)?.UncommittedBytes ?? 0;
@@ -303,8 +314,11 @@ internal sealed class Applier(IStateMachine machine)
 
     private long PositionOf(long index) => ClusterConfiguration.PositionOf(_epoch, index);
 
-    private sealed class Image(byte[] head, IMachineImage machine) : IMachineImage
+    private sealed class Image(byte[] head, IMachineImage machine) : IMachineView
     {
+        // Only a view is the node's to dispose. Another image can be the state machine itself.
+        public void Dispose() => (machine as IMachineView)?.Dispose();
+
         public void WriteTo(Stream target)
         {
             target.Write(head);

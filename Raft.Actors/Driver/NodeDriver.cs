@@ -296,7 +296,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             _observer.Applies(entry, ticket);
             if (Applier.TryApply(entry, out var answer) is { } broken)
             {
-                Stop(ReasonToStop(entry, broken), broken);
+                Stop(ApplyFailure.Explain(entry, broken, Applier), broken);
                 return false;
             }
 
@@ -308,15 +308,6 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
         return true;
     }
-
-    private string ReasonToStop(LogEntry entry, Exception broken) => broken switch
-    {
-        TooOldException => broken.Message,
-        InvalidDataException when Applier.LevelOf(entry.Payload) > Applier.MachineLevel =>
-            $"the state machine cannot apply entry {entry.Index}: {broken.Message}",
-        _ => $"the state machine cannot apply entry {entry.Index}: {broken.Message}. Fix the state machine; or stop "
-            + $"all nodes and skip the entry on each: raft recover --skip {entry.Index}",
-    };
 
     private void Send(IReadOnlyList<Outbound> messages)
     {

@@ -5,6 +5,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Security;
 using Raft.Actors.Storage;
 
 namespace Raft.Actors.Offline;
@@ -49,7 +50,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
 
     /// <summary>
     /// Reads the whole journal, checks all checksums, and applies all entries to a state machine. This includes
-    /// uncommitted entries at the end, because one node alone cannot know which entries are committed.
+    /// uncommitted entries at the end, because one node alone cannot know which entries are committed. The node's
+    /// files do not change: a state on the disk is copied to the temporary folder, until the process ends.
     /// </summary>
     /// <param name="machine">A new state machine of the same type as the node's.</param>
     public async Task<JournalReport> Replay(IStateMachine machine)
@@ -62,7 +64,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         var applier = new Applier(machine);
         if (snapshot is not null)
         {
-            applier.Disk.Open(_images.StateFolder, settings.StateMemoryBytes);
+            if (applier.Disk.IsPossible && _images.StateFolder is { } state)
+                applier.Disk.Open(CopyOf(state, snapshot.ChangesSince > 0), settings.StateMemoryBytes);
             using var image = _images.Open(snapshot);
             applier.Restore(image, snapshot.Snapshot.Configuration, snapshot.ChangesSince);
         }
@@ -160,6 +163,38 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         }).ConfigureAwait(false);
     }
 
+    /// <summary>A temporary folder for a state. The caller uses its state machine for as long as it wants.</summary>
+    /// <param name="state">The node's folder.</param>
+    /// <param name="isNeeded">Whether the snapshot needs the files. Otherwise the new folder is not created.</param>
+    private static string CopyOf(string state, bool isNeeded)
+    {
+        var copy = Path.Combine(Path.GetTempPath(), $"raft-replay-{Guid.NewGuid():n}");
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => TryDelete(copy);
+        if (!isNeeded || !Directory.Exists(state))
+            return copy;
+        OwnFile.MakeFolder(copy);
+        foreach (var file in Directory.GetFiles(state, "*", SearchOption.AllDirectories))
+        {
+            var target = Path.Combine(copy, Path.GetRelativePath(state, file));
+            OwnFile.MakeFolder(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
+
+        return copy;
+    }
+
+    private static void TryDelete(string folder)
+    {
+        try
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The state machine did not need it, or still has a file open on Windows.
+        }
+    }
+
     /// <summary>Writes to a journal that is readable to its end.</summary>
     private async Task<JournalReport> Change(
         Func<Ledger, IReadOnlyList<RaftEvent>> write, LedgerSnapshot? snapshot = null)
@@ -177,10 +212,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         var header = snapshot.Snapshot;
         try
         {
-            using var image = _images.Open(snapshot);
-            return Crc32C.Of(image) == header.Checksum
-                ? null
-                : $"the checksum of the image of snapshot {header.Index} is wrong";
+            _images.Open(snapshot).Dispose();
+            return null;
         }
         catch (Exception unreadable)
         {

@@ -22,6 +22,9 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
 
     public virtual string? StateFolder => null;
 
+    public IDisposable? LockState(CancellationToken stopped) =>
+        StateFolder is { } folder ? FolderLock.Take(folder, stopped) : null;
+
     /// <summary>The folder for temporary files.</summary>
     protected virtual string Temporary => Path.GetTempPath();
 

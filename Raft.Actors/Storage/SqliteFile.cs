@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Storage;
 
@@ -48,7 +49,7 @@ internal static class SqliteFile
     /// The connection string is missing or not valid, or its file cannot be opened.
     /// </exception>
     /// <exception cref="SqliteException">The file is not a database.</exception>
-    /// <exception cref="InvalidDataException">The write-ahead log of the file is damaged.</exception>
+    /// <exception cref="InvalidDataException">The file or its write-ahead log is damaged.</exception>
     public static SqliteConnection Open(Config config, string section, string tables, int logPages = LogPages)
     {
         var settings = Read(config, section);
@@ -63,6 +64,7 @@ internal static class SqliteFile
             connection.Run(Settings);
             connection.Run(
                 $"PRAGMA wal_autocheckpoint = {logPages}; PRAGMA journal_size_limit = {logPages * LogBytesOfPage}");
+            connection.Verify();
             connection.Run(tables);
             connection.Rebuild();
             return connection;
@@ -99,6 +101,16 @@ internal static class SqliteFile
         {
             // It frees a page for each row.
         }
+    }
+
+    /// <summary>
+    /// Compares the indexes with the rows. A damaged index can hide the last records, and then no checksum is wrong.
+    /// </summary>
+    private static void Verify(this SqliteConnection connection)
+    {
+        using var check = connection.Prepare("PRAGMA integrity_check(1)", 0);
+        if ($"{check.ExecuteScalar()}" is not "ok" and var problem)
+            throw DamagedFileException.Of(connection.DataSource, problem.Split('\n')[^1]);
     }
 
     /// <summary>Rebuilds a file of an older version that is mostly empty. It could never shrink.</summary>

@@ -32,7 +32,10 @@ internal sealed class RequestServer(
             requests.Park(call, caller, node.Now);
         else if (call.IsForwarded)
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} is not the leader"));
-        else if (LevelOf(call.Request) is not FeatureLevels.Unreadable and var needed
+        else if (restorer.IsBusy && call.Request is ClientCommand
+            && Replica.Levels.Of(leader) < node.Applier.MachineLevel)
+            requests.Answer(caller, Requests.Refusal(call, "a snapshot is replacing this node's state"));
+        else if (!restorer.IsBusy && LevelOf(call.Request) is not FeatureLevels.Unreadable and var needed
             && needed > Replica.Levels.Of(leader))
             requests.Answer(caller, CommandAnswer.NeedsUpgrade.Of(leader));     // an old leader does not check it
         else
@@ -116,8 +119,7 @@ internal sealed class RequestServer(
         if (request is not ClientCommand { Command: var command })
             return 0;
         var (needed, wanted) = (node.Applier.LevelOf(command), node.Applier.WantedLevel(command));
-        return wanted > needed && Replica.Levels.MustRaise(wanted) && !restorer.IsBusy
-            && node.Applier.NeedsWantedLevel(command)
+        return wanted > needed && Replica.Levels.MustRaise(wanted) && node.Applier.NeedsWantedLevel(command)
             ? wanted
             : needed;
     }

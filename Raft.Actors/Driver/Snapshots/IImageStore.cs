@@ -24,6 +24,13 @@ internal interface IImageStore
     /// <summary>The folder for the state of a state machine, or null if this store has no folders.</summary>
     string? StateFolder => null;
 
+    /// <summary>
+    /// Takes the lock of <see cref="StateFolder"/>, or waits for it: a node that has stopped in this process may still
+    /// write there. Returns null if no other node can use the folder.
+    /// </summary>
+    /// <param name="stopped">Ends the wait.</param>
+    IDisposable? LockState(CancellationToken stopped) => null;
+
     /// <summary>Creates an empty image in the place of an old one. Open streams of the old one stay readable.</summary>
     /// <param name="image">The image's number.</param>
     /// <param name="header">
@@ -67,19 +74,39 @@ internal interface IImageStore
     /// <summary>Opens a durable image. The stream can seek, and stays readable if the image is deleted.</summary>
     Stream Read(long image);
 
-    /// <summary>Opens the image of a snapshot. A small one is in the snapshot's record.</summary>
-    /// <exception cref="InvalidDataException">The image does not have its length.</exception>
+    /// <summary>
+    /// Opens the image of a snapshot, after it has read all of it for its checksum. A small one is in the snapshot's
+    /// record, which has a checksum of its own.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The image is damaged.</exception>
     Stream Open(LedgerSnapshot snapshot)
     {
-        var length = snapshot.Snapshot.SizeBytes;
-        if (snapshot.Image.Length == length)
+        if (snapshot.Image.Length == snapshot.Snapshot.SizeBytes)
             return new MemoryStream(snapshot.Image.ToArray(), writable: false);
         var image = Read(snapshot.ImageNumber);
-        if (image.Length == length)
+        try
+        {
+            Verify(image, snapshot.Snapshot);
             return image;
-        var found = image.Length;
-        image.Dispose();
-        throw new InvalidDataException($"it has {found} bytes instead of {length}");
+        }
+        catch
+        {
+            image.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Compares an open image with the length and the checksum in its header.</summary>
+    /// <exception cref="InvalidDataException">The image is damaged.</exception>
+    static void Verify(Stream image, SnapshotHeader header)
+    {
+        var name = (image as FileStream)?.Name ?? "the image";
+        if (image.Length != header.SizeBytes)
+            throw DamagedFileException.Of(name, $"it has {image.Length} bytes instead of {header.SizeBytes}");
+        image.Position = 0;
+        if (Crc32C.Of(image) != header.Checksum)
+            throw DamagedFileException.Of(name, "its checksum is wrong");
+        image.Position = 0;
     }
 
     /// <summary>Deletes an image, if there is one.</summary>

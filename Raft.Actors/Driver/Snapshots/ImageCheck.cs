@@ -15,6 +15,7 @@ internal static class ImageCheck
     public static (long Length, uint Checksum, ReadOnlyMemory<byte> Small) Write(
         IImageStore images, LedgerSnapshot snapshot, IMachineImage image, IStateMachine machine)
     {
+        using var view = image as IMachineView;
         var written = images.Write(snapshot.ImageNumber, image.WriteTo);
         var header = snapshot.Snapshot with { SizeBytes = written.Length, Checksum = written.Checksum };
         if (snapshot.ChangesSince is null)

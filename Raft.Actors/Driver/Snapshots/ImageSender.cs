@@ -60,7 +60,14 @@ internal sealed class ImageSender(INodeState node, INodeThread thread, IImageSto
             {
                 image.Data ??= images.Open(image.Snapshot);
                 foreach (var chunk in wanted)
+                {
+                    // A follower that finds a wrong checksum at the end begins again. The fault may be on this disk.
+                    if (chunk.Offset == 0 && image.SentTo.Remove(chunk.To))
+                        IImageStore.Verify(image.Data, chunk.Snapshot);
+                    if (chunk.Offset + chunk.Length == chunk.Snapshot.SizeBytes)
+                        image.SentTo.Add(chunk.To);
                     messages.Add((chunk.To, Read(image.Data, chunk)));
+                }
             },
             failure =>
             {
@@ -97,6 +104,9 @@ internal sealed class ImageSender(INodeState node, INodeThread thread, IImageSto
         public LedgerSnapshot Snapshot => snapshot;
 
         public Stream? Data { get; set; }
+
+        /// <summary>The followers for which the image was read to its end. Only the reader uses it.</summary>
+        public HashSet<NodeId> SentTo { get; } = [];
 
         public List<ChunkWanted> Wanted { get; set; } = [];
 

@@ -16,17 +16,17 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     /// <summary>
     /// Whether the state machine is being restored. During this time the node applies no entries and answers no reads.
     /// </summary>
-    public bool IsBusy { get; private set; }
+    public bool IsBusy => node.Applier.IsRestoring;
 
     /// <summary>Restores the state machine from a leader's snapshot.</summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="then">The signal for the role after the restore.</param>
     public void Restore(LedgerSnapshot snapshot, Signal then)
     {
-        IsBusy = true;
+        node.Applier.IsRestoring = true;
         thread.Background(() => Read(snapshot), failure =>
         {
-            IsBusy = false;
+            node.Applier.IsRestoring = false;
             if (failure is null)
                 return then;
             CannotRead(thread, snapshot, failure);
@@ -88,15 +88,18 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     /// acknowledged writes.
     /// </summary>
     public static void CannotRead(INodeThread thread, LedgerSnapshot snapshot, Exception failure) => thread.Stop(
-        failure is TooOldException or StateMismatchException
+        IsExplained(failure)
             ? failure.Message
             : $"the image of snapshot {snapshot.Snapshot.Index} cannot be read: {failure.Message}",
         failure);
 
-    private void Open() => node.Applier.Disk.Open(images.StateFolder, node.Settings.StateMemoryBytes);
+    private static bool IsExplained(Exception failure) =>
+        failure is TooOldException or StateMismatchException or { InnerException: DamagedFileException };
+
+    private void Open() => node.Applier.Disk.Open(images.StateFolder, node.Settings.StateMemoryBytes, images.LockState);
 
     private void CannotOpen(Exception failure) => thread.Stop(
-        failure is StateMismatchException ? failure.Message : $"the snapshot store cannot be read: {failure.Message}",
+        IsExplained(failure) ? failure.Message : $"the snapshot store cannot be read: {failure.Message}",
         failure);
 
     private void Read(LedgerSnapshot snapshot)

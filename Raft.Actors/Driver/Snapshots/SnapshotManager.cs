@@ -68,10 +68,10 @@ internal sealed class SnapshotManager
         }
     }
 
-    /// <summary>The deadline of the present save, or the time to save a leader's snapshot again.</summary>
+    /// <summary>The deadline of the present save, or the time to save a leader's snapshot between turns.</summary>
     private TimeSpan SaveDueAt =>
         _saving is not null ? _savingSince + _node.Settings.SnapshotDeadline
-        : _installNext is not null && !_changes.IsBusy ? _savingSince + RetryDelay
+        : _installNext is not null && !_changes.IsBusy && !_node.IsWriting ? _savingSince + RetryDelay
         : TimeSpan.MaxValue;
 
     private Ledger Ledger => _node.Ledger;
@@ -360,7 +360,7 @@ internal sealed class SnapshotManager
     private Signal? NotSaved(LedgerSnapshot snapshot, Exception failure)
     {
         _changes.Discard();
-        Report($"the snapshot was not saved: {failure.Message}");
+        Report(failure);
         if (failure is not UnrestorableStateException)
             _warnings.Warn(
                 $"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);
@@ -370,7 +370,7 @@ internal sealed class SnapshotManager
     }
 
     /// <summary>Answers the callers whose entries the latest snapshot has. After a failure it answers all.</summary>
-    private void Report(string? failure)
+    private void Report(Exception? failure)
     {
         var answered = _callers.FindAll(waits => failure is not null || waits.UpTo <= Latest!.Snapshot.Index);
         _callers.RemoveAll(answered.Contains);
@@ -378,11 +378,13 @@ internal sealed class SnapshotManager
             Report(caller, wantsImage, upTo, failure);
     }
 
-    private void Report(ICaller caller, bool wantsImage, long upTo, string? failure)
+    private void Report(ICaller caller, bool wantsImage, long upTo, Exception? cause)
     {
+        var failure = cause is null ? null : $"the snapshot was not saved: {cause.Message}";
         if (!wantsImage)
-            caller.Answer(failure is null
-                ? new CommandAnswer.Committed(Latest?.Snapshot.Index ?? 0, Ledger.Term, default)
+            caller.Answer(
+                failure is null ? new CommandAnswer.Committed(Latest?.Snapshot.Index ?? 0, Ledger.Term, default)
+                : cause is UnrestorableStateException ? new CommandAnswer.Refused(failure)      // so would a retry be
                 : new CommandAnswer.NotCommitted(failure));
         else if (failure is not null || Latest is null)
             caller.Answer(new NoAnswer(failure ?? "this node has applied no entries, so there is no backup"));

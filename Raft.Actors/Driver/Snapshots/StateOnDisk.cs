@@ -8,11 +8,13 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
 {
-    /// <summary>A large restore can take minutes. A node that stops does not wait for its end.</summary>
+    /// <summary>A large commit can take minutes. A node that stops does not wait for its end.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
+    private readonly CancellationTokenSource _stop = new();
     private IDurableStateMachine? _durable;     // null: the whole state is in memory
+    private IDisposable? _folderLock;
     private string _folder = "";
     private long _position;                     // of the state on the disk
     private bool _isClosed;
@@ -20,15 +22,17 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
     /// <summary>Opens the state on the disk, if the machine can have one. This method blocks.</summary>
     /// <param name="folder">The folder for it; null if the snapshot plug-in has none.</param>
     /// <param name="memoryBytes">The most memory for the state.</param>
-    public void Open(string? folder, long memoryBytes)
+    /// <param name="lockFolder">Waits until no other node uses the folder: <see cref="IImageStore.LockState"/>.</param>
+    public void Open(string? folder, long memoryBytes, Func<CancellationToken, IDisposable?>? lockFolder = null)
     {
         if (machine is not IDurableStateMachine durable || folder is null)
             return;
-        lock (_gate)
+        Change(() =>
         {
+            _folderLock = lockFolder?.Invoke(_stop.Token);
             _position = durable.Open(folder, memoryBytes);
             (_durable, _folder) = (durable, folder);
-        }
+        });
     }
 
     /// <summary>Whether the machine could have a state on the disk.</summary>
@@ -55,6 +59,8 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
     {
         if (since is { } from)
             CheckFits(from, position);
+        if (_durable is not null)
+            image = new StoppableStream(image, _stop.Token);
         Change(() =>
         {
             if (since is null)
@@ -75,20 +81,11 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
                 + "lost, restore them; if the node is new, delete this folder");
     }
 
-    /// <summary>Closes the files when a commit in progress has ended.</summary>
+    /// <summary>Ends a restore, and closes the files. If a change takes long, its thread closes them.</summary>
     public void Dispose()
     {
-        if (_durable is null || !_gate.TryEnter(LongestWait))
-            return;
-        try
-        {
-            _isClosed = true;
-            _durable.Dispose();
-        }
-        finally
-        {
-            _gate.Exit();
-        }
+        _stop.Cancel();
+        Close(IsPossible ? LongestWait : TimeSpan.Zero);
     }
 
     /// <summary>
@@ -109,10 +106,36 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
 
     private void Change(Action change)
     {
-        lock (_gate)
+        try
         {
-            ObjectDisposedException.ThrowIf(_isClosed, this);
-            change();
+            lock (_gate)
+            {
+                _stop.Token.ThrowIfCancellationRequested();
+                change();
+            }
+        }
+        finally
+        {
+            if (_stop.IsCancellationRequested)
+                Close(Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void Close(TimeSpan patience)
+    {
+        if (!_gate.TryEnter(patience))
+            return;
+        try
+        {
+            if (_isClosed)
+                return;
+            _isClosed = true;
+            using (_folderLock)
+                _durable?.Dispose();
+        }
+        finally
+        {
+            _gate.Exit();
         }
     }
 }

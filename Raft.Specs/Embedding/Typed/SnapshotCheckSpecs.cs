@@ -22,7 +22,7 @@ public sealed class SnapshotCheckSpecs
         foreach (var name in (string[])[key, "ana", "bob", "eve"])
             Toggle(name);
 
-        Assert.IsType<CommandAnswer.NotCommitted>(cluster.Snapshot(node));
+        Assert.IsType<CommandAnswer.Refused>(cluster.Snapshot(node));
         Assert.Equal(HealthStatus.Degraded, HostedGroup.Ready(node.Group()).Status);
         Assert.Contains(cluster.Log, line => line.Contains("keeps its log", StringComparison.Ordinal));
 

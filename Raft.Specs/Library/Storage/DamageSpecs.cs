@@ -52,6 +52,20 @@ public sealed class DamageSpecs : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_flipped_bit_in_the_index_of_the_journal_does_not_hide_its_last_event()
+    {
+        await WriteAndStop();
+        var page = _node.Rows("SELECT rootpage FROM sqlite_master WHERE name = 'sqlite_autoindex_event_journal_1'");
+        var (bytes, start) = (File.ReadAllBytes(_node.Journal), (int.Parse(page[0]) - 1) * 4096);
+        bytes[start + bytes.AsSpan(start).IndexOf("raft-disk"u8)] ^= 1;         // a page is filled from its end
+        File.WriteAllBytes(_node.Journal, bytes);
+
+        _node.Start();
+
+        Assert.Contains($"{_node.Journal} is damaged: ", await _node.ReasonOfEnd());
+    }
+
+    [Fact]
     public async Task A_flipped_bit_in_the_write_ahead_log_stops_the_node_before_it_loses_a_write()
     {
         _node.Start();

@@ -64,6 +64,13 @@ internal class MemoryImages : IImageStore
             image.Data.GetBuffer()[image.Data.Length - 1] ^= 1;
     }
 
+    /// <summary>Flips a bit in each image.</summary>
+    public void Damage()
+    {
+        foreach (var image in _images.Values.Where(image => image.Data.Length > 0))
+            image.Data.GetBuffer()[image.Data.Length / 2] ^= 1;
+    }
+
     /// <summary>Deletes everything, as a new disk does.</summary>
     public void Clear()
     {

@@ -1,0 +1,34 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Tells an operator what to do when the state machine has thrown an exception. A skipped entry is a lost write, so
+/// this is no advice for a fault of one node: the others have applied the entry.
+/// </summary>
+internal static class ApplyFailure
+{
+    /// <summary>The reason for which the node stops.</summary>
+    public static string Explain(LogEntry entry, Exception broken, Applier applier)
+    {
+        var problem = $"the state machine cannot apply entry {entry.Index}: {broken.Message}";
+        return broken switch
+        {
+            TooOldException => broken.Message,
+            _ when Has(broken, cause => cause is DamagedFileException) => problem,
+            _ when Has(broken, cause => cause is OutOfMemoryException) =>
+                $"{problem}. Give this node more memory, and start it again",
+            _ when Has(broken, IsOfTheDisk) => $"{problem}. Check this node's disk, and start it again",
+            InvalidDataException when applier.LevelOf(entry.Payload) > applier.MachineLevel => problem,
+            _ => $"{problem}. Fix the state machine. Only if no node can apply the entry, you can instead stop all "
+                + $"nodes and skip it on each: raft recover --skip {entry.Index}",
+        };
+    }
+
+    // A reader reaches the end of a stream also in a command that is too short.
+    private static bool IsOfTheDisk(Exception cause) =>
+        cause is (IOException and not EndOfStreamException) or UnauthorizedAccessException;
+
+    private static bool Has(Exception? broken, Func<Exception, bool> isCause) =>
+        broken is not null && (isCause(broken) || Has(broken.InnerException, isCause));
+}
