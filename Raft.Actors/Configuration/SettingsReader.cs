@@ -31,7 +31,7 @@ internal sealed class SettingsReader(Config config, string prefix = "")
     public string Text(string key)
     {
         var value = config.GetString(key, "");
-        return string.IsNullOrWhiteSpace(value) ? throw Bad(key, "a text is needed") : value;
+        return string.IsNullOrWhiteSpace(value) ? throw Bad(key, "a string is needed") : value;
     }
 
     /// <summary>A time span within bounds.</summary>
