@@ -8,8 +8,8 @@ namespace Raft.Actors.Configuration;
 /// </summary>
 internal static class Durations
 {
-    /// <summary>Reads a positive length of time up to a day.</summary>
-    public static bool TryParse(string text, out TimeSpan duration)
+    /// <summary>Reads a positive length of time up to a limit, which is a day by default.</summary>
+    public static bool TryParse(string text, out TimeSpan duration, long mostMs = 86_400_000)
     {
         var (number, unitMs) = text switch
         {
@@ -22,7 +22,7 @@ internal static class Durations
         duration = default;
         if (!double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var amount))
             return false;
-        if (amount * unitMs is not (> 0 and <= 86_400_000))
+        if (!(amount * unitMs > 0 && amount * unitMs <= mostMs))
             return false;
         duration = TimeSpan.FromMilliseconds(amount * unitMs);
         return true;

@@ -66,6 +66,7 @@ internal sealed class TransactionReader
                 Check(key);
                 return new Operation.Read(new RangeRead(KeyRange.Of(key)));
             case { List: { } prefix }:
+                Problem ??= body.Limit < 0 ? "limit must not be negative." : null;
                 return new Operation.Read(new RangeRead(KeyRange.Prefix(prefix))
                 {
                     Limit = Math.Clamp(body.Limit ?? KeyValueLimits.MaxPageItems, 1, KeyValueLimits.MaxPageItems),
@@ -85,9 +86,10 @@ internal sealed class TransactionReader
     {
         if (text is null)
             return 0;
-        if (Durations.TryParse(text, out var time) && TransactionRules.IsTimeToLive((long)time.TotalMilliseconds))
+        if (Durations.TryParse(text, out var time, LeaseTable.MaxTimeToLiveMs)
+            && TransactionRules.IsTimeToLive((long)time.TotalMilliseconds))
             return (long)time.TotalMilliseconds;
-        Problem ??= "ttl must be a time such as 30s, and at least 1s.";
+        Problem ??= "ttl must be a time such as 30s, and at least 1s. It may have 9000000000s.";
         return 0;
     }
 

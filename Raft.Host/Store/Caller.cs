@@ -1,4 +1,6 @@
 using System.Net;
+using Raft.Actors.Client;
+using Raft.Actors.Store;
 using Raft.Host.Security;
 
 namespace Raft.Host.Store;
@@ -76,11 +78,13 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
     public bool TryReserve(long bytes) => (_memory is null && bytes <= MemoryBudget.FreeBytes) || Memory.Resize(bytes);
 
     /// <summary>Sets the memory of the response to a read.</summary>
-    /// <exception cref="RefusalException">The node cannot spare it now.</exception>
+    /// <exception cref="RefusalException">The node cannot spare it now, or never.</exception>
     public void Reserve(long bytes)
     {
         if (!TryReserve(bytes))
-            throw RefusalException.NoMemory;
+            throw bytes > Memory.MostOfOne
+                ? RefusalException.Of(new KeyValueReply.Rejected(StoreProblem.ResultTooLarge, service.Revision))
+                : RefusalException.NoMemory;
     }
 
     /// <summary>Waits until the memory for a response is free. Returns false after the time limit.</summary>

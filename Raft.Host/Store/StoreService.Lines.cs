@@ -40,11 +40,11 @@ internal sealed partial class StoreService
         var owner = Encoding.ASCII.GetBytes(lease.ToString("x", CultureInfo.InvariantCulture));
         byte[] key = [.. line.Start.Span, .. owner];
         var put = new Operation.Put(key, value ?? default) { Lease = lease };
-        var entered = await Write(
-            caller, new Transaction([Condition.IsAt(key, 0)], [put], value is null ? [] : [Replace(put)]), null,
-            timeout);
+        var entered = await Write(caller, new Transaction([Condition.IsAt(key, 0)], [put], []), null, timeout);
         try
         {
+            if (!entered.Result.Succeeded && value is not null)
+                await Replace(caller, put, timeout);
             var own = await WaitForFirst(caller, line, key, changes, timeout);
             caller.Check(demand);
             return own;
@@ -136,9 +136,12 @@ internal sealed partial class StoreService
     }
 
     /// <summary>A candidate that campaigns again with another value keeps its place.</summary>
-    private static Operation.Nested Replace(Operation.Put put) => new(new Transaction(
-        [new Condition(KeyRange.Of(put.Key), ConditionTarget.Value, ConditionOrder.NotEqual, 0, put.Value)],
-        [put], []));
+    private async Task Replace(Caller caller, Operation.Put put, TimeSpan timeout)
+    {
+        var (now, _) = await ReadRange(caller, new RangeRead(KeyRange.Of(put.Key)), Latest, timeout);
+        if (now.Items is [var own] && !own.Value.Span.SequenceEqual(put.Value.Span))
+            await IfLeads(caller, put.Key, own.Created, put, timeout);
+    }
 
     private static RangeRead FirstOf(KeyRange line) => new(line) { SortBy = RangeOrder.Created, Limit = 1 };
 

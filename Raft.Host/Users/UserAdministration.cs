@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using Raft.Actors.Protocol;
+using Raft.Host.Security;
 
 namespace Raft.Host.Users;
 
@@ -10,6 +11,10 @@ namespace Raft.Host.Users;
 internal sealed class UserAdministration(
     UserView view, Func<ReadOnlyMemory<byte>, TimeSpan, CancellationToken, Task<CommandAnswer>> execute)
 {
+    private const string TooLarge =
+        "The keys of a permission may have 8 KiB, and those of all rights and permissions 8 MiB together.";
+
+    private const int MaxBytesOfOne = 8 << 10, MaxBytes = 8 << 20;
     private const int TokenBytes = 32;
     private const int SaltBytes = 16;
 
@@ -57,10 +62,28 @@ internal sealed class UserAdministration(
     public async Task<(UserOutcome? Outcome, CommandAnswer Answer)> Execute(
         UserCommand command, TimeSpan timeout, CancellationToken cancel)
     {
+        if (!HasRoomFor(command))
+            return (null, new CommandAnswer.Refused(TooLarge));
         var answer = await execute(UserJson.Encode(command), timeout, cancel);
         if (answer is not CommandAnswer.Committed done)
             return (null, answer);
         var outcome = done.Result.Length == 1 ? (UserOutcome)done.Result.Span[0] : UserOutcome.Unreadable;
         return (outcome, answer);
     }
+
+    // Every snapshot has all users and roles. This node refuses before the log, so all versions apply the same entries.
+    private bool HasRoomFor(UserCommand command)
+    {
+        var bytes = command switch
+        {
+            UserCommand.Permit permit => BytesOf(permit.Permission),
+            UserCommand.Allow allow => allow.Grant.Prefix.Length,
+            _ => 0,
+        };
+        return bytes == 0 || (bytes <= MaxBytesOfOne && bytes
+            + view.List.Roles.SelectMany(role => role.Permissions).Sum(BytesOf)
+            + view.List.Users.SelectMany(user => user.Grants).Sum(grant => (long)grant.Prefix.Length) <= MaxBytes);
+    }
+
+    private static long BytesOf(KeyPermission permission) => permission.Key.Length + (permission.End?.Length ?? 0);
 }

@@ -48,6 +48,19 @@ public sealed class AuthSpecs : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_keys_of_a_permission_have_a_limit()
+    {
+        var root = await Enable();
+        await _node.Auth.RoleAddAsync(new AuthRoleAddRequest { Name = "shop" }, root);
+        await Permit(Kind.Read, new string('a', 8192), "", root);
+
+        var refused = await Assert.ThrowsAsync<RpcException>(() => Permit(Kind.Read, new string('a', 8193), "", root));
+
+        Assert.Equal(StatusCode.FailedPrecondition, refused.StatusCode);
+        Assert.Contains("8 KiB", refused.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_user_has_exactly_the_permissions_of_its_roles_until_they_are_revoked()
     {
         var root = await Enable();

@@ -97,6 +97,8 @@ public sealed class DotnetEtcdSpecs : IAsyncLifetime, IDisposable
 
         var office = await _client.CampaignAsync("boss", ana, "ana");
         Assert.Equal("ana", (await _client.LeaderAsync("boss")).Kv.Value.ToStringUtf8());
+        await _client.CampaignAsync("boss", ana, new string('a', 1_500_000));
+        Assert.Equal(1_500_000, (await _client.LeaderAsync("boss")).Kv.Value.Length);
         await _client.ResignAsync(office.Leader);
         await Assert.ThrowsAsync<RpcException>(() => _client.LeaderAsync("boss"));
     }

@@ -42,6 +42,8 @@ public class TransactionApiSpecs
     [InlineData("""{"if":[{"key":"a"}],"then":[{"get":"a"}]}""")]
     [InlineData("""{"if":[{"key":"a","value":"1","is":"~"}],"then":[{"get":"a"}]}""")]
     [InlineData("""{"when":[]}""")]
+    [InlineData("""{"then":[{"list":"a","limit":-1}]}""")]
+    [InlineData("""{"then":[{"get":"a"}],"then":[{"put":"a","value":"1"}]}""")]
     public async Task A_transaction_that_makes_no_sense_is_refused_as_a_whole(string body)
     {
         await using var node = await FakeNode.Start();
@@ -98,7 +100,7 @@ public class TransactionApiSpecs
         Assert.Equal(
             new Cli(1, "a/2\ttwo words\n", "raft: A condition does not hold.\n"),
             await Cli.Run("txn", "if a/1 missing", "delete a/1", "else", "get a/2", "--nodes", nodes));
-        Assert.Equal(new Cli(0, "b set to 1\n", ""), await Cli.Run("set", "b", "1", "--ttl", "30s", "--nodes", nodes));
+        Assert.Equal(new Cli(0, "b set to 1\n", ""), await Cli.Run("set", "b", "1", "--ttl", "99h", "--nodes", nodes));
         Assert.Equal(new Cli(0, "2 keys deleted\n", ""), await Cli.Run("delete", "a/", "--prefix", "--nodes", nodes));
         Assert.Equal(new Cli(1, "0 keys deleted\n", ""), await Cli.Run("delete", "a/", "--prefix", "--nodes", nodes));
         Assert.Equal(2, (await Cli.Run("txn", "put a", "--nodes", nodes)).Code);

@@ -111,6 +111,23 @@ public sealed class WatchEngineSpecs : IDisposable
     }
 
     [Fact]
+    public void A_revision_that_is_too_large_ends_only_the_watch_that_wants_its_values()
+    {
+        _engine = new WatchEngine((after, most) => _machine.ReadChanges(after, most), 10, 1000)
+        {
+            MaxRevisionBytes = 50_000,
+        };
+        Execute([.. Enumerable.Range(0, 100).Select(n => PutOf($"old/{n}", 1000))]);
+        var (keys, values) = (Watch(KeyRange.All), _engine.Open(() => { })!);
+        _engine.Add(values, 0, new WatchFilter(KeyRange.All) { WithPrevious = true }, null);
+
+        Execute(new Operation.Delete(KeyRange.All));
+
+        Assert.Equal([(0, _index + 1)], Read(values).Select(news => (news.Changes.Count, news.Compacted)));
+        Assert.Equal(Enumerable.Repeat(0, 100), Read(keys).Single().Changes.Select(one => one.Before!.Value.Length));
+    }
+
+    [Fact]
     public void A_watch_has_no_progress_before_its_start()
     {
         Put("ana");

@@ -37,6 +37,12 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     /// <summary>The revision of the store. It never goes back.</summary>
     public long Revision { get; private set; }
 
+    /// <summary>
+    /// The most bytes of one revision for a watch. A client that does not read keeps its response in memory. So a
+    /// larger revision ends the watch as compacted, and its client reads all keys again.
+    /// </summary>
+    public long MaxRevisionBytes { get; init; } = long.MaxValue;
+
     /// <summary>How many watches all changes have visited.</summary>
     public long Visits => _index.Visits;
 
@@ -148,6 +154,12 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         var (changes, bytes, upTo) = page is null
             ? Take(watch, watch.Held.SelectMany(held => held.Changes), Revision)
             : Take(watch, page.Changes, Math.Min(page.UpTo, Revision));
+        if (bytes > MaxRevisionBytes)
+        {
+            Remove(watch);
+            return new WatchNews(watch, [], watch.After, changes[^1].At.Index + 1);
+        }
+
         if (changes.Count > 0 && !reserve(bytes))
             return null;
         group.Due.RemoveFirst();
@@ -184,7 +196,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         {
             if (changes.Count > 0 && change.At.Index != changes[^1].At.Index)
                 (wholeCount, wholeBytes) = (changes.Count, bytes);
-            changes.Add(change);
+            changes.Add(watch.Filter.PartOf(change));
             bytes += watch.Filter.SizeOf(change);
             if (wholeCount > 0 && (bytes > PageBytes || wholeCount >= PageChanges))
                 return (changes[..wholeCount], wholeBytes, changes[wholeCount - 1].At.Index);

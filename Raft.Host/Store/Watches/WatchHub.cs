@@ -27,7 +27,11 @@ internal sealed class WatchHub : IDisposable
         _history = history;
         _machine = NewMachine();
         Engine = new WatchEngine(
-            (after, most) => _machine.ReadChanges(after, most), maxWatchers, history.Bytes);
+            (after, most) => _machine.ReadChanges(after, most), maxWatchers, history.Bytes)
+        {
+            MaxRevisionBytes = Math.Max(
+                2 * StoreLimits.MaxResultBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8),
+        };
         _timer = new Timer(_ => DropLarge(), null, LargeInterval, LargeInterval);
     }
 

@@ -6,8 +6,8 @@ namespace Raft.Host.Store.Watches;
 /// <param name="Keys">Its keys.</param>
 internal sealed record WatchFilter(KeyRange Keys)
 {
-    // What an event needs besides its key and its values.
-    private const int EventBytes = 64;
+    /// <summary>The memory of an event without its keys and values, while its response is built.</summary>
+    private const int EventBytes = 384;
 
     public bool Puts { get; init; } = true;
 
@@ -17,6 +17,11 @@ internal sealed record WatchFilter(KeyRange Keys)
     public bool WithPrevious { get; init; }
 
     public bool Wants(ItemChange change) => (change.After is null ? Deletes : Puts) && Keys.Contains(change.Either.Key);
+
+    /// <summary>The change without a large old value that the watch does not send, and so must not keep.</summary>
+    public ItemChange PartOf(ItemChange change) => !WithPrevious && change.Before is { Value.Length: > EventBytes } old
+        ? change with { Before = old.WithoutValue() }
+        : change;
 
     /// <summary>The bytes of the event for a change.</summary>
     public long SizeOf(ItemChange change) => EventBytes + (change.After?.DataBytes ?? change.Either.Key.Length)
