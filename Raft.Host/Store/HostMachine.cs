@@ -97,7 +97,7 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     public bool MayGrow(ReadOnlyMemory<byte> command) =>
         !IsForUsers(command) && !ContainerFrame.IsForLock(command) && keys.MayGrow(command);
 
-    public IMachineImage Capture() => new Image(CaptureOthers(), keys.Capture());
+    public IMachineImage Capture() => new View(CaptureOthers(), keys.Capture());
 
     public long Open(string folder, long memoryBytes) => keys.Open(folder, memoryBytes);
 

@@ -65,8 +65,18 @@ internal sealed partial class StoreService
     /// The present items of a range that are texts and that the client may read, for a watch whose changes are gone.
     /// Dispose them.
     /// </summary>
-    public ReadableItems Capture(Caller caller, KeyRange keys) =>
-        new(caller.Check(Demand.Filtered("watch", keys)), keys, _watches.Capture());
+    public ReadableItems Capture(Caller caller, KeyRange keys)
+    {
+        var access = caller.Check(Demand.Filtered("watch", keys));
+        try
+        {
+            return new ReadableItems(access, keys, _watches.Capture());
+        }
+        catch (IOException replacing)
+        {
+            throw new RefusalException(Refusal.Starting, replacing.Message);
+        }
+    }
 
     /// <summary>
     /// Items at one revision. They can be read more than once, and a large store reads them from disk.
