@@ -9,10 +9,10 @@ public sealed class ChaosSpecs(ITestOutputHelper output)
 
     // In real time. RAFT_CHAOS_SECONDS changes it.
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(
-        int.TryParse(Environment.GetEnvironmentVariable("RAFT_CHAOS_SECONDS"), out var seconds)
-            ? seconds : SpecRun.Size(quick: 15, all: 60));
+        int.TryParse(Environment.GetEnvironmentVariable("RAFT_CHAOS_SECONDS"), out var seconds) ? seconds : 60);
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Under_faults_the_history_is_linearizable_and_no_acknowledged_write_is_lost()
     {
         using var run = new ChaosRun(new ChaosPlan(Length, 3, Seed, null), output.WriteLine);

@@ -6,10 +6,11 @@ namespace Raft.Specs.Chaos.Fuzz;
 /// <summary>A small run of <c>./raft fuzz</c>, with real processes in real time.</summary>
 public sealed class FuzzSpecs(ITestOutputHelper output)
 {
-    private static readonly int Requests = SpecRun.Size(quick: 400, all: 3_000);
+    private const int Requests = 3_000;
     private const int Seed = 20_26;
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Nodes_keep_running_and_lose_no_write_under_invalid_messages()
     {
         using var run = new FuzzRun(new FuzzPlan(Requests, Seed));
