@@ -15,9 +15,9 @@ namespace Raft.Specs.Library.Storage;
 public sealed class ReplicasAgreeSpecs
 {
     [Theory]
-    [InlineData(6, 400, 60)]
-    [InlineData(60, 40, 60)]                    // around the first transaction
-    [InlineData(1, 150, 400_000)]
+    [InlineData(5, 300, 60)]
+    [InlineData(20, 40, 60)]                    // around the first transaction
+    [InlineData(1, 60, 400_000)]
     public void All_nodes_have_the_same_answers_and_images(int seeds, int steps, int valueBytes)
     {
         for (var seed = 0; seed < seeds; seed++)

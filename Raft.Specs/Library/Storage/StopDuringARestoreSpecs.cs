@@ -43,7 +43,8 @@ public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable
         _isSlow = false;
         _node.Start(Small);
         var write = _node.Set("x", "1");
-        Assert.NotSame(write, await Task.WhenAny(write, Task.Delay(TimeSpan.FromSeconds(1))));
+        var folder = Path.Combine(_node.Snapshots + "-state", DiskNode.PersistenceId);
+        Assert.Throws<OperationCanceledException>(() => FolderLock.Take(folder, new CancellationToken(canceled: true)));
         _goesOn.Release();
         await write;
         Assert.Equal(1, _ended.CurrentCount);
@@ -51,9 +52,7 @@ public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable
         await _node.Stop();
 
         _node.Start(Small);
-        var read = _node.Get("x");
-        await await Task.WhenAny(_node.Group.Stopped, read, Task.Delay(DiskNode.MaxWait));
-        Assert.Equal("1", await read);
+        Assert.Equal("1", await _node.Get("x"));
     }
 
     [Fact]
