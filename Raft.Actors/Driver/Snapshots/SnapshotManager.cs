@@ -105,6 +105,7 @@ internal sealed class SnapshotManager
                 };
         }
 
+        _pace.Start();
         return _installer.Resume(Latest?.Snapshot.Index ?? 0);
     }
 

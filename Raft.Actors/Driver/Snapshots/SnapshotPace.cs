@@ -9,12 +9,16 @@ internal sealed class SnapshotPace(INodeState node)
     /// <summary>A node that lacks four times as many entries takes no snapshots.</summary>
     private const long NearEnd = 10_000;
 
+    private readonly ShrinkPace _shrink = new();
     private long _entries;
     private long _bytes;
 
     private EntryLog Log => node.Ledger.Log;
 
     private NodeSettings Settings => node.Settings;
+
+    /// <summary>The state is restored after a start.</summary>
+    public void Start() => _shrink.Start(node.Applier.StateBytes);
 
     /// <summary>Counts from here to the next snapshot.</summary>
     public void Begin() => (_entries, _bytes) = (0, 0);
@@ -26,8 +30,10 @@ internal sealed class SnapshotPace(INodeState node)
     {
         _entries++;
         _bytes += entry.SizeBytes;
+        var hasShrunk = _shrink.IsDueAfter(
+            entry.Index, node.Applier.ClockMs, node.Applier.StateBytes, latest?.Snapshot.Index ?? 0);
         // A small entry can bring a large value from the disk into memory, where it stays until the next snapshot.
-        if (_entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes
+        if (!hasShrunk && _entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes
             && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)
             return false;
         Begin();

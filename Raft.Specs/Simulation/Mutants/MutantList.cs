@@ -305,6 +305,7 @@ internal static partial class MutantList
             "!hasMoved && (_probedIn is not { } probed || round < probed)", "!hasMoved && round < 0"),
         new("takes the answer to an earlier chunk for that to a probe", nameof(SnapshotTransfer),
             "round < probed)", "probed < 0)"),
+        new("takes only one snapshot after deletes", nameof(ShrinkPace), "SnapshotsKept = 2", "SnapshotsKept = 1"),
         new("uses an image without its checksum", nameof(IImageStore),
             "Crc32C.Of(image) != header.Checksum", "header.SizeBytes < 0"),
         new("saves a leader's snapshot with events that are not durable", nameof(SnapshotManager),
