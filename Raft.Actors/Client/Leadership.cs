@@ -15,11 +15,12 @@ public sealed class Leadership
     private readonly IActorRef _watch = ActorRefs.Nobody;
     private readonly CancellationToken _ended;      // cancelled when the node has stopped
     private readonly TimeProvider _time;
+    private readonly ILoggingAdapter _log;
     private volatile LeadershipChanged _now;
 
     internal Leadership(ActorSystem system, string group, NodeId node, IActorRef guardian)
     {
-        (Node, _time) = (node, SystemTime.Of(system));
+        (Node, _time, _log) = (node, SystemTime.Of(system), system.Log);
         _now = new LeadershipChanged(group, node, NodeRole.Follower, 0, null);
         var ended = new CancellationTokenSource();
         _ended = ended.Token;
@@ -90,7 +91,7 @@ public sealed class Leadership
     /// <param name="stop">Cancels the work, and ends this method.</param>
     /// <returns>
     /// Completes when the work ends by itself, when <paramref name="stop"/> is cancelled, or when the node stops. It
-    /// fails with the exception of the work.
+    /// fails with the exception of the work, which is also logged.
     /// </returns>
     public async Task RunWhileLeader(Func<CancellationToken, Task> work, CancellationToken stop = default)
     {
@@ -108,6 +109,13 @@ public sealed class Leadership
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
+        }
+        catch (Exception failed) when (!_ended.IsCancellationRequested)
+        {
+            _log.Warning(
+                "A job of RunWhileLeader in group {0} has failed, and does not start again on this node: {1}. To keep "
+                + "it running, catch the exception in the job", _now.Group, failed.Message);
+            throw;
         }
     }
 

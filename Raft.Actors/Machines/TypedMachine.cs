@@ -110,6 +110,17 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     /// <summary>Replaces the whole state.</summary>
     protected abstract void Restore(TState state);
 
+    /// <summary>
+    /// Returns a new, empty state machine that shares no state and no observers with this one, or null. The node
+    /// restores each snapshot into it, and keeps its log unless it then captures an equal state. Another thread calls
+    /// this method. By default there is one only if the machine uses System.Text.Json alone, is not disposable, has no
+    /// static state, and has one constructor with at most numbers, flags and enums that it keeps in fields.
+    /// </summary>
+    protected virtual TypedMachine<TCommand, TQuery, TAnswer, TState>? CreateEmpty() => _bytes.HasAkka
+        ? null
+        : (TypedMachine<TCommand, TQuery, TAnswer, TState>?)SecondMachine.Like(
+            this, typeof(TypedMachine<TCommand, TQuery, TAnswer, TState>));
+
     T ITypedMachine.Accept<T>(ITypedMachine.IVisitor<T> visitor) => visitor.Visit<TCommand, TQuery, TAnswer>();
 
     int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => Read(command) switch
@@ -153,7 +164,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         return null;
     }
 
-    IMachineImage IStateMachine.Capture() => new Image(_bytes, Capture(), _capturesJson);
+    IMachineImage IStateMachine.Capture() => new Image(this, Capture(), _capturesJson);
 
     void IStateMachine.Restore(Stream image)
     {
@@ -174,12 +185,42 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         return _last.Command;
     }
 
-    private sealed class Image(TypedBytes bytes, TState state, bool asJson) : IMachineImage
+    /// <summary>Restores a written state into a second machine. Returns what is then wrong, or null.</summary>
+    private string? ProblemOfRestore(TState state, ReadOnlyMemory<byte> written, bool asJson)
     {
-        public void WriteTo(Stream target) =>
-            target.Write(bytes.TryWrite(state, typeof(TState), asJson, out var problem) is { } written
-                ? written.Span
-                : throw new UnrestorableStateException(problem));
+        try
+        {
+            if (CreateEmpty() is not { } second)
+                return null;
+            if (ReferenceEquals(second, this))
+                return "CreateEmpty returns the running state machine. Return a new one, or null";
+            second.Restore((TState)_bytes.Read(written, typeof(TState)).Value!);
+            var again = second.Capture();
+            var difference = asJson
+                ? ValueComparer.OfAllFields(state, again)
+                : ValueComparer.OfPublicMembers(state, again);
+            return difference is null
+                ? null
+                : $"after Restore, a second state machine captures another state: {difference}";
+        }
+        catch (Exception broken) when (broken is not OutOfMemoryException)
+        {
+            return $"a second state machine (see CreateEmpty) throws {broken.GetType().Name} when it restores the "
+                + $"state: {broken.Message}";
+        }
+    }
+
+    private sealed class Image(TypedMachine<TCommand, TQuery, TAnswer, TState> machine, TState state, bool asJson)
+        : IMachineImage
+    {
+        public void WriteTo(Stream target)
+        {
+            var written = machine._bytes.TryWrite(state, typeof(TState), asJson, out var problem)
+                ?? throw new UnrestorableStateException(problem);
+            if (machine.ProblemOfRestore(state, written, asJson) is { } lost)
+                throw new UnrestorableStateException(lost);
+            target.Write(written.Span);
+        }
     }
 }
 

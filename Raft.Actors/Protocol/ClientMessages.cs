@@ -231,6 +231,10 @@ public abstract record CommandAnswer : ClientAnswer
 
         /// <inheritdoc/>
         public override int GetHashCode() => HashCode.Combine(Reason, Nodes.Count);
+
+        /// <inheritdoc/>
+        public override string ToString() =>
+            $"NeedsUpgrade {{ Reason = {Reason}, Nodes = {string.Join(", ", Nodes)} }}";
     }
 
     /// <summary>The command is not valid, for example because it is too large. Do not send it again.</summary>

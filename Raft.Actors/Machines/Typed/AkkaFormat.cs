@@ -151,6 +151,7 @@ internal sealed class AkkaFormat
         {
             using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(bytes.Span)));
             reader.DateParseHandling = dates;
+            using var nulls = new WrittenNulls(reader, bytes);
             return Create(resolver).Deserialize(reader, type);
         }
 
@@ -186,12 +187,11 @@ internal sealed class AkkaFormat
         {
             if (contract is not JsonObjectContract { CreatorParameters: { Count: > 0 } arguments } whole)
                 return contract;
-            var parameters = contract.UnderlyingType
+            var creator = contract.UnderlyingType
                 .GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-                .Select(constructor => constructor.GetParameters())
-                .FirstOrDefault(all => all.Select(one => one.Name).SequenceEqual(
+                .FirstOrDefault(constructor => constructor.GetParameters().Select(one => one.Name).SequenceEqual(
                     arguments.Select(argument => argument.UnderlyingName)));
-            foreach (var (parameter, argument) in (parameters ?? []).Zip(arguments))
+            foreach (var (parameter, argument) in (creator?.GetParameters() ?? []).Zip(arguments))
             {
                 var value = JsonContracts.DefaultOf(parameter);
                 if (Equals(value, JsonContracts.ZeroOf(parameter.ParameterType))
@@ -201,9 +201,22 @@ internal sealed class AkkaFormat
                     Array.ForEach([property, argument], member => UseDefault(member, value));
                 else
                     _hasDoubts = true;
+                if (hasZeros && JsonContracts.ZeroOf(parameter.ParameterType) is null)
+                    KeepNull(whole, creator!, parameter.Position, property.PropertyName!);
             }
 
             return contract;
+        }
+
+        private static void KeepNull(JsonObjectContract whole, ConstructorInfo creator, int position, string member)
+        {
+            var create = whole.OverrideCreator ?? (values => creator.Invoke(values));
+            whole.OverrideCreator = values =>
+            {
+                if (WrittenNulls.Has(member))
+                    values[position] = null;
+                return create(values);
+            };
         }
 
         private static void UseDefault(JsonProperty member, object? value) =>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -64,6 +65,26 @@ internal sealed class JsonCollections : JsonConverterFactory
         _ => "SortedDictionary`2",
     };
 
+    /// <summary>The collection that has the comparer: a read-only wrapper does not show it.</summary>
+    private static object Unwrapped(object all)
+    {
+        for (var type = all.GetType(); type is not null; type = type.BaseType)
+        {
+            var kind = type.IsGenericType ? type.GetGenericTypeDefinition() : type;
+            var inner = kind == typeof(ReadOnlyDictionary<,>) ? "Dictionary"
+                : kind == typeof(ReadOnlySet<>) ? "Set"
+                : null;
+            if (inner is not null)
+                return Unwrapped(
+                    type.GetProperty(inner, BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(all)!);
+            if (MapTypes.Contains(kind) || SetTypes.Contains(kind))
+                return all;
+        }
+
+        throw new NotSupportedException(
+            $"a {TypeNames.Show(all.GetType())} comes back as another collection. Store a Dictionary or a HashSet");
+    }
+
     private static void Next(ref Utf8JsonReader reader, JsonTokenType expected)
     {
         if (!reader.Read() || reader.TokenType != expected)
@@ -100,8 +121,9 @@ internal sealed class JsonCollections : JsonConverterFactory
 
         public override void Write(Utf8JsonWriter writer, TAll value, JsonSerializerOptions options)
         {
-            var isSorted = typeof(TAll).IsInterface && value.GetType().Name.Contains(Sorted, StringComparison.Ordinal);
-            var head = $"{(isSorted ? Sorted : "")}{NameOf(ComparerOf(value))}";
+            var inner = Unwrapped(value);
+            var isSorted = typeof(TAll).IsInterface && inner.GetType().Name.Contains(Sorted, StringComparison.Ordinal);
+            var head = $"{(isSorted ? Sorted : "")}{NameOf(ComparerOf(inner))}";
             if (head.Length > 0)
             {
                 writer.WriteStartObject();
@@ -109,7 +131,7 @@ internal sealed class JsonCollections : JsonConverterFactory
             }
 
             // The hash code of a string differs from process to process, and all nodes must write the same bytes.
-            var items = HasHashOrder(value)
+            var items = HasHashOrder(inner)
                 ? value.OrderBy(
                     item => JsonSerializer.Serialize(KeyOf(item), Contract<TKey>(options)), StringComparer.Ordinal)
                 : (IEnumerable<TItem>)value;
@@ -127,9 +149,9 @@ internal sealed class JsonCollections : JsonConverterFactory
 
         protected abstract TKey KeyOf(TItem item);
 
-        protected abstract object? ComparerOf(TAll all);
+        protected abstract object? ComparerOf(object all);
 
-        protected abstract bool HasHashOrder(TAll all);
+        protected abstract bool HasHashOrder(object all);
 
         protected abstract object Create(
             string kind, List<TItem> items, IEqualityComparer<TKey>? equal, IComparer<TKey>? order);
@@ -170,7 +192,7 @@ internal sealed class JsonCollections : JsonConverterFactory
 
         protected override TKey KeyOf(KeyValuePair<TKey, TValue> item) => item.Key;
 
-        protected override object? ComparerOf(TAll all) => all switch
+        protected override object? ComparerOf(object all) => all switch
         {
             Dictionary<TKey, TValue> map => map.Comparer,
             SortedDictionary<TKey, TValue> map => map.Comparer,
@@ -183,7 +205,7 @@ internal sealed class JsonCollections : JsonConverterFactory
             _ => null,
         };
 
-        protected override bool HasHashOrder(TAll all) => all
+        protected override bool HasHashOrder(object all) => all
             is ImmutableDictionary<TKey, TValue> or ConcurrentDictionary<TKey, TValue>
             or FrozenDictionary<TKey, TValue>;
 
@@ -214,7 +236,7 @@ internal sealed class JsonCollections : JsonConverterFactory
 
         protected override T KeyOf(T item) => item;
 
-        protected override object? ComparerOf(TAll all) => all switch
+        protected override object? ComparerOf(object all) => all switch
         {
             HashSet<T> set => set.Comparer,
             SortedSet<T> set => set.Comparer,
@@ -224,7 +246,7 @@ internal sealed class JsonCollections : JsonConverterFactory
             _ => null,
         };
 
-        protected override bool HasHashOrder(TAll all) => all is ImmutableHashSet<T> or FrozenSet<T>;
+        protected override bool HasHashOrder(object all) => all is ImmutableHashSet<T> or FrozenSet<T>;
 
         // A stack lists its top first.
         protected override object Create(string kind, List<T> items, IEqualityComparer<T>? equal, IComparer<T>? order)

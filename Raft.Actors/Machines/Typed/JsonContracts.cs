@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.Actors.Machines;
@@ -18,15 +20,22 @@ internal static class JsonContracts
         NameSubclasses(contract);
         if (contract.Type.IsAbstract)
             return;
-        foreach (var member in contract.Properties.Where(member => member.Get is not null).ToList())
+        foreach (var member in contract.Properties.Where(member => member.AssociatedParameter is null).ToList())
         {
-            if (member.AssociatedParameter is null && (member.Set ??= HiddenSetter(member)) is null)
-                contract.Properties.Remove(member);     // it is computed
+            // It is ignored or computed. If stored data has it, it is unknown.
+            if ((member.Set ??= member.Get is null ? null : HiddenSetter(member)) is null)
+                contract.Properties.Remove(member);
         }
 
         UseConstructorOfStruct(contract);
         foreach (var member in contract.Properties.Where(member => member.Get is not null))
-            LeaveOutDefault(contract, member);
+        {
+            if (VersionOf(member) is > 1 and var version)
+                LeaveOutDefault(contract, member, version);
+            else
+                StoreAlways(contract, member);
+        }
+
         CheckTypeOnWrite(contract);
     }
 
@@ -103,9 +112,12 @@ internal static class JsonContracts
                 member.IsRequired = true;
         }
 
+        // Only a constructor runs the initializers of properties.
+        var constructs = contract.Properties.Any(member => ParameterOf(member) is null)
+            && Sample(contract, DefaultOf) is not null;
         contract.CreateObject = () =>
         {
-            var value = create();
+            var value = (constructs ? Sample(contract, DefaultOf) : null) ?? create();
             defaults.ForEach(one => one.Set(value, one.Value));
             return value;
         };
@@ -119,15 +131,30 @@ internal static class JsonContracts
                 only.GetParameters(), one => own.Name.Equals(one.Name, StringComparison.OrdinalIgnoreCase))
             : null);
 
-    private static void LeaveOutDefault(JsonTypeInfo contract, JsonPropertyInfo member)
+    private static void StoreAlways(JsonTypeInfo contract, JsonPropertyInfo member)
     {
-        if (VersionOf(member) is not (> 1 and var version))
+        // A zero that is left out would be read as the declared default.
+        if ((member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()
+            is { Condition: JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull })
+            member.ShouldSerialize = (_, _) => true;
+        else if (member.ShouldSerialize is not null)
             return;
+        if (member is { AssociatedParameter: null, IsExtensionData: false } && ParameterOf(member) is null
+            && (!TryInitialValue(contract, member, out var initial) || Equals(initial, ZeroOf(member.PropertyType))))
+            member.IsRequired = true;
+    }
+
+    private static void LeaveOutDefault(JsonTypeInfo contract, JsonPropertyInfo member, int version)
+    {
         var parameter = ParameterOf(member);
         if (parameter is { HasDefaultValue: false } || member.IsRequired)
             throw new InvalidOperationException(
                 $"{contract.Type.Name}.{member.Name} has [Since], so it needs a default value for older data");
-        var unset = parameter is null ? member.Get!(EmptyOne(contract, member)) : DefaultOf(parameter);
+        var unset = parameter is null ? null : DefaultOf(parameter);
+        if (parameter is null && !TryInitialValue(contract, member, out unset))
+            throw new InvalidOperationException(
+                $"{contract.Type.Name}.{member.Name} has [Since], so it needs a constant default, but its initial "
+                + "value varies or depends on the constructor. Make it an optional parameter of the constructor");
         member.ShouldSerialize = (_, value) =>
         {
             if (ValueComparer.OfAllFields(value, unset) is null)
@@ -137,20 +164,44 @@ internal static class JsonContracts
         };
     }
 
-    /// <summary>Creates an object to see the initial value of a property.</summary>
-    private static object EmptyOne(JsonTypeInfo contract, JsonPropertyInfo member)
+    /// <summary>Gets the initial value of a property, if objects with different arguments have the same.</summary>
+    private static bool TryInitialValue(JsonTypeInfo contract, JsonPropertyInfo member, out object? initial)
     {
+        initial = null;
+        if (Sample(contract, DefaultOf) is not { } first
+            || (Sample(contract, OtherThanZero) ?? Sample(contract, DefaultOf)) is not { } second)
+            return false;
         try
         {
-            var constructor = contract.ConstructorAttributeProvider as ConstructorInfo;
-            return contract.CreateObject?.Invoke()
-                ?? constructor!.Invoke([.. constructor.GetParameters().Select(DefaultOf)]);
+            initial = member.Get!(first);
+            return ValueComparer.OfAllFields(initial, member.Get(second)) is null;
         }
-        catch (Exception broken)
+        catch (Exception unset) when (unset is not OutOfMemoryException)
         {
-            throw new InvalidOperationException(
-                $"The default of {contract.Type.Name}.{member.Name} is not known, because the constructor needs "
-                + "arguments. Make the member an optional parameter of the constructor", broken);
+            return false;
+        }
+    }
+
+    private static object? OtherThanZero(ParameterInfo parameter) =>
+        Type.GetTypeCode(parameter.ParameterType) is (>= TypeCode.Boolean and <= TypeCode.Decimal) or TypeCode.String
+        && !parameter.ParameterType.IsEnum
+            ? Convert.ChangeType(1, parameter.ParameterType, CultureInfo.InvariantCulture)
+            : DefaultOf(parameter);
+
+    /// <summary>Creates an object with made-up arguments. Returns null if that is not possible.</summary>
+    private static object? Sample(JsonTypeInfo contract, Func<ParameterInfo, object?> argument)
+    {
+        var all = contract.Type.GetConstructors();
+        var constructor = contract.ConstructorAttributeProvider as ConstructorInfo ?? (all is [var only] ? only : null);
+        try
+        {
+            return constructor is not null ? constructor.Invoke([.. constructor.GetParameters().Select(argument)])
+                : all.Length == 0 ? Activator.CreateInstance(contract.Type, nonPublic: true)
+                : null;
+        }
+        catch (Exception refused) when (refused is not OutOfMemoryException)
+        {
+            return null;
         }
     }
 }

@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Akka.Util;
 
 namespace Raft.Actors.Machines;
@@ -39,7 +40,8 @@ internal sealed class ValueComparer
         property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Own);
 
     private static bool IsIgnored(MemberInfo member) =>
-        member.GetCustomAttributes().Any(one => IgnoreAttributes.Contains(one.GetType().Name));
+        member.GetCustomAttributes().Any(one => IgnoreAttributes.Contains(one.GetType().Name)
+            && one is not JsonIgnoreAttribute { Condition: not JsonIgnoreCondition.Always });
 
     private static bool IsOfDotNet(Type type) => type.Namespace?.Split('.')[0] == "System";
 
@@ -102,6 +104,10 @@ internal sealed class ValueComparer
             (byte[] a, byte[] b) => a.AsSpan().SequenceEqual(b) ? null : changes,
             _ when shape.IsAtom => changes,
             _ when IsDefaultArray(one) || IsDefaultArray(other) => changes,
+            _ when _hasPrivateFields && shape.IsSet && !ShapeOf(other.GetType()).IsSet =>
+                " is a set, and comes back as a list. Declare it as a set, or store a list",
+            (IDictionary, not IDictionary) when _hasPrivateFields =>
+                " is a dictionary, and comes back as a list. Declare it as a dictionary, or store a list",
             (IEnumerable a, IEnumerable b) => CompareItems(a, b, shape)
                 ?? (one.GetType() == other.GetType() ? CompareMembers(one, other, shape, withPrivate: false) : null),
             _ when one.GetType() != other.GetType() => $" comes back as a {TypeNames.Show(other.GetType())}",
