@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Client;
+using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -28,6 +29,15 @@ public sealed class TestClusterSpecs
 
         Assert.True(cluster.Wait(second).Token > first.Token);
         Assert.True(first.Ended.IsCancellationRequested);
+    }
+
+    [Fact]
+    public void A_misspelt_setting_is_refused()
+    {
+        var wrong = Assert.Throws<RaftConfigException>(() => new RaftTestCluster(
+            node => node.Start("shared", () => new ContainerMachine()), hocon: "akka.a = 1, raft.ask-timout = 1s"));
+
+        Assert.Contains("did you mean raft.ask-timeout?", wrong.Problem, StringComparison.Ordinal);
     }
 
     [Fact]

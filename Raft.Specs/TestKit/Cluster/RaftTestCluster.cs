@@ -1,6 +1,8 @@
 using Akka.Actor.Internal;
 using Akka.Configuration;
 using Raft.Actors;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Testing.VirtualTime;
 
@@ -27,12 +29,15 @@ public sealed class RaftTestCluster : IDisposable
     /// <param name="nodes">The number of processes, 1 to 9. All are voters.</param>
     /// <param name="seed">Decides the election timeouts, and the order of actors that run at the same time.</param>
     /// <param name="hocon">More settings for each actor system: <c>raft.snapshot.every-entries = 10</c>.</param>
+    /// <exception cref="RaftConfigException"><paramref name="hocon"/> has an unknown key below <c>raft</c>.</exception>
     public RaftTestCluster(Action<TestNode> start, int nodes = 3, int seed = 1, string hocon = "")
         : this(new VirtualWorld(seed, shuffle: true, new PoolWork()))
     {
         ArgumentNullException.ThrowIfNull(start);
         ArgumentOutOfRangeException.ThrowIfLessThan(nodes, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, 9);
+        if (SettingsSection.UnknownIn(hocon).FirstOrDefault() is ({ } key, { } problem))
+            throw new RaftConfigException(key, "…", problem);
         World.Network.Describe = null;
         var names = Enumerable.Range(1, nodes).Select(number => $"node-{number}").ToList();
         try
