@@ -12,7 +12,7 @@ internal sealed class AutopilotMetrics
     private static readonly ConcurrentDictionary<AutopilotMetrics, bool> Living = new();
 
     private static readonly Counter<long> Orders =
-        Meter.CreateCounter<long>("raft.autopilot.orders", "{order}", "Orders of autopilot, by action");
+        Meter.CreateCounter<long>("raft.autopilot.orders", "{order}", "Admin requests of autopilot, by action");
 
     private readonly KeyValuePair<string, object?>[] _tags;
     private volatile AutopilotState _state = AutopilotState.Waits;

@@ -194,7 +194,7 @@ public sealed class RaftClient
             ReadAnswer.Value => null,
             ReadAnswer.Busy busy => busy.Reason,
             ReadAnswer.Unavailable none => none.Reason,
-            var other => throw new InvalidOperationException($"no such answer: {other.GetType().Name}"),
+            var other => throw new InvalidOperationException($"no such response: {other.GetType().Name}"),
         };
 
     private async Task<(NodeStatus? Status, string? Problem)> CaughtUpStatus(TimeSpan timeout, CancellationToken cancel)
@@ -254,6 +254,6 @@ public sealed class RaftClient
         {
             T right => right,
             NoAnswer none => throw new TimeoutException(none.Reason),
-            _ => throw new InvalidOperationException($"a node answered a {request.GetType().Name} with {answer}"),
+            _ => throw new InvalidOperationException($"a node responded to a {request.GetType().Name} with {answer}"),
         };
 }

@@ -161,7 +161,7 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
         return new TypedAnswer<TAnswer>(
             TypedBytes.IsRefusal(committed.Result)
                 ? new CommandAnswer.Refused(read.Problem)
-                : new CommandAnswer.Unknown($"the command is applied, but its answer cannot be read: {read.Problem}"),
+                : new CommandAnswer.Unknown($"the command is applied, but its response cannot be read: {read.Problem}"),
             default);
     }
 

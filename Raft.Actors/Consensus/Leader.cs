@@ -220,7 +220,7 @@ internal sealed partial class Leader : Role
         var silence = SilenceOfMajority(turn.Now);
         if (Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax)
         {
-            StepDown(Ledger.Term, null, $"no majority has answered for {silence.TotalMilliseconds:0} ms", turn);
+            StepDown(Ledger.Term, null, $"no majority has responded for {silence.TotalMilliseconds:0} ms", turn);
             return;
         }
 

@@ -162,7 +162,7 @@ internal sealed class Applier(IStateMachine machine)
 
     /// <summary>The answer to a query that has thrown an exception.</summary>
     public static ClientAnswer Refusal(Exception broken) => new CommandAnswer.Refused(
-        $"the state machine failed to answer this query: {broken.GetType().Name}: {broken.Message}");
+        $"the state machine failed on this query: {broken.GetType().Name}: {broken.Message}");
 
     /// <summary>Captures the state. This is fast; another thread can write the bytes of the image later.</summary>
     public IMachineImage Capture() => new Image(Head(ImageVersion), machine.Capture());

@@ -102,7 +102,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _mark.SaveIfDue(now);
         _requests.RefuseOverdue(now);
         if (now - _writingSince >= Settings.JournalDeadline)
-            Stop($"the journal has not answered a write for {Settings.JournalDeadline.TotalSeconds:0.#} s", null);
+            Stop($"the journal has not responded to a write for {Settings.JournalDeadline.TotalSeconds:0.#} s", null);
         else if (_writing is null && !_isSuspended && Role is { } role && role.Wake.At <= now)
             Take(NodeInput.Of(role.Wake.Signal));
         Arm();

@@ -27,7 +27,7 @@ public sealed class NodeMetrics
             "raft.leader_changes", "{change}", "Leader changes that this node noticed");
 
     private static readonly Counter<long> Requests =
-        Meter.CreateCounter<long>("raft.requests", "{request}", "Answered requests of clients, by outcome");
+        Meter.CreateCounter<long>("raft.requests", "{request}", "Requests of clients, by outcome");
 
     private static readonly Counter<long> MessagesSent =
         Meter.CreateCounter<long>("raft.messages.sent", "{message}", "Messages sent to peers, by type");
@@ -56,7 +56,7 @@ public sealed class NodeMetrics
 
     private static readonly Histogram<double> Commits =
         Meter.CreateHistogram<double>(
-            "raft.commit.duration", "s", "On the leader, the time from a command to its answer");
+            "raft.commit.duration", "s", "On the leader, the time from a command to its response");
 
     private static readonly Histogram<long> SnapshotBytes =
         Meter.CreateHistogram<long>("raft.snapshot.size", "By", "Sizes of snapshots that were saved");

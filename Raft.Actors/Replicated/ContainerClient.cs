@@ -61,7 +61,7 @@ internal sealed class ContainerClient(
         return new TypedAnswer<T>(
             isRefused
                 ? new CommandAnswer.Refused(problem)
-                : new CommandAnswer.Unknown($"the command is applied, but its answer cannot be read: {problem}"),
+                : new CommandAnswer.Unknown($"the command is applied, but its response cannot be read: {problem}"),
             default);
     }
 

@@ -110,7 +110,7 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
         }
         catch (AskTimeoutException late)
         {
-            throw new IOException($"the snapshot store has not answered for {patience.TotalSeconds:0.#} s", late);
+            throw new IOException($"the snapshot store has not responded for {patience.TotalSeconds:0.#} s", late);
         }
     }
 

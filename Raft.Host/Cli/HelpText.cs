@@ -18,7 +18,7 @@ internal sealed partial class HelpText(HelpAction help) : SynchronousCommandLine
         """
         Exit codes:
             0  done
-            1  no such key, or the condition does not hold
+            1  no such key, the condition does not hold, or the change was refused
             2  wrong usage: nothing was changed
             3  no node could serve the request: nothing was committed
             4  outcome unknown: the write may or may not be committed

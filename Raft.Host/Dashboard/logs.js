@@ -6,7 +6,7 @@ import { byId, count, el, setText, set, tint } from "./dom.js";
 const MOST_CELLS = 24;
 const CELL_PX = 29;
 // The text for a node that does not answer.
-const LINK_TEXT = { silent: "no answer", down: "down" };
+const LINK_TEXT = { silent: "no response", down: "down" };
 
 export class Logs {
   /**

@@ -209,7 +209,7 @@ function caption(node, model, demo, isolated) {
   switch (node.link) {
     case "connecting": return "connecting…";
     case "down": return demo || !model.witness ? "down" : "not reached";
-    case "silent": return "no answer";
+    case "silent": return "no response";
     default: break;
   }
   if (!node.state)

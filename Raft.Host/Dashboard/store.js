@@ -83,7 +83,7 @@ export class Store {
       const took = `${Math.round(performance.now() - began)} ms, through ${node.name}`;
       this.#showResult(answer.ok ? `${sentence(verb, key, value, body)} (${took})` : failure(answer, body), answer.ok);
     } catch (error) {
-      this.#showResult(error.name === "TimeoutError" ? "No answer in time. The write may or may not be committed." : `${node.name} failed before it responded. The write may or may not be committed.`, false);
+      this.#showResult(error.name === "TimeoutError" ? "No response in time. The write may or may not be committed." : `${node.name} failed before it responded. The write may or may not be committed.`, false);
     }
   }
 

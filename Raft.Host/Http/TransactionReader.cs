@@ -89,7 +89,7 @@ internal sealed class TransactionReader
         if (Durations.TryParse(text, out var time, LeaseTable.MaxTimeToLiveMs)
             && TransactionRules.IsTimeToLive((long)time.TotalMilliseconds))
             return (long)time.TotalMilliseconds;
-        Problem ??= "ttl must be a time such as 30s, and at least 1s. It may have 9000000000s.";
+        Problem ??= "ttl must be a time such as 30s, from 1s to 9000000000s.";
         return 0;
     }
 

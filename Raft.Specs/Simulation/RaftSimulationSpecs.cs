@@ -18,7 +18,7 @@ public sealed class RaftSimulationSpecs : TestKit
     [InlineData(Mistake.StaticField, "The machine uses something besides the commands")]
     [InlineData(Mistake.UnorderedSnapshot, "The same state gives different snapshots")]
     [InlineData(Mistake.LostField, "The snapshot lacks a part of the state")]
-    [InlineData(Mistake.LocalAnswers, "Query does not answer from the state alone")]
+    [InlineData(Mistake.LocalAnswers, "Query does not depend on the state alone")]
     [InlineData(Mistake.QueryWrites, "Query changes the state")]
     [InlineData(Mistake.SharedSnapshot, "What Capture returns changes")]
     [InlineData(Mistake.Throws, "Apply throws a KeyNotFoundException at Move { Name = ")]

@@ -78,7 +78,7 @@ internal sealed class FollowerReads(Replica replica)
             _waiting.Remove(number);
             turn.Answer(waiting.Read.Ticket, new ReadAnswer.Unavailable(waiting.Index is { } index
                 ? $"entry {index} did not arrive in time"
-                : "the leader did not answer in time"));
+                : "the leader did not respond in time"));
         }
     }
 

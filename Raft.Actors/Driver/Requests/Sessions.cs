@@ -70,8 +70,8 @@ internal sealed class Sessions
             return known.Value.ToAnswer();
         return entry.Sequence < session.DroppedBelow
             ? new CommandAnswer.Forgotten(
-                $"command {entry.Sequence} of session {entry.Session} was answered before, and "
-                + "the session no longer has the answer")
+                $"command {entry.Sequence} of session {entry.Session} was applied before, and "
+                + "the session no longer has the response")
             : null;
     }
 

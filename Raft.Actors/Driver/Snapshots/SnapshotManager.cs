@@ -189,7 +189,7 @@ internal sealed class SnapshotManager
             BeginNext();
         else
             _thread.Stop(
-                $"the snapshot store has not answered for {_node.Settings.SnapshotDeadline.TotalSeconds:0.#} s",
+                $"the snapshot store has not responded for {_node.Settings.SnapshotDeadline.TotalSeconds:0.#} s",
                 null);
     }
 

@@ -79,7 +79,7 @@ public sealed partial class KeyValueStore(RaftClient client) : IKeyValueStore
         CommandAnswer.Refused refused => new KeyValueReply.Refused(refused.Reason),
         CommandAnswer.Failed failed => new KeyValueReply.Refused(failed.Reason),
         CommandAnswer.Forgotten applied => new KeyValueReply.Unknown(applied.Reason),
-        _ => throw new InvalidOperationException($"unexpected answer: {answer.GetType().Name}"),
+        _ => throw new InvalidOperationException($"unexpected response: {answer.GetType().Name}"),
     };
 
     internal static KeyValueReply Reply(CommandAnswer.Committed committed) =>
@@ -104,7 +104,7 @@ public sealed partial class KeyValueStore(RaftClient client) : IKeyValueStore
         ReadAnswer.Value value => Reply(value),
         ReadAnswer.Busy busy => new KeyValueReply.Busy(busy.Reason),
         ReadAnswer.Unavailable none => new KeyValueReply.Unavailable(none.Reason),
-        _ => throw new InvalidOperationException($"unexpected answer: {answer.GetType().Name}"),
+        _ => throw new InvalidOperationException($"unexpected response: {answer.GetType().Name}"),
     };
 
     internal static KeyValueReply Reply(ReadAnswer.Value value) => KeyValueCodec.DecodeAnswer(value.Result) switch
@@ -119,5 +119,5 @@ public sealed partial class KeyValueStore(RaftClient client) : IKeyValueStore
     internal static KeyValueReply.Refused Unexpected(KeyValueAnswer answer) =>
         new(answer is KeyValueAnswer.Unreadable unreadable
             ? $"The cluster could not read the request: {unreadable.Problem}."
-            : $"The cluster sent an unexpected answer: {answer.GetType().Name}.");
+            : $"The cluster sent an unexpected response: {answer.GetType().Name}.");
 }

@@ -43,7 +43,7 @@ internal sealed class LeaseRenewals(RaftClient client)
         }
         catch (TimeoutException)
         {
-            return new KeyValueReply.Unknown("The cluster did not answer in time.");
+            return new KeyValueReply.Unknown("The cluster did not respond in time.");
         }
     }
 

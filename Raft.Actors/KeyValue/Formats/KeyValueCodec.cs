@@ -126,7 +126,7 @@ internal static class KeyValueCodec
         KeyValueAnswer.Leases leases => Begin(Kind.LeaseIds).All(leases.Ids, Signed).Written,
         KeyValueAnswer.NextEnd next =>
             Begin(Kind.NextLeaseEnd).Number(next.EndMs).Number(next.ClockMs).Number(next.Term).Written,
-        _ => throw new ArgumentOutOfRangeException(nameof(answer), answer, "no such answer"),
+        _ => throw new ArgumentOutOfRangeException(nameof(answer), answer, "no such response"),
     };
 
     /// <summary>Begins the answer to a transaction. <see cref="ResultWriter"/> writes the rest.</summary>

@@ -47,8 +47,8 @@ internal abstract record KeyValueCommand
         Grant { Lease: 0 } => "create a lease",
         Grant grant => $"create lease {grant.Lease}",
         Renew renew => $"renew leases {string.Join(", ", renew.Leases)}",
-        Revoke revoke => $"end lease {revoke.Lease}",
-        _ => "end the leases that are over",
+        Revoke revoke => $"revoke lease {revoke.Lease}",
+        _ => "expire leases",
     };
 
     /// <summary>Stores a value, also if the key exists. The answer is <see cref="KeyValueAnswer.Written"/>.</summary>

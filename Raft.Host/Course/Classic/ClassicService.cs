@@ -88,7 +88,7 @@ internal sealed partial class ClassicService(
         KeyValueReply.Full full => Response(request, $"Not done: {full.Reason}"),
         KeyValueReply.Refused refused => Response(request, $"Not done: {refused.Reason}"),
         KeyValueReply.OverQuota over => Response(request, $"Not done: the quota is {over.Bytes} bytes"),
-        _ => throw new InvalidOperationException($"no such answer: {reply.GetType().Name}"),
+        _ => throw new InvalidOperationException($"no such response: {reply.GetType().Name}"),
     };
 
     private string NotLeader() =>
@@ -99,7 +99,7 @@ internal sealed partial class ClassicService(
     private static string Text(KeyValueItem item) => TerminalText.Plain(Encoding.UTF8.GetString(item.Value.Span));
 
     private static string Fitting(string answer) => Encoding.UTF8.GetByteCount(answer) is > MaxAnswerBytes and var size
-        ? $"The answer has {size} bytes, and this protocol carries {MaxAnswerBytes}: use raft get or raft show"
+        ? $"The response has {size} bytes, and this protocol carries {MaxAnswerBytes}: use raft get or raft show"
         : answer;
 
     [GeneratedRegex(@"^client\w*\|?@")]

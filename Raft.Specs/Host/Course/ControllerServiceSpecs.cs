@@ -257,7 +257,7 @@ public sealed class ControllerServiceSpecs
                 to, ControllerRequest.LeaderInfo, null, null, CancellationToken.None) is { Answer: { } answer })
                 return Encoding.UTF8.GetString(answer);
         }
-        return "no answer";
+        return "no response";
     }
 
     private ControllerService Service(FakeNode node, ControllerSettings? settings = null) =>

@@ -13,6 +13,6 @@ public sealed class FirstWriteDeadlineSpecs : NodeSpecs
 
         cluster.Run(TimeSpan.FromMinutes(1));
 
-        Assert.Contains("the journal has not answered a write", cluster[1].StoppedBecause ?? "it still waits");
+        Assert.Contains("the journal has not responded to a write", cluster[1].StoppedBecause ?? "it still waits");
     }
 }

@@ -193,7 +193,7 @@ public sealed class GuardianSpecs : NodeSpecs
         Assert.False(node.Group.Stopped.IsCompleted);
         cluster.Run(deadline / 4 + 2 * Second);
 
-        Assert.Equal("the journal has not answered a write for 10 s", node.StoppedBecause);
+        Assert.Equal("the journal has not responded to a write for 10 s", node.StoppedBecause);
     }
 
     [Theory]

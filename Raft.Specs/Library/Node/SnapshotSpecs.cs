@@ -197,7 +197,7 @@ public sealed class SnapshotSpecs : NodeSpecs
         Assert.Equal(1, cluster.World.Disk.SequenceNrs(node.PersistenceId)[0]);
         cluster.Run(node.Settings.SnapshotDeadline);
 
-        Assert.Equal("the snapshot store has not answered for 120 s", node.StoppedBecause);
+        Assert.Equal("the snapshot store has not responded for 120 s", node.StoppedBecause);
     }
 
     [Fact]

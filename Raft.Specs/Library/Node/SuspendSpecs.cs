@@ -117,7 +117,7 @@ public sealed class SuspendSpecs : NodeSpecs
         node.Tell(Resume.Instance);
         cluster.Run(2 * node.Settings.SnapshotDeadline);
 
-        Assert.Equal("the snapshot store has not answered for 120 s", node.StoppedBecause);
+        Assert.Equal("the snapshot store has not responded for 120 s", node.StoppedBecause);
     }
 
     [Fact]

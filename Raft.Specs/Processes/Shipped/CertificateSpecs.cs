@@ -107,7 +107,7 @@ public sealed class CertificateSpecs : IDisposable
             .First(block => block.Steps.Any(step => step.Text.Contains("openssl req", StringComparison.Ordinal)));
         await Tool.Run(_folder, "sh", "-ec", string.Join('\n', recipe.Steps.Select(step => step.Text)));
         var secured = Path.Combine(_folder, "secured");
-        return (Path.Combine(secured, "authority.pem"), Path.Combine(secured, "node-1.pem"),
+        return (Path.Combine(secured, "ca.pem"), Path.Combine(secured, "node-1.pem"),
             Path.Combine(secured, "node-1.key"));
     }
 

@@ -50,7 +50,7 @@ public sealed class DecisionSpecs
         Assert.Equal("Starts a pre-vote for term 5: leader n3 has sent no message for 2000 ms", Line(silent));
         Assert.Equal("Starts an election for term 5: a majority would vote for this node", Line(preVote));
         Assert.Equal("Is the leader of term 5; its last entry is 1", Line(vote));
-        Assert.Equal("Steps down as leader of term 5: no majority has answered for 2000 ms", Line(cutOff));
+        Assert.Equal("Steps down as leader of term 5: no majority has responded for 2000 ms", Line(cutOff));
     }
 
     [Fact]

@@ -132,7 +132,7 @@ internal sealed class LargeAnswerWorld
         ClientRead read => new ReadAnswer.Value(ResultOf(BitConverter.ToInt32(read.Query.Span)), _lastIndex),
         ClientCommand command when !IsOvertaken(command) && _applied.Add((command.Session, command.Sequence)) =>
             new CommandAnswer.Committed(++_lastIndex, 1, ResultOf(BitConverter.ToInt32(command.Command.Span))),
-        ClientCommand => new CommandAnswer.Forgotten("the session no longer has the answer"),
+        ClientCommand => new CommandAnswer.Forgotten("the session no longer has the response"),
         _ => new CommandAnswer.Committed(++_lastIndex, 1, default),
     };
 

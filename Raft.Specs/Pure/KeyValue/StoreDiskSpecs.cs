@@ -19,6 +19,7 @@ public sealed class StoreDiskSpecs : IDisposable
     private readonly string _folder = DurableStore.NewFolder();
     private KeyValueMachine _machine;
     private long _index;
+    private int _level;
 
     public StoreDiskSpecs() => _machine = Open(MemoryBytes);
 
@@ -43,6 +44,24 @@ public sealed class StoreDiskSpecs : IDisposable
         Assert.InRange(values.Count(value => value.IsAlive), 0, 10);
         Assert.Equal(400, _machine.Count);
         Assert.InRange(_machine.StateBytes, 400 * LargeBytes, long.MaxValue);
+    }
+
+    [Fact]
+    public void A_failed_commit_loses_neither_its_value_nor_a_later_put_that_keeps_the_value()
+    {
+        _level = StoreLimits.SinceLevel;
+        Grow();
+        Run(Put("a"));
+        Commit();
+        Run(Put("a") with { Value = new byte[LargeBytes] });
+        _machine.CaptureChanges(_index)!.Discard();
+        Run(Put("a") with { KeepValue = true });
+
+        Commit();
+
+        using var image = _machine.Capture();
+        var item = image.Single(one => one.Key == "a");
+        Assert.Equal((LargeBytes, _index), (item.Value.Length, item.Index));
     }
 
     [Fact]
@@ -270,7 +289,7 @@ public sealed class StoreDiskSpecs : IDisposable
         Apply(new KeyValueCommand.Execute(Transaction.Of(operations)));
 
     private void Apply(KeyValueCommand command) =>
-        _machine.Apply(new CommandContext(++_index, 1), KeyValueCodec.Encode(command));
+        _machine.Apply(new CommandContext(++_index, 1) { Level = _level }, KeyValueCodec.Encode(command));
 
     private void Commit()
     {

@@ -301,18 +301,5 @@ internal static partial class MutantList
             "Math.Min(Next + chunk, snapshot.SizeBytes)", "Next + chunk"),
         new("goes on behind a chunk that was lost", nameof(SnapshotTransfer),
             "hasMoved ? Math.Max(Next, offset) : offset;", "Math.Max(Next, offset);"),
-        new("takes each answer without progress for a loss", nameof(SnapshotTransfer),
-            "!hasMoved && (_probedIn is not { } probed || round < probed)", "!hasMoved && round < 0"),
-        new("takes the answer to an earlier chunk for that to a probe", nameof(SnapshotTransfer),
-            "round < probed)", "probed < 0)"),
-        new("takes only one snapshot after deletes", nameof(ShrinkPace), "SnapshotsKept = 2", "SnapshotsKept = 1"),
-        new("uses an image without its checksum", nameof(IImageStore),
-            "Crc32C.Of(image) != header.Checksum", "header.SizeBytes < 0"),
-        new("saves a leader's snapshot with events that are not durable", nameof(SnapshotManager),
-            " && !_node.IsWriting ? _savingSince", " ? _savingSince"),
-        new("calls the state machine while another thread restores it", nameof(Applier),
-            "_beforeRestore?.StateBytes ?? machine.StateBytes", "machine.StateBytes"),
-        new("a voter with priority 0 does not help a node that lost entries", nameof(Role),
-            "replica.HasNewerLog |= !", "_ = !"),
     ];
 }

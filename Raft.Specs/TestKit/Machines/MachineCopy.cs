@@ -68,8 +68,8 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
         {
             var at = input.IsEmpty ? "" : $" at {tested.Describe(input)}";
             throw new MachineFault($"{method} throws a {e.GetType().Name}{at}: {e.Message}\n"
-                + "An exception stops every node, except in a query. If a command is impossible, return an answer that "
-                + "says so, or throw a CommandFailedException before the state changes.");
+                + "An exception stops every node, except in a query. If a command is impossible, return a response "
+                + "that says so, or throw a CommandFailedException before the state changes.");
         }
     }
 

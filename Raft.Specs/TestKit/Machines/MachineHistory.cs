@@ -43,7 +43,7 @@ internal sealed class MachineHistory(TestedMachine tested) : IUserMachine
         if (_log.TryGetValue(execution.Context.Index, out var first))
         {
             if (!first.Answer.Span.SequenceEqual(execution.Answer.Span))
-                throw new MachineFault($"Two nodes executed the same commands, and answer {Text(execution)} and "
+                throw new MachineFault($"Two nodes executed the same commands, and respond to {Text(execution)} and "
                     + $"{MachineCopy.Describe(tested, first.Answer)}.");
             return;
         }

@@ -37,10 +37,10 @@ internal sealed class MachineReview(TestedMachine tested, IList<Execution> log)
 
     private void CheckQueries()
     {
-        const string pure = "Query does not answer from the state alone: two machines executed the same commands, and "
+        const string pure = "Query does not depend on the state alone: two machines executed the same commands, and "
             + "{0}. Earlier queries, the clock and static fields must not matter.";
         const string harmless = "Query changes the state: two machines executed the same commands, one of them also "
-            + "answered queries, and {0}.";
+            + "ran queries, and {0}.";
         var (asked, other) = (New(), New());
         foreach (var execution in log)
         {
@@ -114,7 +114,7 @@ internal sealed class MachineReview(TestedMachine tested, IList<Execution> log)
     private void Compare(string rule, ReadOnlyMemory<byte> input, ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other)
     {
         if (!one.Span.SequenceEqual(other.Span))
-            Break(rule, $"answer {tested.Describe(input)} with {Text(one)} and {Text(other)}");
+            Break(rule, $"respond to {tested.Describe(input)} with {Text(one)} and {Text(other)}");
     }
 
     private static void CompareImages(string rule, byte[] one, byte[] other)

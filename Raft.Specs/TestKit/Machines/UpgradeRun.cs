@@ -160,7 +160,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
         if (!_log.TryGetValue(execution.Context.Index, out var first))
             _log.Add(execution.Context.Index, (witness.Version, execution));
         else if (!first.Execution.Answer.Span.SequenceEqual(execution.Answer.Span))
-            _fault ??= $"The {first.By.Name} version answers {witness.Describe(execution.Command)} with "
+            _fault ??= $"The {first.By.Name} version responds to {witness.Describe(execution.Command)} with "
                 + $"{witness.Describe(first.Execution.Answer)}, and the {witness.Version.Name} version with "
                 + $"{witness.Describe(execution.Answer)}. A stored command must do the same for ever: add a new "
                 + "version of the command for the new behaviour.";

@@ -253,7 +253,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     {
         if (cause is CheckFailed broken)
             throw broken;
-        var isExpected = cause is null && reason.Contains("has not answered", StringComparison.Ordinal);
+        var isExpected = cause is null && reason.Contains("has not responded", StringComparison.Ordinal);
         if (!isExpected && cluster.OnStop?.Invoke(reason) != true)
             throw new CheckFailed($"{id} stops: {reason}");
         Crash();

@@ -1,0 +1,25 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
+
+namespace Raft.Specs.Simulation.Mutants;
+
+/// <summary>Mutants that need a slow link, a damaged image or a lost disk, which only specs set up.</summary>
+internal static partial class MutantList
+{
+    private static readonly IReadOnlyList<Mutant> OfSnapshots =
+    [
+        new("takes each answer without progress for a loss", nameof(SnapshotTransfer),
+            "!hasMoved && (_probedIn is not { } probed || round < probed)", "!hasMoved && round < 0"),
+        new("takes the answer to an earlier chunk for that to a probe", nameof(SnapshotTransfer),
+            "round < probed)", "probed < 0)"),
+        new("takes only one snapshot after deletes", nameof(ShrinkPace), "SnapshotsKept = 2", "SnapshotsKept = 1"),
+        new("uses an image without its checksum", nameof(IImageStore),
+            "Crc32C.Of(image) != header.Checksum", "header.SizeBytes < 0"),
+        new("saves a leader's snapshot with events that are not durable", nameof(SnapshotManager),
+            " && !_node.IsWriting ? _savingSince", " ? _savingSince"),
+        new("calls the state machine while another thread restores it", nameof(Applier),
+            "_beforeRestore?.StateBytes ?? machine.StateBytes", "machine.StateBytes"),
+        new("a voter with priority 0 does not help a node that lost entries", nameof(Role),
+            "replica.HasNewerLog |= !", "_ = !"),
+    ];
+}
