@@ -55,9 +55,13 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => new StoreQueries(_store).Answer(query);
 
-    // The first transaction or lease after an upgrade takes the budget. Puts and deletes of single keys need none.
-    int IDurableStateMachine.WantedLevel(ReadOnlyMemory<byte> command) =>
-        KeyValueCodec.IsLater(command) || _store is { IsOnDisk: true, HasHistory: true } ? StoreLimits.SinceLevel : 0;
+    // The first transaction or lease after an upgrade takes the budget. Puts and deletes of single keys need none. The
+    // leader's own entry for the expiry of leases must not prevent a downgrade, unless a lease is over the budget.
+    int IDurableStateMachine.WantedLevel(ReadOnlyMemory<byte> command) => (KeyValueCodec.IsExpiry(command)
+        ? ((IDurableStateMachine)this).NeedsWantedLevel(command)
+        : KeyValueCodec.IsLater(command) || _store is { IsOnDisk: true, HasHistory: true })
+        ? StoreLimits.SinceLevel
+        : 0;
 
     bool IDurableStateMachine.NeedsWantedLevel(ReadOnlyMemory<byte> command) =>
         KeyValueCodec.IsLater(command)

@@ -214,6 +214,7 @@ public sealed class BudgetSpecs : IDisposable
         _store.Run(Put("kept"));
         var revoke = new KeyValueCommand.Revoke(7);
         Assert.True(((IDurableStateMachine)_store.Machine).NeedsWantedLevel(KeyValueCodec.Encode(revoke)));
+        Assert.Equal(StoreLimits.SinceLevel, WantedLevel(new KeyValueCommand.EndLeases()));
 
         _store.Apply(revoke);
 
@@ -223,6 +224,20 @@ public sealed class BudgetSpecs : IDisposable
         restored.Restore(new MemoryStream(DurableStore.BytesOf(_store.Machine.Capture())), _store.Index);
         Assert.Equal(["kept"], restored.Capture().Select(item => item.Key));
     }
+
+    [Fact]
+    public void The_expiry_of_a_small_lease_does_not_raise_the_level_but_a_renewal_does()
+    {
+        _store.Level = 3;
+        _store.Apply(new KeyValueCommand.Grant(7, 1000));
+        _store.Fill("a", 3, lease: 7);
+
+        Assert.Equal(0, WantedLevel(new KeyValueCommand.EndLeases()));
+        Assert.Equal(StoreLimits.SinceLevel, WantedLevel(new KeyValueCommand.Renew([7])));
+    }
+
+    private int WantedLevel(KeyValueCommand command) =>
+        ((IDurableStateMachine)_store.Machine).WantedLevel(KeyValueCodec.Encode(command));
 
     private bool NeedsLevel4(Transaction transaction) => ((IDurableStateMachine)_store.Machine)
         .NeedsWantedLevel(KeyValueCodec.Encode(new KeyValueCommand.Execute(transaction)));
