@@ -46,7 +46,7 @@ public sealed class ClassicServiceSpecs
     {
         _store.Always = new KeyValueReply.Found(new("ana", new byte[2000], 1, 1));
 
-        Assert.StartsWith("The answer has ", await Ask("get ana"), StringComparison.Ordinal);
+        Assert.StartsWith("The response has ", await Ask("get ana"), StringComparison.Ordinal);
     }
 
     [Fact]
