@@ -67,6 +67,7 @@ public sealed record RaftSettings : NodeSettings
             RetainEntries = read.Count("snapshot.retain-entries", 0, 10_000_000),
             RetainBytes = read.Size("snapshot.retain-size", 0, 64L << 30),
             TransferLogBytes = read.Size("snapshot.transfer-log-size", 0, 64L << 30),
+            ArchiveShare = read.Share("snapshot.archive-share", 0, 1),
             SessionIdleLimit = read.Span("session-idle-limit", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)),
             AskTimeout = read.Span("ask-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
             Warnings = read.Warnings,

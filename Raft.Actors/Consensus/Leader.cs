@@ -115,6 +115,7 @@ internal sealed partial class Leader : Role
             case Flush: OnFlush(turn); break;
             case HeartbeatDue when turn.Now >= _pace.NextAt: OnHeartbeatDue(turn); break;
             case CommitIndexDue when turn.Now >= _commitIndexDueAt: SendCommitIndex(turn); break;
+            case ArchiveRead part: _replication.Take(part.Entries, turn); break;
             case Read read: OnRead(read, turn); break;
             case ChangeMembers change: OnChangeMembers(change, turn); break;
             case StartTransfer transfer: _transfer.Begin(transfer, _peers, turn); break;

@@ -29,6 +29,7 @@ internal sealed class Replica
         Self = self;
         Settings = settings;
         Ledger = ledger;
+        Archived = new ArchivedLog(ledger.Log);
         CommitIndex = ledger.Log.BaseIndex;
         StartedAt = startedAt;
         // Before the restart this node may have confirmed a lease that has not ended yet.
@@ -47,6 +48,9 @@ internal sealed class Replica
 
     /// <summary>The durable state.</summary>
     public Ledger Ledger { get; }
+
+    /// <summary>The log together with its archive on the disk.</summary>
+    public ArchivedLog Archived { get; init; }
 
     /// <summary>The time at which this node started.</summary>
     public TimeSpan StartedAt { get; }

@@ -137,6 +137,10 @@ internal sealed record SnapshotSaved(SnapshotHeader Header, long RetainFrom) : S
 /// <param name="Image">The latest snapshot with a whole image, or null.</param>
 internal sealed record ImageWritten(SnapshotHeader? Image) : Signal;
 
+/// <summary>A part of the archive that a follower needs is in memory now.</summary>
+/// <param name="Entries">Its entries.</param>
+internal sealed record ArchiveRead(EntryLog Entries) : Signal;
+
 /// <summary>A part of the leader's image is stored on this node. A complete image is durable.</summary>
 /// <param name="Header">The snapshot that has the image.</param>
 /// <param name="NextOffset">

@@ -56,6 +56,7 @@ internal sealed class Turn
     private List<Answer>? _answers;
     private List<ReadGrant>? _reads;
     private List<ChunkWanted>? _chunks;
+    private List<ArchivePart>? _archiveParts;
     private List<Decision>? _decisions;
     private bool _hasNewTermOrVote;
     private bool _areRequestsSent;
@@ -95,6 +96,9 @@ internal sealed class Turn
 
     /// <summary>Chunks of snapshots to send.</summary>
     public IReadOnlyList<ChunkWanted> Chunks => OrNone(_chunks);
+
+    /// <summary>Parts of the archive to read. The driver reports each with <see cref="ArchiveRead"/>.</summary>
+    public IReadOnlyList<ArchivePart> ArchiveParts => OrNone(_archiveParts);
 
     /// <summary>The decisions with their reasons, for the log. Most turns have none.</summary>
     public IReadOnlyList<Decision> Decisions => OrNone(_decisions);
@@ -187,6 +191,8 @@ internal sealed class Turn
     internal void Grant(long ticket, long index) => Add(ref _reads, new(ticket, index));
 
     internal void SendChunk(ChunkWanted chunk) => Add(ref _chunks, chunk);
+
+    internal void ReadArchive(ArchivePart part) => Add(ref _archiveParts, part);
 
     internal void StorePart(ImagePart part) => Part = part;
 

@@ -20,6 +20,8 @@ internal sealed partial class NodeDriver
     public void Recover(RaftEvent happened, long position)
     {
         Ledger.Apply(happened);
+        if (happened is RecoveryForced)
+            _snapshots.Archive.MembersForced();
         Position = position;
     }
 
@@ -65,6 +67,7 @@ internal sealed partial class NodeDriver
             Applier.MachineLevel)
         {
             Image = _snapshots.Whole.Latest?.Snapshot,
+            Archived = _snapshots.Archive.Log,
             LostEnd = _start.Lost is { } lost ? (lost.LastLogTerm, lost.LastLogIndex) : default,
         };
         Role = new Follower(replica, now);

@@ -34,15 +34,16 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     /// <param name="images">Stores images that are too large for one record.</param>
     /// <param name="random">The source of random election timeouts.</param>
     /// <param name="observer">Gets every turn, or null.</param>
+    /// <param name="archive">Stores the entries before the latest snapshot, or null.</param>
     public NodeDriver(
         NodeSettings settings, INodeEffects effects, Machines.IStateMachine machine, IImageStore images, Random random,
-        TurnObserver? observer = null)
+        TurnObserver? observer = null, IArchiveStore? archive = null)
     {
         (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? TurnObserver.None);
         (Machine, Applier) = (machine, new Applier(machine));
         _restorer = new MachineRestorer(this, this, effects, images);
         _requests = new Requests(settings, _observer);
-        _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer);
+        _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
         _mark = new JournalLossDetector(this, this, images);
         _server = new RequestServer(this, effects, _requests, _snapshots, _restorer);
     }

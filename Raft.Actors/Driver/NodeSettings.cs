@@ -65,6 +65,12 @@ public record NodeSettings
     /// </summary>
     public long TransferLogBytes { get; init; } = 256L << 20;
 
+    /// <summary>How much of the log before the latest snapshot stays on the disk, as a share of the state.</summary>
+    internal double ArchiveShare { get; init; } = 0.34;
+
+    /// <summary>The size of a file of that archive. A smaller archive is not worth its files.</summary>
+    internal int ArchivePartBytes { get; init; } = 1 << 20;
+
     /// <summary>The path of the settings of the journal plug-in.</summary>
     public string JournalPluginId { get; init; } = "raft.journal";
 

@@ -41,7 +41,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             self => ((IActorRef)self!).Tell(Due.Instance, ActorRefs.NoSender), Self, Never, Never);
         _driver = new NodeDriver(
             setup.Settings, this, setup.Machine(),
-            setup.Images ?? PluginImages.Of(Context.System, PersistenceId, setup.Settings), setup.Random, _telemetry);
+            setup.Images ?? PluginImages.Of(Context.System, PersistenceId, setup.Settings), setup.Random, _telemetry,
+            setup.Images is null ? ArchiveFolder.Of(Context.System, PersistenceId, setup.Settings) : null);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;

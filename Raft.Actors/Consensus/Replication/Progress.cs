@@ -64,6 +64,9 @@ internal sealed class Progress(long next, long firstRound = 0)
     /// <summary>The snapshot that the leader sends, if <see cref="State"/> is Snapshot; otherwise null.</summary>
     public SnapshotTransfer? Transfer { get; private set; }
 
+    /// <summary>The part of the archive from which the follower gets its entries now, or null.</summary>
+    public EntryLog? Part { get; set; }
+
     /// <summary>The number of unanswered requests with entries.</summary>
     public int InFlight => _inFlight.Count;
 
@@ -156,6 +159,6 @@ internal sealed class Progress(long next, long firstRound = 0)
     public void NeedsSnapshot(SnapshotHeader snapshot, TimeSpan now)
     {
         Probe(Next);
-        (State, Transfer) = (ProgressState.Snapshot, new SnapshotTransfer(snapshot, now));
+        (State, Transfer, Part) = (ProgressState.Snapshot, new SnapshotTransfer(snapshot, now), null);
     }
 }

@@ -40,6 +40,8 @@ internal sealed class Replication
 
     private EntryLog Log => _replica.Ledger.Log;
 
+    private ArchivedLog Archived => _replica.Archived;
+
     private ClusterConfiguration Configuration => _replica.Ledger.Configuration;
 
     /// <summary>All entries of the leader's own log are durable, so they count for the majority.</summary>
@@ -122,6 +124,18 @@ internal sealed class Replication
             SendMissing(from, progress, turn);
     }
 
+    /// <summary>Sends a part of the archive to the followers that need it next.</summary>
+    public void Take(EntryLog part, Turn turn)
+    {
+        foreach (var (peer, progress) in _peers)
+        {
+            if (progress.State == ProgressState.Snapshot || !Has(part, progress.Next))
+                continue;
+            progress.Part = part;
+            SendEntries(peer, progress, turn);
+        }
+    }
+
     /// <summary>
     /// Starts replication to a follower again, from <paramref name="next"/> on. Only its answers from the next round on
     /// count.
@@ -134,7 +148,7 @@ internal sealed class Replication
     /// </summary>
     private bool NeedsSnapshot(NodeId peer, Progress progress) =>
         progress.State != ProgressState.Snapshot && _replica.Levels.CanRead(peer)
-        && (Log.TermAt(progress.Next - 1) is null || progress.Next <= _replica.Ledger.EpochStart);
+        && (Archived.TermAt(progress.Next - 1) is null || progress.Next <= _replica.Ledger.EpochStart);
 
     /// <summary>Sends a follower its missing entries, or a snapshot if the log no longer has them.</summary>
     public void SendMissing(NodeId peer, Progress progress, Turn turn)
@@ -175,17 +189,35 @@ internal sealed class Replication
         var (settings, sent) = (_replica.Settings, false);
         if (!_replica.Levels.CanRead(peer))
             return false;
-        while (progress.Next <= Log.LastIndex && progress.IsOpen(settings) && !NeedsSnapshot(peer, progress))
+        while (progress.Next <= Log.LastIndex && progress.IsOpen(settings) && !NeedsSnapshot(peer, progress)
+            && SourceFor(progress, turn) is { } source)
         {
             var prev = progress.Next - 1;
             // A follower that is far behind gets larger batches. Otherwise it could never catch up with a busy leader.
             var most = (int)Math.Clamp((Log.LastIndex - prev) / 8, settings.MaxBatchEntries, int.MaxValue);
-            Send(peer, progress, prev, Log.Slice(prev + 1, most, settings.MaxBatchBytes), turn);
+            Send(peer, progress, prev, source.Slice(prev + 1, most, settings.MaxBatchBytes), turn);
             sent = true;
         }
 
         return sent;
     }
+
+    /// <summary>
+    /// The entries in memory that have a follower's next one. Otherwise this requests them from the archive, and
+    /// returns null. So each follower needs the memory of one part.
+    /// </summary>
+    private EntryLog? SourceFor(Progress progress, Turn turn)
+    {
+        if (progress.Part is { } part && Has(part, progress.Next))
+            return part;
+        progress.Part = null;
+        if (progress.Next > Log.BaseIndex)
+            return Log;
+        turn.ReadArchive(Archived.PartAfter(progress.Next - 1)!);
+        return null;
+    }
+
+    private static bool Has(EntryLog entries, long index) => index > entries.BaseIndex && index <= entries.LastIndex;
 
     /// <summary>Sends each follower its missing entries, or a heartbeat if there are none.</summary>
     private void SendHeartbeats(Turn turn)
@@ -216,7 +248,8 @@ internal sealed class Replication
     /// <summary>The next index to send after a refusal. It skips a whole term at a time (§5.3).</summary>
     public long NextAfter(AppendReply refusal)
     {
-        if (refusal.ConflictTerm > 0 && Log.LastOfTerm(refusal.ConflictTerm) is { } last && last < refusal.MatchIndex)
+        if (refusal.ConflictTerm > 0 && Archived.LastOfTerm(refusal.ConflictTerm) is { } last
+            && last < refusal.MatchIndex)
             return last + 1;
         return refusal.ConflictIndex;
     }
@@ -229,7 +262,7 @@ internal sealed class Replication
     {
         var prev = progress.State == ProgressState.Snapshot ? progress.Match : progress.Next - 1;
         // A follower needs heartbeats also if the log does not have that entry. Index 0 matches in every log.
-        Send(peer, progress, Log.TermAt(prev) is null ? 0 : prev, [], turn);
+        Send(peer, progress, Archived.TermAt(prev) is null ? 0 : prev, [], turn);
     }
 
     private bool AddMembers(long next, long firstRound)
@@ -261,8 +294,8 @@ internal sealed class Replication
         var request = progress.Sent(prev + entries.Count, bytes);
         progress.SentCommitIndex = _replica.CommitIndex;
         turn.Request(peer, new AppendEntries(
-            _replica.Ledger.Term, prev, Log.TermAt(prev) ?? 0, entries, _replica.CommitIndex, _rounds.Latest, request,
-            (long)_pace.Pause.TotalMilliseconds)
+            _replica.Ledger.Term, prev, Archived.TermAt(prev) ?? 0, entries, _replica.CommitIndex, _rounds.Latest,
+            request, (long)_pace.Pause.TotalMilliseconds)
         {
             LeaseMs = _replica.Settings.LeaseMs,
         });

@@ -57,14 +57,14 @@ internal sealed class SnapshotSender(Replica replica, Rounds rounds)
 
     /// <summary>
     /// The snapshot for a follower that lacks entries. Its whole image must be on the disk, and the log after it in
-    /// memory. Otherwise this requests one, but not for a follower that is down: it would be written for nothing.
+    /// memory or in the archive. Otherwise this requests one, but not for a follower that is down.
     /// </summary>
     private SnapshotHeader? FindImage(Progress progress, Turn turn)
     {
         var ledger = replica.Ledger;
         if (replica.Snapshot is not { } latest || latest.Index < ledger.EpochStart)
             return null;
-        if (replica.Image is { } image && image.Index >= Math.Max(ledger.EpochStart, ledger.Log.BaseIndex))
+        if (replica.Image is { } image && image.Index >= Math.Max(ledger.EpochStart, replica.Archived.BaseIndex))
             return image;
         if (Answers(progress, turn.Now))
             turn.WantImage();

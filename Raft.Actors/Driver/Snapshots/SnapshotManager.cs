@@ -31,7 +31,7 @@ internal sealed class SnapshotManager
     private readonly SnapshotPace _pace;
     private readonly ImageNumbers _numbers;
     private readonly DiskWarnings _warnings;
-    private readonly List<(ICaller Caller, bool WantsImage, long UpTo)> _callers = [];
+    private readonly SnapshotCallers _callers;
     private PositionedSnapshot? _latest;
     private (long Image, long Position) _previous;
     private PositionedSnapshot? _saving;
@@ -41,7 +41,7 @@ internal sealed class SnapshotManager
 
     public SnapshotManager(
         INodeState node, INodeThread thread, INodeEffects effects, IImageStore images, MachineRestorer restorer,
-        TurnObserver observer)
+        TurnObserver observer, IArchiveStore? archive)
     {
         (_node, _thread, _effects, _images, _restorer, _observer) = (node, thread, effects, images, restorer, observer);
         (_events, _pace) = (new EventCleaner(effects), new SnapshotPace(node));
@@ -50,10 +50,15 @@ internal sealed class SnapshotManager
         _changes = new ChangeCommitter(node, thread, Continue);
         Whole = new WholeImages(node, thread, () => Latest, _changes, images, _numbers, _warnings);
         _sender = new ImageSender(node, thread, images, Whole);
+        _callers = new SnapshotCallers(node, () => Latest, Whole);
+        Archive = new LogArchive(node, thread, archive, _warnings);
     }
 
     /// <summary>The images for followers and backups.</summary>
     public WholeImages Whole { get; }
+
+    /// <summary>The entries before the latest snapshot, for followers.</summary>
+    public LogArchive Archive { get; }
 
     /// <summary>The latest durable snapshot, or null if there is none.</summary>
     public LedgerSnapshot? Latest => _latest?.Snapshot;
@@ -106,6 +111,7 @@ internal sealed class SnapshotManager
         }
 
         _pace.Start();
+        Archive.Resume(Latest?.Snapshot);
         return _installer.Resume(Latest?.Snapshot.Index ?? 0);
     }
 
@@ -123,14 +129,8 @@ internal sealed class SnapshotManager
     /// <summary>Answers a caller when a durable snapshot covers all entries that are applied now.</summary>
     public void TakeFor(ICaller caller, bool wantsImage)
     {
-        if (_node.Applier.AppliedIndex <= (Latest?.Snapshot.Index ?? 0))
-        {
-            Report(caller, wantsImage, Latest?.Snapshot.Index ?? 0, null);
-            return;
-        }
-
-        _callers.Add((caller, wantsImage, _node.Applier.AppliedIndex));
-        Take();
+        if (_callers.Add(caller, wantsImage))
+            Take();
     }
 
     /// <summary>
@@ -153,9 +153,18 @@ internal sealed class SnapshotManager
         var header = new SnapshotHeader(index, term, applied.ClockMs, Ledger.ConfigurationAt(index), 0, 0);
         var (image, written) = (_changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
         var taken = Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);
+        var archive = Archive.Extend(index, _pace.StateBytes(Latest), _pace.Needed(Whole.Kept));
         _thread.Background(
-            () => written = ImageCheck.Write(_images, taken.Snapshot, image, _node.Machine),
-            failure => Written(taken, written, failure));
+            () =>
+            {
+                archive.Write();
+                written = ImageCheck.Write(_images, taken.Snapshot, image, _node.Machine);
+            },
+            failure =>
+            {
+                archive.Written();
+                return Written(taken, written, failure);
+            });
     }
 
     /// <summary>
@@ -164,6 +173,7 @@ internal sealed class SnapshotManager
     public void HandleTurn(Turn turn)
     {
         _sender.Send(turn.Chunks);
+        Archive.Read(turn.ArchiveParts);
         if (turn.Part is { } part)
             _installer.Add(part);
         if (turn.Install is { } install)
@@ -257,7 +267,7 @@ internal sealed class SnapshotManager
     {
         Whole.Begin();
         BeginNext();
-        if (_callers.Count > 0)
+        if (_callers.AreWaiting)
             Take();
     }
 
@@ -302,7 +312,7 @@ internal sealed class SnapshotManager
         _savingSince = TimeSpan.MinValue;       // only a failure delays the next snapshot
         Replace(saved);
         _observer.Saved(saved.Snapshot, install is not null);
-        Report(null);
+        _callers.Report(null);
         Whole.Begin();
         if (install is not null)
         {
@@ -361,36 +371,13 @@ internal sealed class SnapshotManager
     private Signal? NotSaved(LedgerSnapshot snapshot, Exception failure)
     {
         _changes.Discard();
-        Report(failure);
+        _callers.Report(failure);
         if (failure is not UnrestorableStateException)
             _warnings.Warn(
                 $"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);
         _numbers.Delete(snapshot.ImageNumber);
         BeginNext();
         return null;
-    }
-
-    /// <summary>Answers the callers whose entries the latest snapshot has. After a failure it answers all.</summary>
-    private void Report(Exception? failure)
-    {
-        var answered = _callers.FindAll(waits => failure is not null || waits.UpTo <= Latest!.Snapshot.Index);
-        _callers.RemoveAll(answered.Contains);
-        foreach (var (caller, wantsImage, upTo) in answered)
-            Report(caller, wantsImage, upTo, failure);
-    }
-
-    private void Report(ICaller caller, bool wantsImage, long upTo, Exception? cause)
-    {
-        var failure = cause is null ? null : $"the snapshot was not saved: {cause.Message}";
-        if (!wantsImage)
-            caller.Answer(
-                failure is null ? new CommandAnswer.Committed(Latest?.Snapshot.Index ?? 0, Ledger.Term, default)
-                : cause is UnrestorableStateException ? new CommandAnswer.Refused(failure)      // so would a retry be
-                : new CommandAnswer.NotCommitted(failure));
-        else if (failure is not null || Latest is null)
-            caller.Answer(new NoAnswer(failure ?? "this node has applied no entries, so there is no backup"));
-        else
-            Whole.Answer(caller, upTo);
     }
 
     /// <summary>A snapshot and the number of the last event that it covers.</summary>

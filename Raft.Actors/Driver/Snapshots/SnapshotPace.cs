@@ -37,7 +37,7 @@ internal sealed class SnapshotPace(INodeState node)
             && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)
             return false;
         Begin();
-        return IsNearEnd(entry.Index) && !IsTransferWorthMore(latest);
+        return IsNearEnd(entry.Index, latest) && !IsTransferWorthMore(latest);
     }
 
     /// <summary>
@@ -58,13 +58,30 @@ internal sealed class SnapshotPace(INodeState node)
         return from;
     }
 
+    /// <summary>The size of the state. A state machine need not tell it, so the latest image counts too.</summary>
+    public long StateBytes(LedgerSnapshot? latest) => node.Applier.StateBytes is > 0 and var told ? told
+        : latest is { ChangesSince: null } ? latest.Snapshot.SizeBytes : 0;
+
+    /// <summary>The indexes after which followers that answer need the entries, now or after their snapshot.</summary>
+    /// <param name="next">The snapshot whose image is written for a follower, or null.</param>
+    public IEnumerable<long> Needed(SnapshotHeader? next)
+    {
+        if (node.Role is not Leader leader)
+            yield break;
+        if (next is not null)
+            yield return next.Index;
+        foreach (var follower in leader.Peers.Values.Where(Answers))
+            yield return follower.Transfer?.Snapshot.Index ?? follower.Match;
+    }
+
     /// <summary>
     /// Whether this node is not far behind. A snapshot's record includes the log after its image. While a node applies
     /// a long log, that log could be too large for the record and for the memory, and the node needs its disk and its
-    /// processor to catch up.
+    /// processor to catch up. But a leader's archive can have more entries than fit into the memory.
     /// </summary>
-    private bool IsNearEnd(long index) =>
-        (node.Role.Replica.AnnouncedCommit - index) / 4 < Math.Max(NearEnd, Settings.SnapshotEveryEntries)
+    private bool IsNearEnd(long index, LedgerSnapshot? latest) =>
+        ((node.Role.Replica.AnnouncedCommit - index) / 4 < Math.Max(NearEnd, Settings.SnapshotEveryEntries)
+            || !FitsTransfer(latest?.Snapshot.Index ?? 0))
         && Log.StartOfTail(Log.LastIndex, int.MaxValue, Settings.SnapshotEveryBytes) <= index;
 
     /// <summary>
@@ -76,9 +93,10 @@ internal sealed class SnapshotPace(INodeState node)
         latest is not { ChangesSince: not null } && node.Role is Leader leader
         && leader.Peers.Values.Any(IsReceiving) && FitsTransfer(latest?.Snapshot.Index ?? 0);
 
-    private bool IsReceiving(Progress follower) =>
-        follower.Transfer is { Acknowledged: > 0 }
-        && follower.AnsweredAt >= node.Now - (Settings.Consensus.ElectionTimeoutMax * 4);
+    private bool IsReceiving(Progress follower) => follower.Transfer is { Acknowledged: > 0 } && Answers(follower);
+
+    private bool Answers(Progress follower) =>
+        follower.AnsweredAt >= node.Now - (Settings.Consensus.ElectionTimeoutMax * 4);
 
     private bool FitsTransfer(long from) =>
         Log.StartOfTail(Log.LastIndex, int.MaxValue, Settings.TransferLogBytes) <= from;

@@ -1,5 +1,4 @@
 using Raft.Actors.Consensus;
-using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -8,7 +7,7 @@ namespace Raft.Specs.Pure.Driver;
 /// <summary>A follower catches up over a link that needs several heartbeat intervals for one window.</summary>
 public sealed class SlowLinkSpecs
 {
-    private const int ImageBytes = 300_000, ChunkBytes = 4000, Entries = 100;
+    private const int ImageBytes = Ballast.Bytes, ChunkBytes = 4000, Entries = 100;
 
     private readonly SimulatedCluster _cluster = new(
         3, settings: new ConsensusSettings { SnapshotChunkBytes = ChunkBytes, MaxBatchBytes = ChunkBytes },
@@ -119,31 +118,5 @@ public sealed class SlowLinkSpecs
 
         Assert.True(_cluster.RunUntil(() => _follower.AppliedIndex > Entries, TimeSpan.FromSeconds(10)));
         _cluster.Run(TimeSpan.FromSeconds(2));
-    }
-
-    /// <summary>A state machine that only makes the image large.</summary>
-    private sealed class Ballast : IUserMachine, IStateMachine, IMachineImage
-    {
-        public IStateMachine Create() => this;
-
-        public ReadOnlyMemory<byte> Command(Random random) => default;
-
-        public ReadOnlyMemory<byte> Query(Random random) => default;
-
-        public void Answered(long index, ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer)
-        {
-        }
-
-        public string? Review(Exception? failure) => null;
-
-        public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) => default;
-
-        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => default;
-
-        public IMachineImage Capture() => this;
-
-        public void WriteTo(Stream target) => target.Write(new byte[ImageBytes]);
-
-        public void Restore(Stream image) => image.ReadExactly(new byte[ImageBytes]);
     }
 }

@@ -17,7 +17,7 @@ internal static partial class MutantList
             "        if (Replica.IsInLease(turn.Now))\n        {\n",
             "        if (turn.Now < TimeSpan.Zero)\n        {\n"),
         new("sends entries that do not follow the one that it names", nameof(Replication),
-            "Send(peer, progress, prev, Log.Slice(", "Send(peer, progress, Math.Max(0, prev - 1), Log.Slice("),
+            "Send(peer, progress, prev, source.Slice(", "Send(peer, progress, Math.Max(0, prev - 1), source.Slice("),
         new("a busy leader sends no heartbeats", nameof(Leader), "        _flushedAt = turn.Now;\n", ""),
         new("waits for ever for entries that nobody has", nameof(LostEntries),
             "        End = _longest;\n", ""),

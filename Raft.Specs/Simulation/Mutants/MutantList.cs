@@ -129,9 +129,9 @@ internal static partial class MutantList
             "if (append.PrevLogIndex > Log.BaseIndex && Log.TermAt(append.PrevLogIndex) != append.PrevLogTerm)",
             "if (append.PrevLogIndex > Log.LastIndex)"),
         new("every request of a split batch names the same predecessor", nameof(Replication),
-            "            _replica.Ledger.Term, prev, Log.TermAt(prev) ?? 0, entries,",
+            "            _replica.Ledger.Term, prev, Archived.TermAt(prev) ?? 0, entries,",
             "            _replica.Ledger.Term, entries.Count > 0 ? progress.Match : prev, "
-                + "Log.TermAt(prev) ?? 0, entries,",
+                + "Archived.TermAt(prev) ?? 0, entries,",
             "lerna#123"),
         new("sends without a window", nameof(Progress),
             "ProgressState.Replicate => _inFlight.Count < settings.WindowMessages "

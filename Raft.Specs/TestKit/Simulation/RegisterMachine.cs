@@ -69,6 +69,9 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
 
     public int Level => level ?? NewLevel;
 
+    /// <summary>The registers count as much as some dozens of entries, so that an archive is worth its files.</summary>
+    public long StateBytes => user?.StateBytes ?? 4000;
+
     /// <summary>The previous version does not know some of the commands.</summary>
     public int LevelOf(ReadOnlyMemory<byte> command) => level is null ? 0
         : (RegisterCommand.Read(command.Span)?.Operation % 6) switch { 4 => 1, 5 => NewLevel, _ => 0 };

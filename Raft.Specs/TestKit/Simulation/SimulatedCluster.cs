@@ -82,6 +82,17 @@ internal sealed partial class SimulatedCluster
         }
     }
 
+    /// <summary>Changes the settings of each node, or null.</summary>
+    public Func<NodeSettings, NodeSettings>? Adjusts
+    {
+        get;
+        set
+        {
+            field = value;
+            Configure();
+        }
+    }
+
     /// <summary>A session ends after this time without a command.</summary>
     public TimeSpan SessionIdleLimit
     {
@@ -285,7 +296,9 @@ internal sealed partial class SimulatedCluster
         OnLine?.Invoke(Trace.Saved(Now, node, snapshot, installs));
     }
 
-    internal NodeSettings SettingsOf(NodeId node) => new()
+    internal NodeSettings SettingsOf(NodeId node) => Adjusts?.Invoke(UsualSettings(node)) ?? UsualSettings(node);
+
+    private NodeSettings UsualSettings(NodeId node) => new()
     {
         Node = node,
         ClusterId = "simulated",

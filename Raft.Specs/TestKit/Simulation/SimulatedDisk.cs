@@ -27,6 +27,9 @@ internal sealed class SimulatedDisk : MemoryImages
     /// <summary>The registers of a state machine that has them on the disk.</summary>
     public RegisterDisk Registers { get; private set; } = new();
 
+    /// <summary>The archive of the log. It stays if the rest is wiped, as if an operator forgot its folder.</summary>
+    public MemoryArchive Archive { get; } = new();
+
     /// <summary>No write becomes durable before this time.</summary>
     public TimeSpan HangsUntil { get; set; }
 

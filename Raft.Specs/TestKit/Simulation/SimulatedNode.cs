@@ -74,7 +74,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
         var incarnation = Disk.Written == 0 ? cluster.Random.NextInt64(1, long.MaxValue) : 0;
         var settings = cluster.SettingsOf(id) with { InitialConfiguration = first };
         var driver = new NodeDriver(
-            settings, this, Machine, Disk, new Random(cluster.Random.Next()), new StepObserver(this, cluster));
+            settings, this, Machine, Disk, new Random(cluster.Random.Next()), new StepObserver(this, cluster),
+            IsOld ? null : Disk.Archive);
         (_driver, _isStarting) = (driver, true);
         Disk.Recover(driver);
         driver.Start(incarnation);
@@ -98,6 +99,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             return;
         if (stores && _writing is { } events)
             Disk.Write(events);
+        if (Crashes % 4 == 2)
+            Disk.Archive.LosePower();
         if (Crashes++ % 2 == 0)
             Disk.LosePower();                   // of the whole machine
         _alarm++;

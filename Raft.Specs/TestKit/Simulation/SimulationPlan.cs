@@ -39,6 +39,9 @@ internal sealed record SimulationPlan
     /// <summary>Whether the registers can rest on the disk.</summary>
     public bool RestsOnDisk { get; init; }
 
+    /// <summary>Whether the nodes have an archive of the log, although their state is small.</summary>
+    public bool HasArchive { get; init; }
+
     /// <summary>Whether nodes have other settings of leases after a restart.</summary>
     public bool ChangesLeases { get; init; }
 
@@ -73,6 +76,7 @@ internal sealed record SimulationPlan
             SessionIdleLimit = TimeSpan.FromSeconds(1 + random.Next(20)),
             IsBusy = random.Next(3) == 0,
             RestsOnDisk = new Random(unchecked((seed * 97) + 11)).Next(2) == 0,
+            HasArchive = new Random(unchecked((seed * 173) + 7)).Next(3) == 0,
             ChangesLeases = new Random(unchecked((seed * 131) + 3)).Next(4) == 0,
         };
     }

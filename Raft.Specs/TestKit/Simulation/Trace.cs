@@ -59,6 +59,7 @@ internal static class Trace
         StartTransfer transfer => $"transfer leadership to {transfer.To?.Value ?? "any node"}",
         PeerLost lost => $"connection to {lost.Peer} is broken",
         PartStored part => $"snapshot {part.Header.Index} is stored up to byte {part.NextOffset}",
+        ArchiveRead { Entries: var part } => $"entries {part.BaseIndex + 1}..{part.LastIndex} are read",
         ImageWritten { Image: { } image } => $"whole image {image.Index} is on the disk",
         ImageWritten => "the whole image is deleted",
         SnapshotSaved saved => $"own snapshot {saved.Header.Index} is durable",

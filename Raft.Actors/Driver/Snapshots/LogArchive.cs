@@ -1,0 +1,153 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Keeps the entries before the latest snapshot on the disk, so that a follower that missed less than a share of a
+/// large state gets only those entries. Every node does so, because it may be the next leader. No promise depends on
+/// the archive: it is not synced, and if it is lost or damaged, a follower gets a snapshot.
+/// </summary>
+/// <param name="node">The node.</param>
+/// <param name="thread">Its thread.</param>
+/// <param name="store">The files, or null if the node has no folder for them.</param>
+/// <param name="warnings">Gets the failures.</param>
+internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveStore? store, DiskWarnings warnings)
+{
+    /// <summary>The most files.</summary>
+    public const int MostParts = 32_768;
+
+    /// <summary>The largest archive for a follower that is catching up, as a multiple of the state.</summary>
+    private const int MostStates = 2;
+
+    private readonly HashSet<ArchivePart> _reading = [];
+    private bool _isOutdated;
+
+    /// <summary>What the archive has.</summary>
+    public ArchivedLog Log { get; } = new(node.Ledger.Log);
+
+    private ArchiveFiles Files => new(store!, node.Ledger.Bootstrap!.Incarnation, node.Ledger.Epoch ?? 0);
+
+    /// <summary>An operator has changed the members offline. The archive still has their old addresses.</summary>
+    public void MembersForced() => _isOutdated = true;
+
+    /// <summary>Finds the archive after a restart, and deletes all other files. This method blocks.</summary>
+    /// <param name="latest">The latest snapshot, or null.</param>
+    public void Resume(SnapshotHeader? latest)
+    {
+        if (store is null)
+            return;
+        _ = Try(() =>
+        {
+            Log.Parts = latest is null || _isOutdated ? [] : Files.Before(latest);
+            Files.KeepOnly(Log.Parts);
+        });                                     // the next snapshot reports a folder that cannot be used
+    }
+
+    /// <summary>Plans the archive for a snapshot that begins.</summary>
+    /// <param name="index">The snapshot's index.</param>
+    /// <param name="stateBytes">The size of the state.</param>
+    /// <param name="needed">The indexes after which followers that are catching up need the entries.</param>
+    /// <returns>
+    /// The work for another thread, and what the node's thread calls after it. Both come before the snapshot is saved.
+    /// </returns>
+    public (Action Write, Action Written) Extend(long index, long stateBytes, IEnumerable<long> needed)
+    {
+        if (store is null)
+            return (() => { }, () => { });
+        var wanted = (long)(stateBytes * node.Settings.ArchiveShare);
+        var added = wanted < node.Settings.ArchivePartBytes ? null : Split(index);
+        var kept = added is null ? [] : Trim([.. Log.Parts, .. added.Keys], wanted, stateBytes * MostStates, needed);
+        Log.Parts = [.. kept.Where(part => !added!.ContainsKey(part))];
+        var (files, fresh, failure) = (Files, kept[Log.Parts.Count..], default(Exception));
+        return (() => failure = Try(Write), Written);
+
+        void Write()
+        {
+            files.KeepOnly(kept);
+            foreach (var part in fresh)
+                files.Write(part, added![part]);
+        }
+
+        void Written()
+        {
+            Log.Parts = failure is null ? [.. Log.Parts, .. fresh] : [];
+            if (failure is not null)
+                warnings.Warn("The archive of the log was not written. Followers get a snapshot instead", failure);
+        }
+    }
+
+    /// <summary>Reads the parts that a turn wants. The leader gets each in a signal.</summary>
+    public void Read(IReadOnlyList<ArchivePart> parts)
+    {
+        for (var i = 0; i < parts.Count; i++)
+        {
+            if (_reading.Add(parts[i]))
+                Read(parts[i]);
+        }
+    }
+
+    private void Read(ArchivePart part)
+    {
+        var (files, entries) = (Files, default(EntryLog));
+        thread.Background(() => entries = files.Read(part), failure =>
+        {
+            _reading.Remove(part);
+            if (failure is null)
+                return new ArchiveRead(entries!);
+            if (Log.Parts.Contains(part))       // otherwise a snapshot has deleted it
+            {
+                Log.Parts = [.. Log.Parts.Where(later => later.After >= part.Last)];
+                warnings.Warn("The archive of the log cannot be read. The follower gets a snapshot instead", failure);
+            }
+
+            return null;
+        });
+    }
+
+    /// <summary>Divides the entries that the archive lacks, up to an index, into parts.</summary>
+    private OrderedDictionary<ArchivePart, IReadOnlyList<LogEntry>> Split(long index)
+    {
+        var (log, parts) = (node.Ledger.Log, new OrderedDictionary<ArchivePart, IReadOnlyList<LogEntry>>());
+        var after = Log.Parts is [.., var last] ? last.Last : Math.Max(log.BaseIndex, node.Ledger.EpochStart);
+        while (after < index)
+        {
+            var term = log[after + 1].Term;
+            var most = Math.Min(index, log.LastOfTerm(term)!.Value) - after;
+            var entries = log.Slice(after + 1, (int)most, node.Settings.ArchivePartBytes);
+            var bytes = entries.Sum(entry => (long)entry.SizeBytes);
+            parts.Add(new ArchivePart(after, log.TermAt(after)!.Value, after + entries.Count, term, bytes), entries);
+            after += entries.Count;
+        }
+
+        return parts;
+    }
+
+    /// <summary>The last parts with the wanted size, or more if a follower needs them and they have room.</summary>
+    private static List<ArchivePart> Trim(List<ArchivePart> parts, long wanted, long most, IEnumerable<long> needed)
+    {
+        var (from, bytes, waiting) = (parts.Count, 0L, needed.ToList());
+        for (var i = parts.Count - 1; i >= 0 && parts.Count - i <= MostParts && bytes < most; i--)
+        {
+            var part = parts[i];
+            if (bytes < wanted || waiting.Exists(index => index >= part.After && index < part.Last))
+                from = i;
+            bytes += part.Bytes;
+        }
+
+        return parts[from..];
+    }
+
+    private static Exception? Try(Action work)
+    {
+        try
+        {
+            work();
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e;
+        }
+    }
+}
