@@ -7,6 +7,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Course.Classic;
 using Raft.Host.Course.Controller;
 using Raft.Host.Nodes;
+using Raft.Host.Store;
 
 namespace Raft.Host.Course;
 
@@ -29,13 +30,14 @@ internal sealed class CourseNode(CourseSettings settings, RaftSettings raft, Nod
     public NodeSetup Watch(NodeSetup setup) => _console is null ? setup : _console.Watch(setup);
 
     public void Open(
-        RaftGroup group, Func<NodeId?> lastLeader, Func<CancellationToken, Task<NodePicture?>> getState,
-        TimeSpan timeout)
+        RaftGroup group, StoreService store, Func<NodeId?> lastLeader,
+        Func<CancellationToken, Task<NodePicture?>> getState, TimeSpan timeout)
     {
         if (settings.Controller.Enabled)
-            _controller = OpenController(group, timeout);
+            _controller = OpenController(
+                new ControlledNode(group, new CourseStore(store, "controller", timeout), timeout));
         if (settings.Classic.Enabled)
-            _classic = OpenClassic(group, lastLeader, timeout);
+            _classic = OpenClassic(group.Leadership, new CourseStore(store, "classic", timeout), lastLeader);
         _console?.Begin(getState);
     }
 
@@ -48,13 +50,12 @@ internal sealed class CourseNode(CourseSettings settings, RaftSettings raft, Nod
         }
     }
 
-    private ControllerServer OpenController(RaftGroup group, TimeSpan timeout)
+    private ControllerServer OpenController(ControlledNode node)
     {
         try
         {
             var service = new ControllerService(
-                new ControlledNode(group, timeout), settings.Controller,
-                text => log.Line(LogEventId.ControllerCommand, text));
+                node, settings.Controller, text => log.Line(LogEventId.ControllerCommand, text));
             var controller = ControllerServer.Start(settings.Controller, service);
             log.Line(
                 LogEventId.ControllerListening,
@@ -67,11 +68,9 @@ internal sealed class CourseNode(CourseSettings settings, RaftSettings raft, Nod
         }
     }
 
-    private ClassicServer OpenClassic(RaftGroup group, Func<NodeId?> lastLeader, TimeSpan timeout)
+    private ClassicServer OpenClassic(Leadership leadership, CourseStore store, Func<NodeId?> lastLeader)
     {
-        var leadership = group.Leadership;
-        var service = new ClassicService(
-            new KeyValueStore(group.Client), () => leadership.IsLeader, lastLeader, timeout);
+        var service = new ClassicService(store, () => leadership.IsLeader, lastLeader);
         try
         {
             var server = ClassicServer.Start(settings.Classic, service);

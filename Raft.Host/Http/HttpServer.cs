@@ -57,10 +57,14 @@ public sealed class HttpServer : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly IOtherApi? _other;
 
-    private HttpServer(WebApplication app, IOtherApi? other) => (_app, _other) = (app, other);
+    private HttpServer(WebApplication app, IOtherApi? other, StoreService service) =>
+        (_app, _other, Service) = (app, other, service);
 
     /// <summary>Where it listens.</summary>
     public Uri Address => Listener.AddressOf(_app);
+
+    /// <summary>The service below it, for protocols with ports of their own.</summary>
+    internal StoreService Service { get; }
 
     /// <summary>
     /// Every method and path that it serves, such as <c>GET /v1/kv/{key}</c>, without the calls of etcd's API.
@@ -139,7 +143,7 @@ public sealed class HttpServer : IAsyncDisposable
         metrics.Map(app);
         RejectedRequests.Watch(app);
         await app.StartAsync();
-        return new HttpServer(app, other);
+        return new HttpServer(app, other, service);
     }
 
     /// <summary>The steps that each request passes before anything looks at its client.</summary>

@@ -3,6 +3,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Host.Store;
 
 namespace Raft.Host.Nodes;
 
@@ -37,11 +38,12 @@ internal interface ICourseNode : IAsyncDisposable
 
     /// <summary>Opens the ports.</summary>
     /// <param name="group">The node.</param>
+    /// <param name="store">Its store.</param>
     /// <param name="lastLeader">Returns the last leader that the node followed.</param>
     /// <param name="getState">Returns the current state of the node; null while it does not answer.</param>
     /// <param name="timeout">The time limit of a request.</param>
     /// <exception cref="RaftConfigException">Another process took a port after the check.</exception>
     void Open(
-        RaftGroup group, Func<NodeId?> lastLeader, Func<CancellationToken, Task<NodePicture?>> getState,
-        TimeSpan timeout);
+        RaftGroup group, StoreService store, Func<NodeId?> lastLeader,
+        Func<CancellationToken, Task<NodePicture?>> getState, TimeSpan timeout);
 }

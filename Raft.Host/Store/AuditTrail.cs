@@ -31,7 +31,7 @@ internal static class AuditOutcome
 }
 
 /// <summary>What the next line of the audit log says about a request.</summary>
-/// <param name="method">The method of HTTP.</param>
+/// <param name="method">The method of HTTP, or the name of another protocol.</param>
 /// <param name="path">The path, with the key and never with a value.</param>
 internal sealed class AuditNote(string method, string path)
 {

@@ -32,6 +32,9 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
     /// <summary>The rights at the last check that found the token valid; null before.</summary>
     public Access? Access { get; private set; }
 
+    /// <summary>The rights of a client whose protocol has no tokens; null if its token decides.</summary>
+    public Access? Granted { get; init; }
+
     /// <summary>What the audit log has not recorded yet. Null if the node has no audit log.</summary>
     public AuditNote? Note { get; init; }
 
@@ -52,7 +55,7 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
     /// <exception cref="RefusalException">It lacks one.</exception>
     public Access Check(Demand demand)
     {
-        var access = Access = service.Identities.Find(token) ?? throw service.Identities.RefusalOf(token);
+        var access = Access = Granted ?? service.Identities.Find(token) ?? throw service.Identities.RefusalOf(token);
         return demand.Denial(access) is { } denial ? throw new RefusalException(Refusal.Forbidden, denial) : access;
     }
 

@@ -38,6 +38,8 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public NodeStatus? Status { get; set; }
 
+    public StoreService Service => _server.Service;
+
     public Uri Address => _server.Address;
 
     public static async Task<FakeNode> Start(

@@ -9,8 +9,10 @@ public sealed partial class LayerSpecs
     private static readonly string[] Builders = ["HttpServer.cs", "WarmUp.cs"];
 
     [Theory]
-    [InlineData("Http", "Etcd")]
-    [InlineData("Etcd", "Http")]
+    [InlineData("Http", "Etcd|Course")]
+    [InlineData("Etcd", "Http|Course")]
+    [InlineData("Course/Classic", "Http|Etcd")]
+    [InlineData("Course/Controller", "Http|Etcd")]
     [InlineData("Server", "Http|Etcd")]
     [InlineData("Store", "Http|Etcd|Server|Live|Nodes")]
     public void A_folder_uses_no_protocol_beside_it_or_above_it(string folder, string others) =>
@@ -20,6 +22,8 @@ public sealed partial class LayerSpecs
     [InlineData("Http")]
     [InlineData("Etcd")]
     [InlineData("Server")]
+    [InlineData("Course/Classic")]
+    [InlineData("Course/Controller")]
     public void A_protocol_reaches_the_store_only_through_the_service(string folder) =>
         Assert.Empty(Files(folder, StoreOrRights()).Except(Builders));
 
@@ -34,7 +38,7 @@ public sealed partial class LayerSpecs
         return [.. files.Where(file => file.Lines.Any(text.IsMatch)).Select(file => Path.GetFileName(file.Path))];
     }
 
-    [GeneratedRegex(@"\bI(KeyValue|Transaction|Served)Store\b|new KeyValueStore|KeyValueMachine|WatchHub|"
+    [GeneratedRegex(@"\bI(KeyValue|Transaction|Served)Store\b|new KeyValueStore|KeyValueStore _|KeyValueMachine|WatchHub|"
         + @"Watches\.(Engine|Capture)|\.May(Somewhere)?\(|session\.Add\(")]
     private static partial Regex StoreOrRights();
 

@@ -86,6 +86,7 @@ internal sealed class ClassicServer : IAsyncDisposable
         try
         {
             client.NoDelay = true;
+            var from = ((IPEndPoint)client.RemoteEndPoint!).Address;
             var requests = new ClassicRequests();
             for (var isOpen = true; isOpen;)
             {
@@ -96,7 +97,7 @@ internal sealed class ClassicServer : IAsyncDisposable
                 isOpen = received > 0;
                 foreach (var request in requests.Take(received))
                 {
-                    if (await _service.Answer(request, _ending.Token) is not { } answer)
+                    if (await _service.Answer(from, request, _ending.Token) is not { } answer)
                         return;
                     idle.CancelAfter(_settings.IdleTimeout);
                     var end = requests.HasLines ? "\n" : "";

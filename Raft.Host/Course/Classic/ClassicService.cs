@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using Raft.Actors.Client;
@@ -11,34 +12,32 @@ namespace Raft.Host.Course.Classic;
 /// <param name="store">The store.</param>
 /// <param name="leads">Whether this node leads.</param>
 /// <param name="lastLeader">The last leader that this node followed.</param>
-/// <param name="timeout">How long a request may take.</param>
-internal sealed partial class ClassicService(
-    IKeyValueStore store, Func<bool> leads, Func<NodeId?> lastLeader, TimeSpan timeout)
+internal sealed partial class ClassicService(CourseStore store, Func<bool> leads, Func<NodeId?> lastLeader)
 {
     /// <summary>The most bytes of an answer: the course's client reads no more.</summary>
     public const int MaxAnswerBytes = 1024;
 
     private const int MostItems = 100;
-    private static readonly Freshness Latest = new(ReadConsistency.Linearizable);
 
     /// <summary>Answers a request.</summary>
+    /// <param name="from">The client's address.</param>
     /// <param name="request">Such as <c>get ana</c>; the course's later clients write <c>client@get ana</c>.</param>
     /// <param name="cancel">Cancels the request.</param>
     /// <returns>
     /// The answer, or null if the sender is not a client of the course. A web page can make a browser send HTTP to this
     /// port, with commands in the body. The first line of HTTP, or the first bytes of TLS, show that.
     /// </returns>
-    public async Task<string?> Answer(string request, CancellationToken cancel)
+    public async Task<string?> Answer(IPAddress from, string request, CancellationToken cancel)
     {
         if (request.Any(char.IsControl) || request.Contains(" HTTP/", StringComparison.Ordinal))
             return null;
         var words = Sender().Replace(request, "").Split(' ', 3);
         Func<Task<string>>? serve = words switch
         {
-            ["get", var key] => () => Get(key, cancel),
-            ["set", var key, var value] => () => Set(key, value, cancel),
-            ["delete", var key] => () => Delete(key, cancel),
-            ["show"] => () => Show(cancel),
+            ["get", var key] => () => Get(from, key, cancel),
+            ["set", var key, var value] => () => Set(from, key, value, cancel),
+            ["delete", var key] => () => Delete(from, key, cancel),
+            ["show"] => () => Show(from, cancel),
             _ => null,
         };
         if (serve is null)
@@ -46,31 +45,31 @@ internal sealed partial class ClassicService(
         return leads() ? Fitting(await serve()) : NotLeader();
     }
 
-    private async Task<string> Get(string key, CancellationToken cancel) =>
-        await store.Get(key, Latest, timeout, cancel) switch
+    private async Task<string> Get(IPAddress from, string key, CancellationToken cancel) =>
+        await store.Get(from, key, cancel) switch
         {
             KeyValueReply.Found found => Response("GET", Text(found.Item)),
             KeyValueReply.Missing => Response("GET", "Entry not found"),
             var other => Failure("GET", other),
         };
 
-    private async Task<string> Set(string key, string value, CancellationToken cancel) =>
-        await store.Put(key, Encoding.UTF8.GetBytes(value), null, null, timeout, cancel) switch
+    private async Task<string> Set(IPAddress from, string key, string value, CancellationToken cancel) =>
+        await store.Write(from, key, value, cancel) switch
         {
             KeyValueReply.Written => Response("SET", $"{key} set to {value}"),
             var other => Failure("SET", other),
         };
 
-    private async Task<string> Delete(string key, CancellationToken cancel) =>
-        await store.Delete(key, null, timeout, cancel) switch
+    private async Task<string> Delete(IPAddress from, string key, CancellationToken cancel) =>
+        await store.Write(from, key, null, cancel) switch
         {
             KeyValueReply.Deleted { Existed: true } => Response("DELETE", $"{key} has been deleted"),
             KeyValueReply.Deleted => Response("DELETE", "Entry not found to delete"),
             var other => Failure("DELETE", other),
         };
 
-    private async Task<string> Show(CancellationToken cancel) =>
-        await store.List(new KeyValueQuery.List("", MostItems, ""), Latest, timeout, cancel) switch
+    private async Task<string> Show(IPAddress from, CancellationToken cancel) =>
+        await store.List(from, MostItems, cancel) switch
         {
             KeyValueReply.Listed listed => Response("SHOW", string.Join(
                 '\n', listed.Items.Select(item => $"'{TerminalText.Plain(item.Key)}': '{Text(item)}'")

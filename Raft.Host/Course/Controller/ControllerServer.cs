@@ -80,11 +80,12 @@ internal sealed class ControllerServer : IAsyncDisposable
             {
                 var datagram = await _socket.ReceiveFromAsync(buffer, SocketFlags.None, anyone, _ending.Token);
                 await Task.Yield();             // see NodeRuntime
-                if (!_service.Admits(((IPEndPoint)datagram.RemoteEndPoint).Address))
+                var from = ((IPEndPoint)datagram.RemoteEndPoint).Address;
+                if (!_service.Admits(from))
                     continue;
                 // The service sends a value to the group before the call returns, so values keep the order of
                 // datagrams.
-                var answer = _service.Take(buffer.AsMemory(0, datagram.ReceivedBytes));
+                var answer = _service.Take(from, buffer.AsMemory(0, datagram.ReceivedBytes));
                 _ = Send(answer, datagram.RemoteEndPoint);
             }
             catch (OperationCanceledException)

@@ -50,9 +50,10 @@ internal sealed class ControllerService(IControlledNode node, ControllerSettings
     }
 
     /// <summary>Takes one datagram.</summary>
+    /// <param name="from">The sender's address.</param>
     /// <param name="datagram">Its bytes, which may change after the call.</param>
     /// <returns>The answer, or null when there is none.</returns>
-    public Task<byte[]?> Take(ReadOnlyMemory<byte> datagram)
+    public Task<byte[]?> Take(IPAddress from, ReadOnlyMemory<byte> datagram)
     {
         if (datagram.Length > settings.MaxRequestBytes)
             return Drop("other", "oversized");
@@ -62,12 +63,12 @@ internal sealed class ControllerService(IControlledNode node, ControllerSettings
             return Ignore(message);
         if (_isSuspended && message.Request != ControllerRequest.Restart)
             return Drop(message.Request, "down");
-        return Serve(message);
+        return Serve(from, message);
     }
 
     public void Dispose() => _rate.Dispose();
 
-    private Task<byte[]?> Serve(ControllerMessage message)
+    private Task<byte[]?> Serve(IPAddress from, ControllerMessage message)
     {
         switch (message.Request)
         {
@@ -75,7 +76,7 @@ internal sealed class ControllerService(IControlledNode node, ControllerSettings
             case ControllerRequest.LeaderInfo:
                 return Answer(message, LeaderInfo());
             case ControllerRequest.Store when message.Key is { } key && ProblemOf(key, message.Stored) is null:
-                return ServeBounded(message, () => Store(key, message.Stored));
+                return ServeBounded(message, () => Store(from, key, message.Stored));
             case ControllerRequest.Store:
                 return Drop(message.Request, "malformed");
             case ControllerRequest.Retrieve:
@@ -114,9 +115,9 @@ internal sealed class ControllerService(IControlledNode node, ControllerSettings
         new ControllerMessage(
             node.Name, ControllerRequest.LeaderInfo, node.Term, ControllerMessage.LeaderKey, node.Leader).ToBytes();
 
-    private async Task<byte[]?> Store(string key, string value)
+    private async Task<byte[]?> Store(IPAddress from, string key, string value)
     {
-        await node.Store(key, value);
+        await node.Store(from, key, value);
         return null;
     }
 

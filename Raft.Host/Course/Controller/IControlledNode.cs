@@ -1,4 +1,4 @@
-using System.Text;
+using System.Net;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
@@ -19,7 +19,7 @@ internal interface IControlledNode
     string? Leader { get; }
 
     /// <summary>Stores a value. The result is in the log.</summary>
-    Task Store(string key, string value);
+    Task Store(IPAddress from, string key, string value);
 
     /// <summary>
     /// The latest committed key-value entries, in order, up to this many bytes, and whether there are older ones; null
@@ -42,15 +42,14 @@ internal interface IControlledNode
 
 /// <summary>The node of a group.</summary>
 /// <param name="group">Its group.</param>
+/// <param name="store">Its store.</param>
 /// <param name="timeout">How long a request may take.</param>
-internal sealed class ControlledNode(RaftGroup group, TimeSpan timeout) : IControlledNode
+internal sealed class ControlledNode(RaftGroup group, CourseStore store, TimeSpan timeout) : IControlledNode
 {
     // Entries are read from the end, in parts. Entries that are too old for the answer are not read.
     private const int Window = 256;
 
     private static readonly ReadOnlyMemory<byte> AnyQuery = KeyValueCodec.Encode(new KeyValueQuery.Get("any"));
-
-    private readonly KeyValueStore _store = new(group.Client);
 
     // Created at once: it gets the leader by messages, and must have it before the first datagram.
     private readonly Leadership _leadership = group.Leadership;
@@ -61,7 +60,8 @@ internal sealed class ControlledNode(RaftGroup group, TimeSpan timeout) : IContr
 
     public string? Leader => _leadership.Leader?.Value;
 
-    public Task Store(string key, string value) => _store.Put(key, Encoding.UTF8.GetBytes(value), null, null, timeout);
+    public Task Store(IPAddress from, string key, string value) =>
+        store.Write(from, key, value, CancellationToken.None);
 
     public async Task<(IReadOnlyList<ControllerEntry> Entries, bool Omitted)?> Committed(int bytes)
     {

@@ -3,15 +3,28 @@ using System.Net.Sockets;
 using System.Text;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
+using Raft.Host.Course;
 using Raft.Host.Course.Classic;
+using Raft.Specs.Host.Service;
 
 namespace Raft.Specs.Host.Course;
 
 /// <summary>The exact bytes of the course's text protocol, with a key-value store.</summary>
-public sealed class ClassicServiceSpecs
+public sealed class ClassicServiceSpecs : ServiceFixture
 {
-    private readonly FakeStore _store = new();
     private bool _leads = true;
+
+    [Fact]
+    public async Task A_client_needs_no_token_and_its_writes_are_in_the_audit_log()
+    {
+        await Ask("set ana 4");
+        Node.Store.Always = new KeyValueReply.Busy("too many");
+        Assert.Equal(">> DELETE response:\nNot done: too many", await Ask("delete ana"));
+
+        Assert.Equal(
+            [("classic", "127.0.0.1", "put ana", "done"), ("classic", "127.0.0.1", "delete ana", "notCommitted")],
+            (await Audit()).Select(line => (line.Method, line.From, line.Change, line.Outcome)));
+    }
 
     [Fact]
     public async Task Each_request_gets_the_answer_that_the_course_describes()
@@ -32,7 +45,7 @@ public sealed class ClassicServiceSpecs
         _leads = false;
 
         Assert.Equal("Sorry, I am not the leader. Last leader I heard from is: s1", await Ask("set ana 4"));
-        Assert.Empty(_store.Timeouts);
+        Assert.Empty(Node.Store.Timeouts);
     }
 
     [Theory]
@@ -44,7 +57,7 @@ public sealed class ClassicServiceSpecs
     [Fact]
     public async Task An_answer_that_is_too_long_for_the_client_is_replaced_by_a_message()
     {
-        _store.Always = new KeyValueReply.Found(new("ana", new byte[2000], 1, 1));
+        Node.Store.Always = new KeyValueReply.Found(new("ana", new byte[2000], 1, 1));
 
         Assert.StartsWith("The response has ", await Ask("get ana"), StringComparison.Ordinal);
     }
@@ -91,8 +104,9 @@ public sealed class ClassicServiceSpecs
     private static IReadOnlyList<string> Take(ClassicRequests requests, string text) =>
         requests.Take(Encoding.UTF8.GetBytes(text, requests.Room.Span));
 
-    private Task<string?> Ask(string request) => Service().Answer(request, CancellationToken.None);
+    private Task<string?> Ask(string request) =>
+        Service().Answer(IPAddress.Loopback, request, CancellationToken.None);
 
     private ClassicService Service() =>
-        new(_store, () => _leads, () => new NodeId("s1"), TimeSpan.FromSeconds(5));
+        new(new CourseStore(Node.Service, "classic", TimeSpan.FromSeconds(5)), () => _leads, () => new NodeId("s1"));
 }

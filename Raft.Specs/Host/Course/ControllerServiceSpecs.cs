@@ -122,7 +122,7 @@ public sealed class ControllerServiceSpecs
         var service = Service(node);
         var value = new string('x', 1000);
         for (var i = 0; i < 100; i++)
-            await node.Store($"k{i}", value);
+            await node.Store(IPAddress.Loopback, $"k{i}", value);
 
         var answer = await Ask(service, Request("RETRIEVE"));
 
@@ -267,5 +267,7 @@ public sealed class ControllerServiceSpecs
         $$"""{"sender_name":"Controller","request":"{{request}}","term":null,"key":null,"value":null}""";
 
     private static async Task<string?> Ask(ControllerService service, string datagram) =>
-        await service.Take(Encoding.UTF8.GetBytes(datagram)) is { } answer ? Encoding.UTF8.GetString(answer) : null;
+        await service.Take(IPAddress.Loopback, Encoding.UTF8.GetBytes(datagram)) is { } answer
+            ? Encoding.UTF8.GetString(answer)
+            : null;
 }

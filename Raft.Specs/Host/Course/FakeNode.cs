@@ -1,3 +1,4 @@
+using System.Net;
 using Raft.Host.Course.Controller;
 
 namespace Raft.Specs.Host.Course;
@@ -26,7 +27,7 @@ internal sealed class FakeNode(string name) : IControlledNode
         }
     }
 
-    public Task Store(string key, string value)
+    public Task Store(IPAddress from, string key, string value)
     {
         lock (_turns)
             _entries.Add(new ControllerEntry(Term, key, value));
