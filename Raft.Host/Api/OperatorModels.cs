@@ -78,12 +78,12 @@ public sealed record EntryBody(
 /// </summary>
 public sealed record CommandBody(
     string Type,
-    string? Key = null,
-    string? Value = null,
-    string? ValueBase64 = null,
+    [property: JsonConverter(typeof(LongTextConverter))] string? Key = null,
+    [property: JsonConverter(typeof(LongTextConverter))] string? Value = null,
+    [property: JsonConverter(typeof(LongTextConverter))] string? ValueBase64 = null,
     long? IfIndex = null,
     string? Problem = null,
-    string? Change = null)
+    [property: JsonConverter(typeof(LongTextConverter))] string? Change = null)
 {
     /// <summary>The body for a command's bytes.</summary>
     public static CommandBody Of(ReadOnlyMemory<byte> bytes) => HostMachine.TextOf(bytes) is { } change

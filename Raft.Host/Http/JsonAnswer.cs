@@ -13,7 +13,7 @@ namespace Raft.Host.Http;
 /// <summary>Writes the JSON of an answer as a whole, with its length. Each thread reuses its writer.</summary>
 internal static class JsonAnswer
 {
-    private const string Json = "application/json; charset=utf-8";
+    public const string ContentType = "application/json; charset=utf-8";
 
     // The largest buffer that a thread keeps for its next answer.
     private const int MostKept = 64 * 1024;
@@ -28,7 +28,7 @@ internal static class JsonAnswer
     private static Writer? _kept;
 
     /// <summary>Any body.</summary>
-    public static Task Send<T>(HttpContext context, T body, JsonTypeInfo<T> type, string contentType = Json)
+    public static Task Send<T>(HttpContext context, T body, JsonTypeInfo<T> type, string contentType = ContentType)
     {
         var writer = Begin();
         JsonSerializer.Serialize(writer.Json, body, type);
@@ -42,10 +42,10 @@ internal static class JsonAnswer
         writer.Json.WriteStartObject();
         writer.Json.WriteString(KeyName, key);
         Place(writer.Json, index, term);
-        return End(context, writer, Json);
+        return End(context, writer, ContentType);
     }
 
-    /// <summary>An <see cref="ItemBody"/>, of which there is one for each read.</summary>
+    /// <summary>An <see cref="ItemBody"/> with a short value, of which there is one for each read.</summary>
     public static Task Item(HttpContext context, KeyValueItem item)
     {
         var writer = Begin();
@@ -57,7 +57,7 @@ internal static class JsonAnswer
         else
             writer.Json.WriteBase64String(Base64Name, value);
         Place(writer.Json, item.Index, item.Term);
-        return End(context, writer, Json);
+        return End(context, writer, ContentType);
     }
 
     private static void Place(Utf8JsonWriter json, long index, long term)

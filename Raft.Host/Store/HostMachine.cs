@@ -70,13 +70,10 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     public int Level => new[] { UserCommand.LevelOfRoles, ((IStateMachine)keys).Level, ((IStateMachine)_locks).Level }
         .Max();
 
-    long IDurableStateMachine.UncommittedBytes => ((IDurableStateMachine)keys).UncommittedBytes;
+    public long UncommittedBytes => ((IDurableStateMachine)keys).UncommittedBytes;
 
-    int IDurableStateMachine.WantedLevel(ReadOnlyMemory<byte> command) =>
-        ((IDurableStateMachine)keys).WantedLevel(command);
-
-    bool IDurableStateMachine.NeedsWantedLevel(ReadOnlyMemory<byte> command) =>
-        ((IDurableStateMachine)keys).NeedsWantedLevel(command);
+    public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
+        keys.RequestLevel(command, logLevel);
 
     /// <summary>The first version had neither users and quotas nor locks.</summary>
     public int LevelOf(ReadOnlyMemory<byte> command)

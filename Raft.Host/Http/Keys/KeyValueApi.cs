@@ -160,7 +160,7 @@ internal sealed class KeyValueApi(StoreService service, INodeOperations operatio
                 return Task.CompletedTask;
             }
         }
-        return WantsBytes(context) ? Raw(context, item) : JsonAnswer.Item(context, item);
+        return WantsBytes(context) ? Raw(context, item) : ItemAnswers.Item(context, item);
     }
 
     private async Task List(HttpContext context)
@@ -175,12 +175,7 @@ internal sealed class KeyValueApi(StoreService service, INodeOperations operatio
             return;
         var target = RequestReader.Target(context);
         var page = new KeyValueQuery.List(target["prefix"] ?? "", (int)limit, target["after"] ?? "");
-        var found = await service.List(Callers.Of(context), page, revision, freshness, timeout);
-        var body = new ListBody([.. found.Items.Select(ListItemBody.Of)], found.More ? true : null, found.Revision)
-        {
-            Omitted = found.Omitted > 0 ? found.Omitted : null,
-        };
-        await JsonAnswer.Send(context, body, ApiJson.Bodies.ListBody);
+        await ItemAnswers.List(context, await service.List(Callers.Of(context), page, revision, freshness, timeout));
     }
 
     private async Task OpenSession(HttpContext context)

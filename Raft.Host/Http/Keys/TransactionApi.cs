@@ -32,7 +32,8 @@ internal sealed class TransactionApi(StoreService service, RequestReader request
         var transaction = reader.Read(body);
         await (reader.Problem is { } problem
             ? Problems.BadRequest(context, problem)
-            : TransactionAnswer.Send(context, await service.Execute(Callers.Of(context), transaction, timeout, place)));
+            : ItemAnswers.Transaction(
+                context, await service.Execute(Callers.Of(context), transaction, timeout, place)));
     }
 
     private async Task DeletePrefix(HttpContext context)

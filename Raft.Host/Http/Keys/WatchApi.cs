@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Microsoft.AspNetCore.Builder;
@@ -129,8 +128,7 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
                 // A client whose connection breaks within a revision must get all of it again.
                 var index = texts[i].At.Index;
                 var isLast = i + 1 == texts.Count || texts[i + 1].At.Index != index;
-                await Write(
-                    WatchBody.Of(new KeyValueChange(texts[i]), _watch.Filter.WithPrevious), isLast ? index : index - 1);
+                await Write("change", new KeyValueChange(texts[i]), isLast ? index : index - 1);
             }
 
             _after = Math.Max(_after, news.UpTo);
@@ -148,30 +146,39 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
             {
                 while (!await _caller.WaitForMemory(item.Value.Length, ProgressInterval))
                     _caller.Cancel.ThrowIfCancellationRequested();
-                await Write(WatchBody.Of(item), null);
+                await Write("item", new KeyValueChange(item.Key, item.Value, item.Index, item.Term), null);
             }
 
             await Write(new WatchBody("listed", _after = all.Revision), _after);
         }
 
-        // Sends each event alone: for a slow client the node then buffers one event and not hundreds.
         private async Task Write(WatchBody body, long? id)
         {
-            _caller.Cancel.ThrowIfCancellationRequested();
-            _caller.ChargeAtLeast(Format(body, id));
-            await context.Response.BodyWriter.FlushAsync(_caller.Cancel);
+            using var to = Begin(body.Event, id);
+            JsonSerializer.Serialize(to.Json, body, WatchJson.Bodies.WatchBody);
+            await End(to);
         }
 
-        private long Format(WatchBody body, long? id)
+        private async Task Write(string name, KeyValueChange change, long? id)
         {
-            var output = context.Response.BodyWriter;
-            Encoding.UTF8.GetBytes(
-                id is null ? $"event: {body.Event}\ndata: " : $"id: {id}\nevent: {body.Event}\ndata: ", output);
-            using var json = new Utf8JsonWriter(
-                output, new JsonWriterOptions { Encoder = WatchJson.Bodies.Options.Encoder });
-            JsonSerializer.Serialize(json, body, WatchJson.Bodies.WatchBody);
-            Encoding.UTF8.GetBytes("\n\n", output);
-            return json.BytesCommitted;
+            using var to = Begin(name, id);
+            await ItemAnswers.Event(to, name, change, _watch.Filter.WithPrevious);
+            await End(to);
+        }
+
+        private JsonParts Begin(string name, long? id)
+        {
+            _caller.Cancel.ThrowIfCancellationRequested();
+            var to = new JsonParts(context);
+            to.Add(id is null ? $"event: {name}\ndata: " : $"id: {id}\nevent: {name}\ndata: ");
+            return to;
+        }
+
+        // Sends each event alone: for a slow client the node then buffers one event and not hundreds.
+        private static ValueTask End(JsonParts to)
+        {
+            to.Add("\n\n");
+            return to.Send();
         }
     }
 }

@@ -41,7 +41,7 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
         await Answer(context, async cancel =>
         {
             var page = await node.ReadLog(from, (int)count, timeout, cancel);
-            await Write(context, LogBody.Of(page), ApiJson.Bodies.LogBody);
+            await JsonAnswer.Send(context, LogBody.Of(page), ApiJson.Bodies.LogBody);
         });
     }
 

@@ -131,27 +131,43 @@ internal sealed class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout
 
     /// <summary>Reads a body that is JSON of one type.</summary>
     public Task<T?> Json<T>(HttpContext context, JsonTypeInfo<T> type, int maxBytes = MaxJsonBytes)
-        where T : class => Json(context, root => root.Deserialize(type), maxBytes);
+        where T : class => Parse(context, bytes => JsonSerializer.Deserialize(bytes.Span, type), maxBytes);
 
-    /// <summary>Reads a body that is JSON of more than one type.</summary>
-    public async Task<T?> Json<T>(HttpContext context, Func<JsonElement, T?> read, int maxBytes = MaxJsonBytes)
+    /// <summary>Reads a short body that is JSON of more than one type. A document needs many times its size.</summary>
+    public Task<T?> Json<T>(HttpContext context, Func<JsonElement, T?> read)
+        where T : class => Parse(
+        context,
+        bytes =>
+        {
+            using var text = JsonDocument.Parse(bytes);
+            return read(text.RootElement);
+        },
+        MaxJsonBytes);
+
+    private async Task<T?> Parse<T>(HttpContext context, Func<ReadOnlyMemory<byte>, T?> read, int maxBytes)
         where T : class
     {
         if (await bodies.Read(context, maxBytes, "body") is not { } bytes)
             return null;
         try
         {
-            using var text = JsonDocument.Parse(bytes.AsMemory(bytes.AsSpan().StartsWith(ByteOrderMark) ? 3 : 0));
-            if (read(text.RootElement) is { } body)
+            if (read(bytes.AsMemory(bytes.AsSpan().StartsWith(ByteOrderMark) ? 3 : 0)) is { } body)
                 return body;
             await Problems.BadRequest(context, "The body is null.");
         }
         catch (JsonException broken)
         {
-            await Problems.BadRequest(context, $"The body is not the expected JSON: {broken.Message}");
+            await Problems.BadRequest(context, $"The body is not the expected JSON: {ReasonOf(broken)}");
         }
         return null;
     }
+
+    /// <summary>The message of System.Text.Json, unless it names a type of .NET, which no client knows.</summary>
+    private static string ReasonOf(JsonException broken) =>
+        broken.Message.Contains(".NET member", StringComparison.Ordinal) ? $"the field {broken.Path} is unknown."
+        : broken.Message.Contains("could not be converted", StringComparison.Ordinal)
+            ? $"{broken.Path} has a value of the wrong type."
+        : broken.Message;
 
     private static async ValueTask<T?> Refuse<T>(HttpContext context, string why)
         where T : struct
