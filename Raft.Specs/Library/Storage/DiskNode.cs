@@ -28,6 +28,7 @@ internal sealed class DiskNode : IAsyncLifetime
     private ActorSystem? _system;
     private ActorSystem? _offline;
     private RaftGroup? _group;
+    private RaftGroup? _settled;
 
     /// <summary>The file of the journal.</summary>
     public string Journal => Path.Combine(_folder, "journal.db");
@@ -126,8 +127,25 @@ internal sealed class DiskNode : IAsyncLifetime
             .WithFallback(RaftSettings.DefaultConfig());
 
     /// <summary>Writes a value and waits until it is committed.</summary>
-    public async Task<CommandAnswer.Committed> Set(string key, string value) =>
-        Assert.IsType<CommandAnswer.Committed>(await Group.Client.Execute(Node.KeyValues.Put(key, value), MaxWait));
+    public async Task<CommandAnswer.Committed> Set(string key, string value)
+    {
+        await Settle();
+        return Assert.IsType<CommandAnswer.Committed>(
+            await Group.Client.Execute(Node.KeyValues.Put(key, value), MaxWait));
+    }
+
+    /// <summary>
+    /// Waits for the configuration that the first leader writes at its first heartbeat. On a busy machine it would come
+    /// at any place between the entries of a spec.
+    /// </summary>
+    public async Task Settle()
+    {
+        using var patience = new CancellationTokenSource(MaxWait);
+        while (_settled != Group && await Group.Client.Status(MaxWait, patience.Token) is var status
+            && (status.Configuration.Members[status.Node].Incarnation == 0 || status.AppliedIndex < status.LastIndex))
+            await Task.Yield();
+        _settled = Group;
+    }
 
     /// <summary>Does a linearizable read.</summary>
     public async Task<string?> Get(string key)

@@ -34,12 +34,6 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
     {
         _node.Start();
         await _node.Set("x", Needle + new string('a', 300_000));
-        // The leader writes its incarnation at its first heartbeat. After a later entry, a backup takes a new snapshot.
-        using var patience = new CancellationTokenSource(DiskNode.MaxWait);
-        while (await _node.Group.Client.Status(DiskNode.MaxWait, patience.Token) is var status
-            && (status.Configuration.Members[status.Node].Incarnation == 0
-                || status.AppliedIndex < status.LastIndex))
-            await Task.Yield();
         await _node.Snapshot();
         DiskNode.FlipInFile(Assert.Single(_node.Images), Needle);
 
