@@ -233,7 +233,7 @@ public sealed class RaftGroupsExtension : IExtension
         SpinWait.SpinUntil(() => _system.Provider.Guardian.GetSingleChild(name).IsNobody(), StopLimit);
         var (time, create) = (SystemTime.Of(_system), setup.Machine);
         var link = new NodeLink(time);
-        setup = setup with { Link = link, Machine = () => link.Created(create()) };
+        setup = setup with { Link = link, Machine = () => link.Created(Announce(setup.Group, create())) };
         var guardian = _system.ActorOf(RaftGuardian.Props(setup, stopped), name);
         var client = new GatewaySetup
         {
@@ -257,6 +257,15 @@ public sealed class RaftGroupsExtension : IExtension
         }
 
         return group;
+    }
+
+    private IStateMachine Announce(string group, IStateMachine machine)
+    {
+        if (Driver.ImageCheck.SkipsRestoreOf(machine))
+            _system.Log.Info(
+                "Group {0} does not check that {1} can restore its snapshots, before they replace the log. Override "
+                + "CreateEmpty to turn the check on", group, machine.GetType().Name);
+        return machine;
     }
 
     private async Task<Akka.Done> ForEachRunning(Func<RaftGroup, Task> action)

@@ -53,16 +53,18 @@ internal sealed class Applier(IStateMachine machine)
     /// <summary>The memory of the changes that wait for a snapshot, or 0.</summary>
     public long UncommittedBytes => (machine as IDurableStateMachine)?.UncommittedBytes ?? 0;
 
-    /// <summary>The feature level that a command should have as soon as all members know it, or 0.</summary>
-    public int WantedLevel(ReadOnlyMemory<byte> command) =>
-        (machine as IDurableStateMachine)?.WantedLevel(command) ?? 0;
-
     /// <summary>The feature level that a command needs in any state.</summary>
     public int LevelOf(ReadOnlyMemory<byte> command) => machine.LevelOf(command);
 
-    /// <summary>Whether a command needs its wanted level in the present state.</summary>
-    public bool NeedsWantedLevel(ReadOnlyMemory<byte> command) =>
-        machine is IDurableStateMachine durable && durable.NeedsWantedLevel(command);
+    /// <summary>
+    /// The feature level that a command needs in the present state, and the one that it should have if all members know
+    /// it.
+    /// </summary>
+    public (int Needed, int Wanted) LevelsOf(ReadOnlyMemory<byte> command, int logLevel)
+    {
+        var (needed, request) = (LevelOf(command), machine.RequestLevel(command, logLevel));
+        return (request.IsRequired ? Math.Max(needed, request.Level) : needed, request.Level);
+    }
 
     /// <summary>Whether a command can make the state larger.</summary>
     public bool MayGrow(ReadOnlyMemory<byte> command) => machine.MayGrow(command);

@@ -55,17 +55,23 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => new StoreQueries(_store).Answer(query);
 
-    // The first transaction or lease after an upgrade takes the budget. Puts and deletes of single keys need none. The
-    // leader's own entry for the expiry of leases must not prevent a downgrade, unless a lease is over the budget.
-    int IDurableStateMachine.WantedLevel(ReadOnlyMemory<byte> command) => (KeyValueCodec.IsExpiry(command)
-        ? ((IDurableStateMachine)this).NeedsWantedLevel(command)
-        : KeyValueCodec.IsLater(command) || _store is { IsOnDisk: true, HasHistory: true })
-        ? StoreLimits.SinceLevel
-        : 0;
-
-    bool IDurableStateMachine.NeedsWantedLevel(ReadOnlyMemory<byte> command) =>
-        KeyValueCodec.IsLater(command)
-        && StoreCommands.NeedsBudget(_store, KeyValueCodec.DecodeCommand(command, out _));
+    /// <inheritdoc/>
+    /// <remarks>
+    /// A client's first transaction or lease after an upgrade takes the level of the budget. What the leader writes by
+    /// itself takes it only if it must, because the level prevents a downgrade.
+    /// </remarks>
+    public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel)
+    {
+        if (logLevel >= StoreLimits.SinceLevel)
+            return default;
+        if (!KeyValueCodec.IsLater(command))
+            return _store is { IsOnDisk: true, HasHistory: true } ? new(StoreLimits.SinceLevel) : default;
+        var decoded = KeyValueCodec.DecodeCommand(command, out _);
+        var isRequired = StoreCommands.NeedsBudget(_store, decoded);
+        return isRequired || decoded is not KeyValueCommand.EndLeases
+            ? new(StoreLimits.SinceLevel, isRequired)
+            : default;
+    }
 
     /// <summary>Captures all items. This is fast, and any thread may call it.</summary>
     /// <exception cref="IOException">A large image is replacing the store on the disk.</exception>

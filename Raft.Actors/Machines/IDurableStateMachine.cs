@@ -13,20 +13,12 @@ namespace Raft.Actors.Machines;
 /// </remarks>
 public interface IDurableStateMachine : IStateMachine, IDisposable
 {
-    /// <summary>The memory of the changes since the last capture, or 0. A small command can have large ones.</summary>
-    internal long UncommittedBytes => 0;
-
     /// <summary>
-    /// A feature level that a command should have although earlier versions can read it, or 0. The leader raises the
-    /// log to it as soon as all members know it.
+    /// The memory of the changes since the last capture, or 0. A small command can have large ones. The node takes a
+    /// snapshot when they reach twice <c>raft.snapshot.every-size</c>. Above four times that size, and at least
+    /// 128 MiB, new commands wait. The node reads this after each command, so it must be fast.
     /// </summary>
-    internal int WantedLevel(ReadOnlyMemory<byte> command) => 0;
-
-    /// <summary>
-    /// Whether a command would harm a node below its <see cref="WantedLevel"/>, in the present state. Then it is
-    /// refused until all members know that level. This may take as long as the command.
-    /// </summary>
-    internal bool NeedsWantedLevel(ReadOnlyMemory<byte> command) => false;
+    long UncommittedBytes => 0;
 
     /// <summary>Only a machine whose <see cref="CaptureChanges"/> can return null needs this method.</summary>
     IMachineImage IStateMachine.Capture() => throw new NotSupportedException(

@@ -58,9 +58,12 @@ public interface IStateMachine
     /// <summary>
     /// Returns a new, empty state machine without side effects, or null. With one, the node restores each whole image
     /// into it, and lets the snapshot replace the log only if it then writes the same image. This needs the memory of a
-    /// second state. Another thread calls this method.
+    /// second state. Any thread calls this method.
     /// </summary>
     IStateMachine? CreateEmpty() => null;
+
+    /// <summary>Whether snapshots are restored into a second machine, by the node or by the machine itself.</summary>
+    internal bool HasSecond => CreateEmpty() is not null;
 
     /// <summary>
     /// The approximate size of the state in bytes, or 0 if the state machine does not measure it. The node reads it
@@ -94,7 +97,22 @@ public interface IStateMachine
     /// leader refuses it.
     /// </returns>
     int LevelOf(ReadOnlyMemory<byte> command) => 0;
+
+    /// <summary>
+    /// Asks for a level that changes what an old command does: see <see cref="CommandContext.Level"/>. The node calls
+    /// this before it appends or forwards a command.
+    /// </summary>
+    /// <param name="command">The command as bytes.</param>
+    /// <param name="logLevel">The level that the log has now.</param>
+    LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) => default;
 }
+
+/// <summary>A feature level for a command that earlier versions can read too.</summary>
+/// <param name="Level">The level, or 0. The leader raises the log to it if all members know it.</param>
+/// <param name="IsRequired">
+/// Whether the command is refused until they do, because it would harm an earlier version in the present state.
+/// </param>
+public readonly record struct LevelRequest(int Level, bool IsRequired = false);
 
 /// <summary>The position and the time of a command.</summary>
 /// <param name="Index">The command's position in the log. It increases by at least one from command to command.</param>

@@ -77,6 +77,8 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     int IStateMachine.Level => Math.Max(Level, _formatLevel);
 
+    bool IStateMachine.HasSecond => CreateEmpty() is not null;
+
     object ITypedMachine.State => Capture();
 
     /// <summary>
@@ -112,7 +114,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     /// <summary>
     /// Returns a new, empty state machine that shares no state and no observers with this one, or null. The node
-    /// restores each snapshot into it, and keeps its log unless it then captures an equal state. Another thread calls
+    /// restores each snapshot into it, and keeps its log unless it then captures an equal state. Any thread calls
     /// this method. By default there is one only if the machine uses System.Text.Json alone, is not disposable, has no
     /// static state, and has one constructor with at most numbers, flags and enums that it keeps in fields.
     /// </summary>

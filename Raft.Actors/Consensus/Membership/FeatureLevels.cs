@@ -25,7 +25,8 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
     private readonly Dictionary<NodeId, int> _heard = [];
     private readonly HashSet<NodeId> _tooOld = [];
 
-    private int OfLog => ledger.Configuration.Level;
+    /// <summary>The level of the log.</summary>
+    public int OfLog => ledger.Configuration.Level;
 
     /// <summary>Records the level that a peer's message tells.</summary>
     public void Heard(Received received)

@@ -35,7 +35,7 @@ internal sealed class RequestServer(
         else if (restorer.IsBusy && call.Request is ClientCommand
             && Replica.Levels.Of(leader) < node.Applier.MachineLevel)
             requests.Answer(caller, Requests.Refusal(call, "a snapshot is replacing this node's state"));
-        else if (!restorer.IsBusy && LevelOf(call.Request) is not FeatureLevels.Unreadable and var needed
+        else if (!restorer.IsBusy && LevelsOf(call.Request).Needed is not FeatureLevels.Unreadable and var needed
             && needed > Replica.Levels.Of(leader))
             requests.Answer(caller, CommandAnswer.NeedsUpgrade.Of(leader));     // an old leader does not check it
         else
@@ -77,9 +77,10 @@ internal sealed class RequestServer(
                     $"{node.Applier.UncommittedBytes} bytes of changes wait for the disk of {Replica.Self}"));
                 break;
             case ClientCommand command:
+                var (needed, wanted) = LevelsOf(command);
                 return new Propose(
                     Admit(call, caller), EntryKind.Command, command.Command, command.Session, command.Sequence,
-                    command.Acknowledged, LevelOf(command), node.Applier.WantedLevel(command.Command));
+                    command.Acknowledged, needed, wanted);
             case OpenSession:
                 var opening = Sessions.OpeningPayload(node.Settings.SessionIdleLimit);
                 return new Propose(Admit(call, caller), EntryKind.OpenSession, opening);
@@ -110,19 +111,8 @@ internal sealed class RequestServer(
     private bool IsTooMuch(ClientCommand command) =>
         node.Applier.StateBytes >= node.Settings.MaxStateBytes && node.Applier.MayGrow(command.Command);
 
-    /// <summary>
-    /// The level that a request needs. Only while the log lacks its wanted level, the state machine works out whether
-    /// an earlier version could apply it.
-    /// </summary>
-    private int LevelOf(IClientRequest request)
-    {
-        if (request is not ClientCommand { Command: var command })
-            return 0;
-        var (needed, wanted) = (node.Applier.LevelOf(command), node.Applier.WantedLevel(command));
-        return wanted > needed && Replica.Levels.MustRaise(wanted) && node.Applier.NeedsWantedLevel(command)
-            ? wanted
-            : needed;
-    }
+    private (int Needed, int Wanted) LevelsOf(IClientRequest request) =>
+        request is ClientCommand command ? node.Applier.LevelsOf(command.Command, Replica.Levels.OfLog) : default;
 
     private long Admit(ClientCall call, ICaller caller) => requests.Admit(call, caller, node.Now);
 }

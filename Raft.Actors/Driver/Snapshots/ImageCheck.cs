@@ -23,6 +23,23 @@ internal static class ImageCheck
         return written;
     }
 
+    /// <summary>
+    /// Whether a user's machine could offer a second one, and does not. The machines of this library have specs, and a
+    /// state on the disk is too large for a second one.
+    /// </summary>
+    public static bool SkipsRestoreOf(IStateMachine machine)
+    {
+        try
+        {
+            return machine is not IDurableStateMachine && machine.GetType().Assembly != typeof(ImageCheck).Assembly
+                && !machine.HasSecond;
+        }
+        catch (Exception broken) when (broken is not OutOfMemoryException)
+        {
+            return false;                       // the first snapshot reports it
+        }
+    }
+
     private static void Check(IStateMachine machine, Func<Stream> open, SnapshotHeader header)
     {
         using var again = new MemoryStream();

@@ -162,9 +162,6 @@ internal static class KeyValueCodec
     /// <summary>Whether a command needs the history: it is no put or delete of one key.</summary>
     public static bool IsLater(ReadOnlyMemory<byte> bytes) => LevelOf(bytes) > 0;
 
-    /// <summary>Whether a command is <see cref="KeyValueCommand.EndLeases"/>.</summary>
-    public static bool IsExpiry(ReadOnlyMemory<byte> bytes) => bytes.Span is [Version, (byte)Kind.EndLeases, ..];
-
     private static KeyValueCommand? DecodeLater(ReadOnlyMemory<byte> bytes, out string problem)
     {
         var kind = Open(bytes, out var reader, out problem);

@@ -1,9 +1,11 @@
 using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Client;
+using Raft.Actors.Driver;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Replicated;
 using Raft.Testing;
 
 namespace Raft.Specs.Embedding.Typed;
@@ -46,6 +48,33 @@ public sealed class SnapshotCheckSpecs
         cluster.Wait(node.Group().Client.Execute(new byte[1], Calls.Limit));
 
         Assert.Equal(isSaved, cluster.Snapshot(node) is CommandAnswer.Committed);
+    }
+
+    [Fact]
+    public void Only_a_machine_of_a_user_without_a_second_one_is_reported_as_unchecked()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("names", () => new Names(node.System)), nodes: 1);
+
+        Assert.True(ImageCheck.SkipsRestoreOf(new Names(cluster.WaitForLeader().System)));
+        Assert.False(ImageCheck.SkipsRestoreOf(new Counter(0)));
+        Assert.False(ImageCheck.SkipsRestoreOf(new Total()));
+        Assert.False(ImageCheck.SkipsRestoreOf(new ContainerMachine()));
+    }
+
+    [RaftType("snapshot-check-add")]
+    private sealed record Add(int Amount);
+
+    private sealed class Total : TypedMachine<Add, int, int, int>
+    {
+        private int _total;
+
+        protected override int Apply(CommandContext context, Add command) => _total += command.Amount;
+
+        protected override int Query(int query) => _total;
+
+        protected override int Capture() => _total;
+
+        protected override void Restore(int state) => _total = state;
     }
 
     private sealed class Names(ActorSystem akka)

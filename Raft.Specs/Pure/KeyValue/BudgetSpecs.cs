@@ -213,8 +213,8 @@ public sealed class BudgetSpecs : IDisposable
         _store.Fill("a", 161, MiB, lease: 7);
         _store.Run(Put("kept"));
         var revoke = new KeyValueCommand.Revoke(7);
-        Assert.True(((IDurableStateMachine)_store.Machine).NeedsWantedLevel(KeyValueCodec.Encode(revoke)));
-        Assert.Equal(StoreLimits.SinceLevel, WantedLevel(new KeyValueCommand.EndLeases()));
+        Assert.Equal(new(StoreLimits.SinceLevel, IsRequired: true), RequestOf(revoke));
+        Assert.Equal(new(StoreLimits.SinceLevel, IsRequired: true), RequestOf(new KeyValueCommand.EndLeases()));
 
         _store.Apply(revoke);
 
@@ -232,15 +232,15 @@ public sealed class BudgetSpecs : IDisposable
         _store.Apply(new KeyValueCommand.Grant(7, 1000));
         _store.Fill("a", 3, lease: 7);
 
-        Assert.Equal(0, WantedLevel(new KeyValueCommand.EndLeases()));
-        Assert.Equal(StoreLimits.SinceLevel, WantedLevel(new KeyValueCommand.Renew([7])));
+        Assert.Equal(default, RequestOf(new KeyValueCommand.EndLeases()));
+        Assert.Equal(new(StoreLimits.SinceLevel), RequestOf(new KeyValueCommand.Renew([7])));
     }
 
-    private int WantedLevel(KeyValueCommand command) =>
-        ((IDurableStateMachine)_store.Machine).WantedLevel(KeyValueCodec.Encode(command));
+    private LevelRequest RequestOf(KeyValueCommand command) =>
+        _store.Machine.RequestLevel(KeyValueCodec.Encode(command), logLevel: 3);
 
-    private bool NeedsLevel4(Transaction transaction) => ((IDurableStateMachine)_store.Machine)
-        .NeedsWantedLevel(KeyValueCodec.Encode(new KeyValueCommand.Execute(transaction)));
+    private bool NeedsLevel4(Transaction transaction) =>
+        RequestOf(new KeyValueCommand.Execute(transaction)).IsRequired;
 
     private void IsRefused(StoreProblem problem, Transaction transaction)
     {
