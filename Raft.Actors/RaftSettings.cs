@@ -62,6 +62,8 @@ public sealed record RaftSettings : NodeSettings
             SnapshotDeadline = read.Span("snapshot.deadline", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
             MaxStateBytes = read.Size("max-state-size", 1, 64L << 40),
             StateMemoryBytes = read.Size("state-memory", 1, 64L << 40),
+            CompareInterval = read.Span("compare-interval", TimeSpan.Zero, TimeSpan.FromSeconds(3)),
+            OnDivergence = read.OneOf<DivergenceAction>("on-divergence"),
             SnapshotEveryEntries = read.Count("snapshot.every-entries", 1, int.MaxValue),
             SnapshotEveryBytes = read.Size("snapshot.every-size", 1, 64L << 30),
             RetainEntries = read.Count("snapshot.retain-entries", 0, 10_000_000),

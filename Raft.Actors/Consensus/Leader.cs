@@ -174,6 +174,9 @@ internal sealed partial class Leader : Role
         Replica.Leader = null;
     }
 
+    /// <summary>Asks the best voter to start an election. This leader must step down in the same turn.</summary>
+    internal void AskSuccessor(string reason, Turn turn) => _transfer.AskBestVoter(_peers, reason, turn);
+
     /// <summary>Steps down and starts an election in the next term.</summary>
     private void StepDownAndCampaign(Turn turn)
     {
@@ -372,7 +375,7 @@ internal sealed partial class Leader : Role
         _replication.RemoveFormerMembers();
         if (!_change.Conclude(turn) || Ledger.Configuration.IsVoter(Replica.Self))
             return;
-        _transfer.AskBestVoter(_peers, turn);
+        AskSuccessor("this node is not a voter any more", turn);
         StepDown(Ledger.Term, null, "it is not a voter any more", turn);
     }
 }

@@ -116,6 +116,9 @@ internal sealed class Replica
     /// <summary>Whether this node stops soon, so that it must not become the leader.</summary>
     internal bool IsStopping { get; set; }
 
+    /// <summary>The members that must not lead, because their state differs from the majority.</summary>
+    internal IReadOnlyList<NodeId> Diverged { get; set; } = [];
+
     /// <summary>Limits transfers of leadership to voters with a higher priority.</summary>
     internal PriorityOffers Offers { get; }
 
@@ -152,7 +155,7 @@ internal sealed class Replica
     /// thesis).
     /// </summary>
     public bool MayLead =>
-        !IsStopping && !Installing && !LacksEntries && (Votes(Ledger.Configuration)
+        !IsStopping && !Installing && !LacksEntries && !Diverged.Contains(Self) && (Votes(Ledger.Configuration)
             || (Ledger.ConfigurationIndex > CommitIndex
                 && Votes(Ledger.ConfigurationAt(Ledger.ConfigurationIndex - 1))));
 

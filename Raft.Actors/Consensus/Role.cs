@@ -50,6 +50,8 @@ internal abstract class Role(Replica replica)
             replica.Image = written.Image;
         else if (message is PrepareStop)
             PrepareToStop(turn);
+        else if (message is StatesCompared compared)
+            Compared(compared, turn);
         else if (message is PartStored part)
             replica.Receiver.Stored(part, mayInstall: this is Follower, turn);
         else if (message is SnapshotInstalled installed)
@@ -228,6 +230,16 @@ internal abstract class Role(Replica replica)
         replica.IsStopping = true;
         if (Kind == NodeRole.Candidate)
             StepDown(Ledger.Term, null, "it stops", turn);
+    }
+
+    private void Compared(StatesCompared compared, Turn turn)
+    {
+        const string Reason = "its state differs from the majority";
+        replica.Diverged = compared.Diverged;
+        if (Kind == NodeRole.Follower || !replica.Diverged.Contains(replica.Self))
+            return;
+        (this as Leader)?.AskSuccessor(Reason, turn);
+        StepDown(Ledger.Term, null, Reason, turn);
     }
 
     private void Saved(SnapshotSaved saved)

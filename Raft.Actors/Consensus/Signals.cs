@@ -78,6 +78,10 @@ internal sealed record PrepareStop : Signal
     public static readonly PrepareStop Instance = new();
 }
 
+/// <summary>The comparison of the members' states has a new result.</summary>
+/// <param name="Diverged">The members that must not lead, because they differ from the majority.</param>
+internal sealed record StatesCompared(IReadOnlyList<NodeId> Diverged) : Signal;
+
 /// <summary>
 /// An order to a node without a group: bootstrap one. The node is the only voter until the others have caught up. A
 /// node that has members or entries ignores the order.

@@ -8,19 +8,17 @@ namespace Raft.Actors.Driver;
 /// Applies committed entries to the sessions and to the state machine, in order and each once. The applied index, the
 /// sessions and the state machine are one state: they are captured and restored together, so they always match.
 /// </summary>
-internal sealed class Applier(IStateMachine machine)
+/// <param name="machine">The state machine.</param>
+/// <param name="hashesState">Whether the state machine should compute the hash of its state.</param>
+internal sealed class Applier(IStateMachine machine, bool hashesState = false)
 {
     private const byte ImageVersion = 1;
 
     /// <summary>The version of an image that has only the changes of a state on the disk.</summary>
     private const byte ChangesVersion = 2;
 
-    /// <summary>The number of hashes in memory, one for each of the last applied entries.</summary>
-    private const int HashesKept = 10_000;
-
-    private readonly Queue<(long Index, ulong Hash)> _hashes = new();
     private Sessions _sessions = new();
-    private ulong _hash;
+    private long _executed;                     // the last entry that the state machine got
     private long _epoch;
     private int _level;
     private (long StateBytes, int Level)? _beforeRestore;
@@ -46,6 +44,9 @@ internal sealed class Applier(IStateMachine machine)
 
     /// <summary>The disk of a state machine whose state can rest there.</summary>
     public StateOnDisk Disk { get; } = new(machine);
+
+    /// <summary>The hashes of the entries, of their results and of the state.</summary>
+    public AppliedHashes Hashes { get; } = new(hashesState ? machine as IHashedState : null);
 
     /// <summary>The highest feature level that the state machine knows.</summary>
     public int MachineLevel => _beforeRestore?.Level ?? machine.Level;
@@ -91,7 +92,7 @@ internal sealed class Applier(IStateMachine machine)
         try
         {
             var answer = ApplyKind(entry);
-            UpdateHash(entry, answer, null);
+            Hashes.Add(entry, ClockMs, answer, _executed == entry.Index, null);
             return answer;
         }
         catch (ResultDroppedException dropped)
@@ -99,7 +100,7 @@ internal sealed class Applier(IStateMachine machine)
             var answer = new CommandAnswer.Forgotten(dropped.Message);
             if (entry.Session != 0)
                 _sessions.Overflow(entry);
-            UpdateHash(entry, answer, dropped);
+            Hashes.Add(entry, ClockMs, answer, isExecuted: true, dropped);
             return answer;
         }
     }
@@ -117,20 +118,6 @@ internal sealed class Applier(IStateMachine machine)
             answer = new CommandAnswer.Unknown(broken.Message);
             return broken;
         }
-    }
-
-    /// <summary>
-    /// The hash of all entries that were applied up to an index and of their answers, or null if it is not in memory.
-    /// </summary>
-    public ulong? HashAt(long index)
-    {
-        foreach (var (known, hash) in _hashes)
-        {
-            if (known == index)
-                return hash;
-        }
-
-        return null;
     }
 
     private CommandAnswer ApplyKind(LogEntry entry)
@@ -185,7 +172,7 @@ internal sealed class Applier(IStateMachine machine)
             writer.Write(version);
             writer.Write(AppliedIndex);
             writer.Write(ClockMs);
-            writer.Write(_hash);
+            writer.Write(Hashes.Chain);
             _sessions.WriteTo(writer);
         }
 
@@ -209,10 +196,9 @@ internal sealed class Applier(IStateMachine machine)
         using var reader = new BinaryReader(image, System.Text.Encoding.UTF8, leaveOpen: true);
         var (index, clockMs, hash, sessions) = ReadHead(reader, since is null ? ImageVersion : ChangesVersion);
         Disk.Restore(image, since, ClusterConfiguration.PositionOf(members.Epoch, index));
-        (AppliedIndex, ClockMs, _hash, _sessions) = (index, clockMs, hash, sessions);
+        Hashes.Restored(index, clockMs, hash);
+        (AppliedIndex, ClockMs, _sessions) = (index, clockMs, sessions);
         (_epoch, _level) = (members.Epoch, members.Level);
-        _hashes.Clear();
-        _hashes.Enqueue((index, hash));
     }
 
     private static (long Index, long ClockMs, ulong Hash, Sessions Sessions) ReadHead(BinaryReader reader, byte format)
@@ -253,32 +239,6 @@ internal sealed class Applier(IStateMachine machine)
         image.CopyTo(copy);
     }
 
-    /// <summary>
-    /// Computes the next hash from the last hash, the entry and its answer. So if the state machines of two nodes
-    /// answer differently once, all their later hashes differ too. It uses two CRCs, because a CRC needs only one
-    /// processor instruction per word.
-    /// </summary>
-    private void UpdateHash(LogEntry entry, CommandAnswer answer, ResultDroppedException? dropped)
-    {
-        Span<byte> head = stackalloc byte[24];
-        System.Buffers.Binary.BinaryPrimitives.WriteUInt64LittleEndian(head, _hash);
-        System.Buffers.Binary.BinaryPrimitives.WriteInt64LittleEndian(head[8..], entry.Index);
-        System.Buffers.Binary.BinaryPrimitives.WriteInt64LittleEndian(head[16..], entry.Term);
-        var result = answer switch
-        {
-            CommandAnswer.Committed committed => committed.Result,
-            CommandAnswer.Failed failed => System.Text.Encoding.UTF8.GetBytes(failed.Reason),
-            _ => default,
-        };
-        var asked = Crc32C.Append(Crc32C.Of(head), entry.Payload.Span);
-        var answered = Crc32C.Append(
-            dropped?.AppendTo(~Crc32C.Of(head)) ?? Crc32C.Append(~Crc32C.Of(head), result.Span), entry.Payload.Span);
-        _hash = ((ulong)asked << 32) | answered;
-        _hashes.Enqueue((entry.Index, _hash));
-        if (_hashes.Count > HashesKept)
-            _hashes.Dequeue();
-    }
-
     private CommandAnswer ApplyOnce(LogEntry entry)
     {
         if (_sessions.Find(entry) is { } known)
@@ -295,7 +255,7 @@ internal sealed class Applier(IStateMachine machine)
         if (machine.LevelOf(entry.Payload) is >= FeatureLevels.FirstWritten and var needed && needed > _level
             && needed <= machine.Level)
             return new CommandAnswer.NeedsUpgrade($"the command needs the feature level {needed} in the log", []);
-        var position = PositionOf(entry.Index);
+        var position = PositionOf(_executed = entry.Index);
         try
         {
             var context = new CommandContext(position, entry.Term, ClockMs) { Level = _level };

@@ -17,6 +17,9 @@ internal interface INodeState
     /// <summary>The state machine with its sessions.</summary>
     Applier Applier { get; }
 
+    /// <summary>Whether the members have the same state.</summary>
+    StateComparison Comparison { get; }
+
     /// <summary>The state machine. Only <see cref="Applier"/> may change it.</summary>
     Machines.IStateMachine Machine { get; }
 

@@ -40,7 +40,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         TurnObserver? observer = null, IArchiveStore? archive = null)
     {
         (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? TurnObserver.None);
-        (Machine, Applier) = (machine, new Applier(machine));
+        (Machine, Applier) = (machine, new Applier(machine, hashesState: settings.CompareInterval > TimeSpan.Zero));
+        Comparison = new StateComparison(this, this, _observer);
         _restorer = new MachineRestorer(this, this, effects, images);
         _requests = new Requests(settings, _observer);
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
@@ -55,6 +56,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public Role Role { get; private set; } = null!;
 
     public Applier Applier { get; }
+
+    public StateComparison Comparison { get; }
 
     public Machines.IStateMachine Machine { get; }
 
@@ -224,6 +227,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private void TakeTurn(Signal signal)
     {
         _observer.Begins(signal, Role);
+        if (signal is Received received)
+            Comparison.Heard(received);
         var turn = Role.On(signal, Now);
         UpdateMembers();
         Send(turn.Requests);
@@ -259,6 +264,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             return;
         Answer(turn);
         _snapshots.HandleTurn(turn);
+        if (Comparison.Conclude() is { } compared)
+            _inputs.Add(NodeInput.Of(compared));
         if (Role.Replica.Leader is not null && _requests.ParkedCount > 0)
         {
             foreach (var (call, caller) in _requests.TakeParked())
@@ -313,7 +320,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private void Send(IReadOnlyList<Outbound> messages)
     {
         for (var i = 0; i < messages.Count; i++)
-            _effects.Send(messages[i].To, messages[i].Message);
+            _effects.Send(messages[i].To, Comparison.WithReports(messages[i].To, messages[i].Message));
     }
 
     public void Arm()

@@ -45,6 +45,12 @@ public record NodeSettings
     /// </summary>
     public long StateMemoryBytes { get; init; } = 256L << 20;
 
+    /// <summary>The interval at which the members compare their hashes; zero for no comparison.</summary>
+    public TimeSpan CompareInterval { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>What this node does if it differs from a majority of the voters.</summary>
+    public DivergenceAction OnDivergence { get; init; }
+
     /// <summary>A snapshot is due after this many applied entries.</summary>
     public long SnapshotEveryEntries { get; init; } = 50_000;
 

@@ -74,6 +74,11 @@ internal abstract class TurnObserver
     {
     }
 
+    /// <summary>The members differ, or differ in another way than before. With null no difference is left.</summary>
+    public virtual void Compared(Divergence? divergence)
+    {
+    }
+
     /// <summary>There is a problem, but the node continues.</summary>
     public virtual void Warns(string what, Exception? cause)
     {

@@ -63,8 +63,10 @@ internal sealed class HostedGroup(
     /// <summary>Whether a running node can serve requests.</summary>
     public static HealthCheckResult Ready(RaftGroup group) => (group.Leadership.Leader, group.Link) switch
     {
+        (_, { Divergence: { StopsServing: true } own }) => HealthCheckResult.Unhealthy(own.ToString()),
         (null, _) => HealthCheckResult.Unhealthy("no leader is known"),
         (_, { IsBehind: true }) => HealthCheckResult.Unhealthy("the node is catching up with its leader"),
+        (_, { Divergence: { } divergence }) => HealthCheckResult.Degraded(divergence.ToString()),
         (_, { SnapshotProblem: { } problem }) => HealthCheckResult.Degraded(
             $"the log grows, because a snapshot would not restore the state: {problem}"),
         var (leader, _) => HealthCheckResult.Healthy($"{leader} is the leader"),

@@ -81,6 +81,7 @@ public sealed class NodeMetrics
         ("raft.proposals.waiting", "{proposal}", "On the leader, commands that wait for the next batch"),
         ("raft.state.size", "By", "Size of the state, as the state machine reports it"),
         ("raft.state.full", "{alarm}", "1 while the state is over raft.max-state-size and writes are refused"),
+        ("raft.state.diverged", "{alarm}", "1 while members differ, 2 if this node is one of those that differ"),
     ];
 
     static NodeMetrics()
@@ -121,6 +122,7 @@ public sealed class NodeMetrics
             (role as Leader)?.PendingCount ?? 0,
             driver.Applier.StateBytes,
             driver.Applier.StateBytes >= driver.Settings.MaxStateBytes ? 1 : 0,
+            driver.Comparison.Divergence is not { } found ? 0 : found.Nodes.Contains(replica.Self) ? 2 : 1,
         ];
         for (var i = 0; i < now.Length; i++)
             Volatile.Write(ref _now[i], now[i]);

@@ -10,6 +10,7 @@ internal sealed class NodeLink(TimeProvider time)
     private readonly TaskCompletionSource<IStateMachine?> _created = Timing.SystemTime.NewSource<IStateMachine?>(time);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _snapshotProblem;
+    private volatile Protocol.Divergence? _divergence;
     private volatile bool _isBehind;
 
     /// <summary>The first state machine of the node, or null if the node has stopped without one.</summary>
@@ -23,6 +24,13 @@ internal sealed class NodeLink(TimeProvider time)
     {
         get => _snapshotProblem;
         set => _snapshotProblem = value;
+    }
+
+    /// <summary>The members whose states differ, or null.</summary>
+    public Protocol.Divergence? Divergence
+    {
+        get => _divergence;
+        set => _divergence = value;
     }
 
     /// <summary>Whether the node lacks so many committed entries that a linearizable read would not wait.</summary>

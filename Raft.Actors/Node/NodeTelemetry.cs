@@ -52,6 +52,7 @@ internal sealed class NodeTelemetry : TurnObserver
         _driver = driver;
         _enter(driver.Role);
         Publish();
+        _setup.Link.Divergence = null;
         _setup.Link.Changes.Replaced();
         _setup.Link.HasStarted();
         if (driver.Ledger.Configuration.Members.Count == 0)
@@ -96,7 +97,7 @@ internal sealed class NodeTelemetry : TurnObserver
         _traces.Applied();
         // A command that was sent again has the answer of its first entry.
         if (entry.Kind == EntryKind.Command && answer is CommandAnswer.Committed done
-            && done.Index == _driver.Applier.Position)
+            && done.Index == _driver.Applier.Position && _driver.Comparison.Divergence is not { StopsServing: true })
             _setup.Link.Changes.Applied(entry.Payload, done);
     }
 
@@ -156,6 +157,20 @@ internal sealed class NodeTelemetry : TurnObserver
 
     public override void Warns(string what, Exception? cause) =>
         _log.Warning("{0}", cause is null ? what : $"{what}: {cause.Message}");
+
+    public override void Compared(Divergence? divergence)
+    {
+        var before = _setup.Link.Divergence;
+        _setup.Link.Divergence = divergence;
+        if (before is { StopsServing: true } && divergence is not { StopsServing: true })
+            _setup.Link.Changes.Replaced();     // the subscribers have missed commands
+        if (divergence is null)
+            _log.Info("Group {0}: no difference between the nodes is known any more", _setup.Group);
+        else
+            _log.Error(
+                "Group {0}: {1} Find out which state is right, and reset the other nodes: see \"Nodes that differ\" in "
+                + "operate.md", _setup.Group, divergence);
+    }
 
     public override void CannotRestore(long index, string problem)
     {

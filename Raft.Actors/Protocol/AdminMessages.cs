@@ -106,4 +106,11 @@ public sealed record GetStateHash(long Index) : IClientRequest<StateHash>;
 /// <summary>The hash of all entries that a node applied up to an index, and of their answers.</summary>
 /// <param name="Index">The index.</param>
 /// <param name="Hash">The hash, or null if the node has not applied the entry yet or no longer has the hash.</param>
-public sealed record StateHash(long Index, ulong? Hash) : ClientAnswer;
+public sealed record StateHash(long Index, ulong? Hash) : ClientAnswer
+{
+    /// <summary>
+    /// The hash of the state after the entry. Null without <see cref="Hash"/>, for a state machine without
+    /// <see cref="Machines.IHashedState"/>, and from a node of an older version.
+    /// </summary>
+    public ulong? State { get; init; }
+}

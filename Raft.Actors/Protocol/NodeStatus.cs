@@ -62,8 +62,14 @@ public sealed record NodeStatus : ClientAnswer
     /// </summary>
     public long? MaxStateBytes { get; init; }
 
-    /// <summary>A problem that an operator must solve, as a sentence, or null.</summary>
-    public string? Alarm() => StateBytes >= MaxStateBytes
+    /// <summary>The members whose states differ, as far as this node knows; otherwise null.</summary>
+    public Divergence? Divergence { get; init; }
+
+    /// <summary>The problems that an operator must solve, as sentences, or null.</summary>
+    public string? Alarm() => Divergence is null ? SizeAlarm() : $"{Divergence} {SizeAlarm()}".TrimEnd();
+
+    /// <summary>The alarm about a full state, or null.</summary>
+    internal string? SizeAlarm() => StateBytes >= MaxStateBytes
         ? string.Create(
             System.Globalization.CultureInfo.InvariantCulture,
             $"The state takes {StateBytes} bytes, and raft.max-state-size is {MaxStateBytes}: writes are refused.")

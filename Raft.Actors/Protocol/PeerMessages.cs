@@ -101,6 +101,9 @@ internal sealed record AppendEntries(
     /// other node, whatever its own settings are.
     /// </summary>
     public long LeaseMs { get; init; }
+
+    /// <summary>From time to time the hashes of the leader and of the other followers; otherwise null.</summary>
+    public IReadOnlyList<HashReport>? Hashes { get; init; }
 }
 
 /// <summary>The answer to <see cref="AppendEntries"/>.</summary>
@@ -127,6 +130,9 @@ internal sealed record AppendReply(
     /// leader's lease does not count its answer.
     /// </summary>
     public long LeaseMs { get; init; }
+
+    /// <summary>The follower's hashes if it has got those of the leader since its last answer, or null.</summary>
+    public IReadOnlyList<HashReport>? Hashes { get; init; }
 }
 
 /// <summary>

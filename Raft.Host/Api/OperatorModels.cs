@@ -108,13 +108,21 @@ public sealed record CommandBody(
 }
 
 /// <summary>The hash over all that a node applied up to an index, as sixteen hexadecimal digits.</summary>
-public sealed record HashBody(long Index, string Hash);
+public sealed record HashBody(long Index, string Hash)
+{
+    /// <summary>The hash of the state after that entry; absent from a node that computes none.</summary>
+    public string? State { get; init; }
+}
 
 /// <summary>What <c>raft hash --json</c> prints: the hashes of all nodes at one index.</summary>
 public sealed record HashesBody(long Index, bool Equal, IReadOnlyList<NodeHashBody> Nodes);
 
 /// <summary>One node's hash, or why there is none.</summary>
-public sealed record NodeHashBody(string Address, string? Node, string? Hash, string? Error);
+public sealed record NodeHashBody(string Address, string? Node, string? Hash, string? Error)
+{
+    /// <summary>The hash of the node's state; absent if it computes none.</summary>
+    public string? State { get; init; }
+}
 
 /// <summary>What <c>raft backup --json</c> prints: the file, how far it reaches, and the node that sent it.</summary>
 public sealed record BackupBody(string File, long Index, long Term, string? Node = null);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Host.Users;
 
@@ -13,7 +14,7 @@ namespace Raft.Host.Store;
 /// </summary>
 /// <param name="keys">The keys and their values.</param>
 /// <param name="view">Gets the users for requests.</param>
-internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine
+internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine, IHashedState
 {
     private const byte Mark = UserJson.Mark;
     private const byte LocksMark = (byte)'L';
@@ -28,6 +29,7 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     private ContainerMachine _locks = new();
     private UserList _users = UserList.Empty;
     private long _clockMs;
+    private ulong _quotasHash;
 
     /// <summary>
     /// The change of users or of locks in an entry of the log, as text; null if the entry is for keys.
@@ -87,6 +89,11 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
 
     public long StateBytes => keys.StateBytes;
 
+    public ulong StateHash =>
+        new FieldHash(keys.StateHash).And(_users.StateHash).And(_quotasHash).And(_locks.StateHash).Value;
+
+    bool IHashedState.IsBuiltIn => true;
+
     /// <summary>
     /// Users and locks can be changed in a full store too: an operator may need them to delete keys. The number of
     /// locks has a limit.
@@ -138,6 +145,8 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     private void Publish(long clockMs)
     {
         _clockMs = clockMs;
+        _quotasHash = FieldHash.Sum(
+            _quotas.All, use => FieldHash.Empty.And(use.Quota.Prefix).And(use.Quota.Bytes).Value);
         view.Quotas = [.. _quotas.All];
         view.Publish(_users, clockMs);
     }

@@ -4,10 +4,11 @@ using Raft.Specs.Released;
 
 namespace Raft.Specs.Measure;
 
-/// <summary>Compares the store with the last version without a history, by HTTP.</summary>
+/// <summary>Compares the store with the last version without a history, or with itself without hashes.</summary>
 internal static class KeyRates
 {
-    public const string Usage = $"rates: writes and reads of 100,000 keys, beside {Version}";
+    public const string Usage = $"rates: writes and reads of 100,000 keys, beside {Version}; "
+        + "hashing: the same writes with and without the comparison of states";
 
     private const string Version = "0.0.2";
 
@@ -28,6 +29,13 @@ internal static class KeyRates
         ("64 writers", cluster => Rate(cluster, Writes)),
         ("64 readers", cluster => Rate(cluster, Writes with { ReadPercent = 100 })),
         ("1 writer", cluster => Rate(cluster, Writes with { Clients = 1 })));
+
+    /// <summary>Returns whether the hashes and their comparison cost at most 5 % of the write rate.</summary>
+    public static Task<bool> RunHashing() => new ByTurns(null, Least: 0.95, Starts: 3, Turns: 5)
+    {
+        Setting = "raft.compare-interval=0s",
+        Fill = cluster => Rate(cluster, Writes with { Duration = null, Count = Writes.Keys }),
+    }.Compare(("64 writers", cluster => Rate(cluster, Writes)));
 
     private static async Task<double> Rate(ProcessCluster cluster, BenchPlan plan) =>
         (await Load.Run(cluster.AddressOf(await cluster.Leader()), plan)).PerSecond;

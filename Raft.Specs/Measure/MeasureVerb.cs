@@ -32,6 +32,8 @@ internal static class MeasureVerb
             return ReleasedVerb.Run(versions).GetAwaiter().GetResult();
         if (arguments is ["rates"])
             return Judge(_ => KeyRates.Run()).GetAwaiter().GetResult();
+        if (arguments is ["hashing"])
+            return Judge(_ => KeyRates.RunHashing()).GetAwaiter().GetResult();
         if (arguments is ["store", .. var size] && TryRead(size, out var keys, out var bytes, out _, out var memory))
         {
             using var rates = new StoreRates(keys ?? 100_000, bytes ?? 128, (memory ?? 256L) << 20);

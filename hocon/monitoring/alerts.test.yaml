@@ -38,6 +38,21 @@ tests:
               summary: "Only a bare majority of the nodes is up: one more failure stops all writes"
               action: "Start the nodes that are down, or replace them with raft remove and raft add."
 
+  - name: One node differs from the others after a minute
+    interval: 5s
+    input_series:
+      - { series: 'raft_state_diverged{group="kv",node="node-1"}', values: "0x12 1x60" }
+      - { series: 'raft_state_diverged{group="kv",node="node-2"}', values: "0x12 2x60" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: RaftStateDiverged }
+      - eval_time: 70s
+        alertname: RaftStateDiverged
+        exp_alerts:
+          - exp_labels: { severity: critical, group: kv }
+            exp_annotations:
+              summary: "The nodes of kv have different states"
+              action: "Run raft status and raft hash. Find out which state is right, and run raft reset for each other node."
+
   - name: All nodes stop after a minute
     interval: 5s
     input_series:

@@ -20,6 +20,14 @@ groups:
           summary: "No node responds to Prometheus"
           action: "Run raft status. If the nodes run, Prometheus has a wrong address, token or CA."
 
+      # The value 2 marks the nodes that differ from the majority, or all that differ if there is none.
+      - alert: RaftStateDiverged
+        expr: max by (group) (raft_state_diverged) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The nodes of {{ $labels.group }} have different states"
+          action: "Run raft status and raft hash. Find out which state is right, and run raft reset for each other node."
+
       - alert: RaftNodeDown
         expr: up{job="raft"} == 0
         for: 1m

@@ -78,11 +78,11 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
     }
 
     /// <summary>Sends TimeoutNow to the best voter, because this leader steps down.</summary>
-    public void AskBestVoter(SortedList<NodeId, Progress> peers, Turn turn)
+    public void AskBestVoter(SortedList<NodeId, Progress> peers, string reason, Turn turn)
     {
         if (BestVoter(peers, turn.Now) is not { } next)
             return;
-        turn.Note(new Decision.TransferStarted(next, replica.Ledger.Term, "this node is not a voter any more"));
+        turn.Note(new Decision.TransferStarted(next, replica.Ledger.Term, reason));
         turn.Request(next, new TimeoutNow(replica.Ledger.Term));
     }
 
@@ -111,6 +111,8 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
     {
         null => "no other voter can be the leader",
         { } self when self == replica.Self => $"{self} is the leader already",
+        { } other when replica.Diverged.Contains(other) =>
+            $"{other} cannot be the leader: its state differs from the majority",
         { } other => $"{other} cannot be the leader: it is not a voter, or its priority is 0",
     };
 
@@ -152,5 +154,6 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
     }
 
     private bool MayLead(NodeId node, SortedList<NodeId, Progress> peers) =>
-        Configuration.Voters.Contains(node) && peers.ContainsKey(node) && Configuration.Members[node].Priority > 0;
+        Configuration.Voters.Contains(node) && peers.ContainsKey(node) && Configuration.Members[node].Priority > 0
+        && !replica.Diverged.Contains(node);
 }

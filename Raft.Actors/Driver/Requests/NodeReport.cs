@@ -24,6 +24,7 @@ internal static class NodeReport
             AnnouncedCommit = Math.Max(replica.CommitIndex, replica.AnnouncedCommit),
             StateBytes = node.Applier.StateBytes is > 0 and var bytes ? bytes : null,
             MaxStateBytes = node.Settings.MaxStateBytes,
+            Divergence = node.Comparison.Divergence,
             Configuration = configuration,
             Peers = [.. configuration.Members.Values.Where(m => m.Node != node.Settings.Node).Select(Peer)],
         };
@@ -49,6 +50,6 @@ internal static class NodeReport
     {
         var index = get.Index == 0 ? node.Applier.AppliedIndex : get.Index;
         // Another thread changes the hashes while it restores a snapshot.
-        return new StateHash(index, isRestoring ? null : node.Applier.HashAt(index));
+        return isRestoring ? new StateHash(index, null) : node.Applier.Hashes.At(index);
     }
 }

@@ -26,9 +26,11 @@ internal sealed class RequestServer(
     /// <returns>The signal for the role if the request needs a turn, or null.</returns>
     public Signal? Serve(ClientCall call, ICaller caller)
     {
-        if (node.Role is Leader || IsServedByAnyNode(call.Request))
+        if (node.Comparison.Refusal is { } diverged && call.Request is ClientCommand or ClientRead or GetBackup)
+            requests.Answer(caller, Requests.Refusal(call, diverged));
+        else if (node.Role is Leader || IsServedByAnyNode(call.Request))
             return ServeHere(call, caller);
-        if (node.Role is not Follower || Replica.Leader is not { } leader)
+        else if (node.Role is not Follower || Replica.Leader is not { } leader)
             requests.Park(call, caller, node.Now);
         else if (call.IsForwarded)
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} is not the leader"));
@@ -46,14 +48,11 @@ internal sealed class RequestServer(
     /// <summary>Answers a confirmed read from the state machine.</summary>
     public void AnswerRead(long ticket)
     {
-        if (requests.QueryOf(ticket) is not { } query || (!restorer.IsBusy && _slow.Take(ticket, query)))
+        var refusal = restorer.IsBusy ? "a snapshot is replacing this node's state" : node.Comparison.Refusal;
+        if (requests.QueryOf(ticket) is not { } query || (refusal is null && _slow.Take(ticket, query)))
             return;
         requests.Answer(
-            ticket,
-            restorer.IsBusy
-                ? new ReadAnswer.Unavailable("a snapshot is replacing this node's state")
-                : node.Applier.Answer(query),
-            node.Now);
+            ticket, refusal is null ? node.Applier.Answer(query) : new ReadAnswer.Unavailable(refusal), node.Now);
     }
 
     private bool IsServedByAnyNode(IClientRequest request) => request switch

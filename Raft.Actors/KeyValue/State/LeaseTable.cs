@@ -14,6 +14,7 @@ internal sealed class LeaseTable
 
     private readonly Dictionary<long, StoredLease> _leases = [];
     private SortedSet<(long EndMs, long Id)> _ends = [];
+    private ulong _sum;
 
     /// <summary>The number of leases.</summary>
     public int Count => _leases.Count;
@@ -29,6 +30,9 @@ internal sealed class LeaseTable
 
     /// <summary>When the first lease ends, by the cluster's clock; null if there is none.</summary>
     public long? FirstEndMs => _leases.Count == 0 ? null : _ends.Min.EndMs;
+
+    /// <summary>The hash of all that an image has of the leases.</summary>
+    public ulong Hash => new Protocol.FieldHash(_sum).And(Term.Term).And(Term.SinceMs).Value;
 
     /// <summary>Returns a lease, or null.</summary>
     public StoredLease? Find(long id) => _leases.GetValueOrDefault(id);
@@ -69,15 +73,19 @@ internal sealed class LeaseTable
     public void Renew(StoredLease lease, Moment at)
     {
         _ends.Remove((EndMs(lease), lease.Id));
+        _sum -= lease.Hash;
         lease.RenewedMs = at.ClockMs;
+        _sum += lease.Hash;
         _ends.Add((EndMs(lease), lease.Id));
     }
 
     /// <summary>Removes a lease if it exists. Its items must be deleted.</summary>
     public void Remove(long id)
     {
-        if (_leases.Remove(id, out var lease))
-            _ends.Remove((EndMs(lease), id));
+        if (!_leases.Remove(id, out var lease))
+            return;
+        _ends.Remove((EndMs(lease), id));
+        _sum -= lease.Hash;
     }
 
     /// <summary>The leases that have ended at a time, in the order of their ends.</summary>
@@ -102,6 +110,7 @@ internal sealed class LeaseTable
     private StoredLease Add(StoredLease lease)
     {
         _leases.Add(lease.Id, lease);
+        _sum += lease.Hash;
         _ends.Add((EndMs(lease), lease.Id));
         return lease;
     }

@@ -160,6 +160,9 @@ internal class StoredItem
         return Crc32C.Append(Crc32C.Of(_bytes), MemoryMarshal.AsBytes(fields));
     }
 
+    /// <summary>The item's share in the hash of the store.</summary>
+    public ulong Hash() => FieldHash.Empty.And(Index).And((long)Checksum()).Value;
+
     /// <summary>
     /// Finds the item's bytes in the array of its command. Returns null if the array has much more than the item, or if
     /// the command has its lengths in another form than images.

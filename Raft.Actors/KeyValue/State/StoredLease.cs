@@ -21,6 +21,9 @@ internal sealed class StoredLease(long id, long timeToLiveMs, long renewedMs, bo
     /// <summary>Whether it belongs to one key and ends with it.</summary>
     public bool IsOwn => isOwn;
 
+    /// <summary>The lease's share in the hash of the store.</summary>
+    public ulong Hash => Protocol.FieldHash.Empty.And(id).And(timeToLiveMs).And(RenewedMs).And(isOwn).Value;
+
     /// <summary>The memory of its items, or null until the store has needed it. Images do not have it.</summary>
     public long? MemoryBytes { get; set; }
 }

@@ -185,6 +185,8 @@ internal sealed partial class VersionedStore
         InvariantViolation.Unless(
             !HasHistory || at.Index >= _revision, $"a change at {at.Index} cannot follow the one at {_revision}");
         _items.Replace(before, after, mayKeep: _limits.HasBudget);
+        if (_itemsHash is not null)
+            _itemsHash += HashOf(change);
         _revision = at.Index;
         quotas?.Count(new KeyGrowth(before, after));
         if (after is { Lease: not 0 } && _leases.Find(after.Lease) is { } joined)

@@ -122,22 +122,24 @@ internal static class AdminCodec
     {
         to.Number(1, hash.Index);
         to.NumberOrNull(2, (long?)hash.Hash);
+        to.NumberOrNull(3, (long?)hash.State);
     }
 
     private static StateHash ReadHash(WireReader from)
     {
         long index = 0;
-        ulong? hash = null;
+        ulong? hash = null, state = null;
         while (from.Next())
         {
             switch (from.Field)
             {
                 case 1: index = from.Number(); break;
                 case 2: hash = (ulong)from.Number(); break;
+                case 3: state = (ulong)from.Number(); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new StateHash(index, hash);
+        return new StateHash(index, hash) { State = state };
     }
 }

@@ -21,11 +21,7 @@ internal static class PeerCodec
             ReadRequestVote),
         Format.Message<VoteReply>("VR", Write, ReadVoteReply),
         Format.Message<AppendEntries>("AE", Write, ReadAppendEntries),
-        Format.Message<AppendReply>(
-            "AR",
-            (to, m) => to.Numbers(
-                m.Term, Bit(m.Success), m.MatchIndex, m.ConflictTerm, m.ConflictIndex, m.Round, m.Request, m.LeaseMs),
-            ReadAppendReply),
+        Format.Message<AppendReply>("AR", Write, ReadAppendReply),
         Format.Message<TimeoutNow>("TN", (to, m) => to.Numbers(m.Term), ReadTimeoutNow),
         Format.Message<ReadIndexRequest>("RI", (to, m) => to.Numbers(m.Term, m.Read), ReadReadIndexRequest),
         Format.Message<ReadIndexReply>("RR", (to, m) => to.Numbers(m.Term, m.Read, m.Index), ReadReadIndexReply),
@@ -144,17 +140,20 @@ internal static class PeerCodec
         LogCodec.Write(to, 7, append.Entries);
         to.Number(8, append.PauseMs);
         to.Number(9, append.LeaseMs);
+        HashCodec.Write(to, append.Hashes);
     }
 
     private static AppendEntries ReadAppendEntries(WireReader from)
     {
         Span<long> field = stackalloc long[10];
         List<LogEntry>? entries = null;
+        List<HashReport>? hashes = null;
         while (from.Next())
         {
             switch (from.Field)
             {
                 case 7: (entries ??= []).Add(LogCodec.ReadEntry(from.Message())); break;
+                case HashCodec.Field: HashCodec.ReadReport(from.Message(), ref hashes); break;
                 case < 10: field[from.Field] = from.Number(); break;
                 default: from.Skip(); break;
             }
@@ -165,16 +164,36 @@ internal static class PeerCodec
             field[8])
         {
             LeaseMs = field[9],
+            Hashes = hashes,
         };
+    }
+
+    private static void Write(WireWriter to, AppendReply reply)
+    {
+        to.Numbers(
+            reply.Term, Bit(reply.Success), reply.MatchIndex, reply.ConflictTerm, reply.ConflictIndex, reply.Round,
+            reply.Request, reply.LeaseMs);
+        HashCodec.Write(to, reply.Hashes);
     }
 
     private static AppendReply ReadAppendReply(WireReader from)
     {
         Span<long> field = stackalloc long[9];
-        from.Numbers(field);
+        List<HashReport>? hashes = null;
+        while (from.Next())
+        {
+            switch (from.Field)
+            {
+                case < 9: field[from.Field] = from.Number(); break;
+                case HashCodec.Field: HashCodec.ReadReport(from.Message(), ref hashes); break;
+                default: from.Skip(); break;
+            }
+        }
+
         return new AppendReply(field[1], field[2] != 0, field[3], field[4], field[5], field[6], field[7])
         {
             LeaseMs = field[8],
+            Hashes = hashes,
         };
     }
 

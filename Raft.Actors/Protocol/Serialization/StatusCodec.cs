@@ -24,6 +24,7 @@ internal static class StatusCodec
         to.NumberOrNull(12, status.AnnouncedCommit);
         to.NumberOrNull(13, status.StateBytes);
         to.NumberOrNull(14, status.MaxStateBytes);
+        HashCodec.Write(to, status.Divergence);
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -32,6 +33,7 @@ internal static class StatusCodec
         var role = NodeRole.Follower;
         long term = 0, commitIndex = 0, appliedIndex = 0, lastIndex = 0, snapshotIndex = 0;
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
+        Divergence? divergence = null;
         List<PeerStatus> peers = [];
         var configuration = ClusterConfiguration.Empty;
         while (from.Next())
@@ -52,6 +54,7 @@ internal static class StatusCodec
                 case 12: announcedCommit = from.Number(); break;
                 case 13: stateBytes = from.Number(); break;
                 case 14: maxStateBytes = from.Number(); break;
+                case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
@@ -70,6 +73,7 @@ internal static class StatusCodec
             AnnouncedCommit = announcedCommit,
             StateBytes = stateBytes,
             MaxStateBytes = maxStateBytes,
+            Divergence = divergence,
             Configuration = configuration,
             Peers = peers,
         };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Replicated;
 
@@ -14,6 +15,9 @@ internal abstract record Container(long WrittenAt)
 
     /// <summary>Whether the container is empty. Empty containers are not stored.</summary>
     public abstract bool IsEmpty { get; }
+
+    /// <summary>The hash of all that an image has of the container.</summary>
+    public abstract ulong Hash { get; }
 
     /// <summary>The cluster's time at which the first entry expires, in milliseconds, or <see cref="Never"/>.</summary>
     public virtual long FirstExpiryMs => Never;
@@ -33,21 +37,13 @@ internal sealed record ValueContainer(long WrittenAt, ReadOnlyMemory<byte> Value
 
     public override bool IsEmpty => false;
 
+    public override ulong Hash => FieldHash.Empty.And(WrittenAt).And(Value.Span).And(UntilMs).Value;
+
     public override long FirstExpiryMs => UntilMs;
 
     public override bool IsOver(long clockMs) => UntilMs <= clockMs;
 
     public override Container? WithoutFirstExpiry() => null;
-}
-
-/// <summary>A list.</summary>
-internal sealed record ListContainer(long WrittenAt, ImmutableList<ReadOnlyMemory<byte>> Items) : Container(WrittenAt)
-{
-    public static readonly ListContainer Empty = new(0, []);
-
-    public override string Kind => "a list";
-
-    public override bool IsEmpty => Items.IsEmpty;
 }
 
 /// <summary>A lock. Its time may be over.</summary>
@@ -62,6 +58,10 @@ internal sealed record LockContainer(
     public override string Kind => "a lock";
 
     public override bool IsEmpty => false;
+
+    public override ulong Hash => Queue.Aggregate(
+        FieldHash.Empty.And(WrittenAt).And(Owner).And(Token).And(UntilMs),
+        static (hash, waiter) => hash.And(waiter.Owner).And(waiter.UntilMs)).Value;
 }
 
 /// <summary>An owner that waits for a lock.</summary>

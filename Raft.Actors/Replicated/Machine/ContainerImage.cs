@@ -131,7 +131,8 @@ internal sealed class ContainerImage(ImmutableSortedDictionary<string, Container
         }
 
         return new DictionaryContainer(
-            writtenAt, byKey.ToImmutable(), byPlace.ToImmutable(), nextPlace, byExpiry.ToImmutable());
+            writtenAt, byKey.ToImmutable(), byPlace.ToImmutable(), nextPlace, byExpiry.ToImmutable(),
+            Protocol.FieldHash.Sum(byPlace, static item => item.Hash));
     }
 
     private static ListContainer ReadList(BinaryReader reader, long writtenAt)
@@ -139,7 +140,7 @@ internal sealed class ContainerImage(ImmutableSortedDictionary<string, Container
         var items = ImmutableList.CreateBuilder<ReadOnlyMemory<byte>>();
         for (var left = reader.ReadInt32(); left > 0; left--)
             items.Add(ReadBlob(reader));
-        return new ListContainer(writtenAt, items.ToImmutable());
+        return ListContainer.Empty.Append(items.ToImmutable(), writtenAt);
     }
 
     private static LockContainer ReadLock(BinaryReader reader, long writtenAt) =>

@@ -30,7 +30,9 @@ public sealed partial class ContainerMachine
 
     private void Replace(string name, Container? container)
     {
-        if (_containers.GetValueOrDefault(name) is { } old)
+        var old = _containers.GetValueOrDefault(name);
+        StateHash += HashOf(name, container) - HashOf(name, old);
+        if (old is not null)
             _expiring.Remove((old.FirstExpiryMs, name));
         if (container is not null)
             AddExpiry(name, container);

@@ -13,7 +13,7 @@ namespace Raft.Actors.Replicated;
 /// Keys and values are bytes. The first write creates a container, and an empty container is removed. A container keeps
 /// its kind: for example, a write to a list is refused if the name is a dictionary.
 /// </remarks>
-public sealed partial class ContainerMachine : IStateMachine
+public sealed partial class ContainerMachine : IStateMachine, IHashedState
 {
     private ImmutableSortedDictionary<string, Container> _containers =
         ImmutableSortedDictionary.Create<string, Container>(StringComparer.Ordinal);
@@ -22,6 +22,11 @@ public sealed partial class ContainerMachine : IStateMachine
 
     /// <summary>The number of containers.</summary>
     public int Count => _containers.Count;
+
+    /// <inheritdoc/>
+    public ulong StateHash { get; private set; }
+
+    bool IHashedState.IsBuiltIn => true;
 
     /// <inheritdoc/>
     public int LevelOf(ReadOnlyMemory<byte> command) => ContainerFrame.LevelOf(command);
@@ -60,11 +65,15 @@ public sealed partial class ContainerMachine : IStateMachine
     public void Restore(Stream image, long index)
     {
         (_containers, _clockMs) = ContainerImage.Read(image);
+        StateHash = Protocol.FieldHash.Sum(_containers, named => HashOf(named.Key, named.Value));
         _expiring.Clear();
         foreach (var (name, container) in _containers)
             AddExpiry(name, container);
         Changes?.Restored(index);
     }
+
+    private static ulong HashOf(string name, Container? container) =>
+        container is null ? 0 : Protocol.FieldHash.Empty.And(name).And(container.Kind).And(container.Hash).Value;
 
     private static ReadOnlyMemory<byte> Answer(ReadOnlyMemory<byte> bytes, Func<ContainerFrame, ContainerFrame> answer)
     {
@@ -92,10 +101,10 @@ public sealed partial class ContainerMachine : IStateMachine
         RemoveKey remove => On<DictionaryContainer>(remove, old => Remove(remove, old, index)),
         Append append => On<ListContainer>(append, old => Extend(append, old ?? ListContainer.Empty, index)),
         Replace replace => On<ListContainer>(replace, old => replace.At.In(old?.Items.Count ?? 0) is { } place
-            ? Write(replace, new ListContainer(index, old!.Items.SetItem(place, Copy(replace.Item))))
+            ? Write(replace, old!.Replace(place, Copy(replace.Item), index))
             : ContainerFrame.Done(0, 0)),
         RemoveAt remove => On<ListContainer>(remove, old => remove.At.In(old?.Items.Count ?? 0) is { } place
-            ? Write(remove, new ListContainer(index, old!.Items.RemoveAt(place)), old.Items[place])
+            ? Write(remove, old!.RemoveAt(place, index), old.Items[place])
             : ContainerFrame.Done(0, 0)),
         Clear clear => Find(clear.Name) is var any && any is ValueContainer or LockContainer
             ? ContainerFrame.Refused($"{clear.Name} is {any.Kind}")
@@ -198,7 +207,7 @@ public sealed partial class ContainerMachine : IStateMachine
     private ContainerFrame Extend(Append command, ListContainer old, long index) =>
         old.Items.Count + command.Items.Count > ContainerLimits.MaxItems
             ? TooMany(command)
-            : Write(command, new ListContainer(index, old.Items.AddRange(command.Items.Select(Copy))));
+            : Write(command, old.Append(command.Items.Select(Copy), index));
 
     private ContainerFrame Length(ContainerFrame query) => Find(query.Text) switch
     {

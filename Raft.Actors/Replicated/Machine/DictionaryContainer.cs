@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Replicated;
 
@@ -6,7 +7,10 @@ namespace Raft.Actors.Replicated;
 /// A key with its value, its place in the order in which keys were added, and the cluster's time at which it expires.
 /// </summary>
 internal sealed record DictionaryItem(
-    long Place, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, long WrittenAt, long UntilMs = Container.Never);
+    long Place, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, long WrittenAt, long UntilMs = Container.Never)
+{
+    public ulong Hash => FieldHash.Empty.And(Place).And(Key.Span).And(Value.Span).And(WrittenAt).And(UntilMs).Value;
+}
 
 /// <summary>
 /// A dictionary, in the order in which keys were added. A key that is written again keeps its place. Expired items stay
@@ -17,18 +21,22 @@ internal sealed record DictionaryContainer(
     ImmutableSortedDictionary<ReadOnlyMemory<byte>, DictionaryItem> ByKey,
     ImmutableSortedSet<DictionaryItem> ByPlace,
     long NextPlace,
-    ImmutableSortedSet<DictionaryItem> ByExpiry) : Container(WrittenAt)
+    ImmutableSortedSet<DictionaryItem> ByExpiry,
+    ulong ItemsHash) : Container(WrittenAt)
 {
     public static readonly DictionaryContainer Empty = new(
         0,
         ImmutableSortedDictionary.Create<ReadOnlyMemory<byte>, DictionaryItem>(KeyOrder.Instance),
         ImmutableSortedSet.Create<DictionaryItem>(PlaceOrder.Instance),
         0,
-        ImmutableSortedSet.Create<DictionaryItem>(ExpiryOrder.Instance));
+        ImmutableSortedSet.Create<DictionaryItem>(ExpiryOrder.Instance),
+        0);
 
     public override string Kind => "a dictionary";
 
     public override bool IsEmpty => ByKey.IsEmpty;
+
+    public override ulong Hash => FieldHash.Empty.And(WrittenAt).And(NextPlace).And(ItemsHash).Value;
 
     public override long FirstExpiryMs => NextExpiryMs(long.MinValue);
 
@@ -68,7 +76,8 @@ internal sealed record DictionaryContainer(
             ByKey.SetItem(key, item),
             byPlace.Add(item),
             old is null ? NextPlace + 1 : NextPlace,
-            untilMs == Never ? byExpiry : byExpiry.Add(item));
+            untilMs == Never ? byExpiry : byExpiry.Add(item),
+            ItemsHash - (old?.Hash ?? 0) + item.Hash);
     }
 
     public DictionaryContainer Without(DictionaryItem item, long index) => this with
@@ -77,6 +86,7 @@ internal sealed record DictionaryContainer(
         ByKey = ByKey.Remove(item.Key),
         ByPlace = ByPlace.Remove(item),
         ByExpiry = ByExpiry.Remove(item),
+        ItemsHash = ItemsHash - item.Hash,
     };
 
     // The number of expired items is the position at which an item that expires just after them would be.

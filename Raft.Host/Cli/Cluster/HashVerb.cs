@@ -36,7 +36,7 @@ internal sealed class HashVerb : ClientVerb
 
         var index = line.GetValue(_index) ?? seen.Where(applied => applied > 0).DefaultIfEmpty().Min();
         var hashes = await Task.WhenAll(nodes.Select(node => Ask(cluster, node, index, cancel)));
-        var known = hashes.Where(node => node.Hash is not null).Select(node => node.Hash).Distinct().Count();
+        var known = Math.Max(Different(node => node.Hash), Different(node => node.State));
         Print(line, new HashesBody(index, known < 2, hashes));
         await WriteOthers(line, cluster, nodes, cancel);
         if (known == 0)
@@ -44,6 +44,8 @@ internal sealed class HashVerb : ClientVerb
         else if (known > 1)
             WriteError(line, $"the nodes have diverged: their states differ at index {index}");
         return known == 1 ? ExitCode.Done : ExitCode.NotFound;
+
+        int Different(Func<NodeHashBody, string?> hash) => hashes.Select(hash).OfType<string>().Distinct().Count();
     }
 
     private static async Task<NodeHashBody> Ask(
@@ -52,9 +54,12 @@ internal sealed class HashVerb : ClientVerb
         if (node.Status is null)
             return new NodeHashBody(node.Address.Authority, null, null, node.Error);
         var answer = await cluster.Ask(node.Address, HttpMethod.Get, $"/v1/hash?index={index}", cancel);
-        var hash = answer.Ok ? answer.Read(ApiJson.Bodies.HashBody).Hash : null;
+        var hash = answer.Ok ? answer.Read(ApiJson.Bodies.HashBody) : null;
         var error = answer.Status == HttpStatusCode.NotFound ? "no hash at this index" : answer.Problem.Detail;
-        return new NodeHashBody(node.Address.Authority, node.Status.Node, hash, hash is null ? error : null);
+        return new NodeHashBody(node.Address.Authority, node.Status.Node, hash?.Hash, hash is null ? error : null)
+        {
+            State = hash?.State,
+        };
     }
 
     private void Print(ParseResult line, HashesBody hashes)
@@ -67,6 +72,9 @@ internal sealed class HashVerb : ClientVerb
         }
 
         foreach (var node in hashes.Nodes)
-            output.WriteLine($"{node.Node ?? "-"}\t{node.Address}\t{hashes.Index}\t{node.Hash ?? node.Error}");
+        {
+            var state = node.State is null ? "" : $"\t{node.State}";
+            output.WriteLine($"{node.Node ?? "-"}\t{node.Address}\t{hashes.Index}\t{node.Hash ?? node.Error}{state}");
+        }
     }
 }

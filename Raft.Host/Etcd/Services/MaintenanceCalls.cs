@@ -62,14 +62,11 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
         var one = new AlarmMember { MemberID = request.MemberID, Alarm = request.Alarm };
         if (request.Action == Action.Get)
         {
-            // The alarm about space ends by itself as soon as keys are deleted.
+            // These alarms end with their causes, not by a disarm.
             var status = await StatusOf(context);
-            if (status.Alarm() is not null)
-                response.Alarms.Add(new AlarmMember
-                {
-                    MemberID = EtcdCalls.NumberOf(status.Node.Value),
-                    Alarm = AlarmType.Nospace,
-                });
+            if (status.SizeAlarm() is not null)
+                response.Alarms.Add(AlarmOf(status.Node, AlarmType.Nospace));
+            response.Alarms.Add((status.Divergence?.Nodes ?? []).Select(node => AlarmOf(node, AlarmType.Corrupt)));
             response.Alarms.Add(_alarms.Keys.Except(response.Alarms));
             return response;
         }
@@ -142,6 +139,9 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
         await backup.WriteTo(blocks, blocks.Begin, caller.Cancel);
         await blocks.End();
     }
+
+    private static AlarmMember AlarmOf(NodeId node, AlarmType type) =>
+        new() { MemberID = EtcdCalls.NumberOf(node.Value), Alarm = type };
 
     private async Task<NodeStatus> StatusOf(ServerCallContext context) =>
         await calls.Service.Status(context.CancellationToken) ?? throw EtcdError.TimedOut;

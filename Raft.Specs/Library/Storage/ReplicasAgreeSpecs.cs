@@ -9,8 +9,9 @@ using Raft.Specs.Pure.KeyValue;
 namespace Raft.Specs.Library.Storage;
 
 /// <summary>
-/// The state machines of three nodes get the same random commands, and must have the same answers and images. Each life
-/// of a node has other limits. Commits run beside the commands, and the nodes crash and send each other snapshots.
+/// The state machines of three nodes get the same random commands, and must have the same answers, hashes and images.
+/// Each life of a node has other limits. Commits run beside the commands, and the nodes crash and send each other
+/// snapshots.
 /// </summary>
 public sealed class ReplicasAgreeSpecs
 {
@@ -76,6 +77,7 @@ public sealed class ReplicasAgreeSpecs
                 Level = level,
             };
             Assert.Single(_nodes.Select(node => node.Apply(_at, command)).Distinct());
+            Assert.Single(_nodes.Select(node => node.StateHash).Distinct());
         }
 
         private KeyValueCommand Command() => _random.Next(_at.Index < _firstTransaction ? 3 : 24) switch
@@ -137,6 +139,8 @@ public sealed class ReplicasAgreeSpecs
             (_random, _valueBytes) = (random, valueBytes);
             Restart();
         }
+
+        public ulong StateHash => _machine!.StateHash;
 
         public string Apply(CommandContext at, ReadOnlyMemory<byte> command)
         {

@@ -22,7 +22,7 @@ public sealed class ApplierSpecs
         machine.OnRestore = () => Assert.Equal(0, applier.AppliedIndex);
         applier.Restore(bytes, ClusterConfiguration.Empty);
 
-        Assert.Equal((3, 3, other.HashAt(3)), (machine.RestoredAt, applier.AppliedIndex, applier.HashAt(3)));
+        Assert.Equal((3, 3, other.Hashes.At(3)), (machine.RestoredAt, applier.AppliedIndex, applier.Hashes.At(3)));
     }
 
     private sealed class Watched : IStateMachine

@@ -22,7 +22,8 @@ public sealed class DroppedResultSpecs
 
         Assert.IsType<CommandAnswer.Committed>(answers[2].Kept);
         Assert.IsType<CommandAnswer.Forgotten>(answers[2].Dropped);
-        Assert.Equal(keeps.HashAt(5), drops.HashAt(5));
+        Assert.Equal(keeps.Hashes.At(5), drops.Hashes.At(5));
+        Assert.Equal(keeps.Hashes.Latest(), drops.Hashes.Latest());
         Assert.Equal(ImageOf(keeps), ImageOf(drops));
     }
 

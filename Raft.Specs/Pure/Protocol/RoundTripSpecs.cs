@@ -9,7 +9,10 @@ public class RoundTripSpecs
 
     // Types that are only sent as a part of another message.
     private static readonly Type[] Parts =
-        [typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus)];
+    [
+        typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
+        typeof(Divergence), typeof(HashReport),
+    ];
 
     // This answer stays in the process, because a state can be larger than a frame.
     private static readonly Type[] Local = [typeof(BackupTaken)];

@@ -35,11 +35,13 @@ internal sealed class Samples(int seed)
             s.Number(), s.Number(), s.Number(), s.Entries(), s.Number(), s.Number(), s.Number(), s.Number())
         {
             LeaseMs = s.Number(),
+            Hashes = s.Reports(),
         },
         [typeof(AppendReply)] = s => new AppendReply(
             s.Number(), s.Coin(), s.Number(), s.Number(), s.Number(), s.Number(), s.Number())
         {
             LeaseMs = s.Number(),
+            Hashes = s.Reports(),
         },
         [typeof(TimeoutNow)] = s => new TimeoutNow(s.Number()),
         [typeof(ReadIndexRequest)] = s => new ReadIndexRequest(s.Number(), s.Number()),
@@ -133,7 +135,7 @@ internal sealed class Samples(int seed)
         [typeof(ReadLog)] = s => new ReadLog(s.Number(), s._random.Next(ReadLog.MaxCount)),
         [typeof(LogPage)] = s => new LogPage(s.Number(), s.Number(), s.Number(), s.Entries()),
         [typeof(GetStateHash)] = s => new GetStateHash(s.Number()),
-        [typeof(StateHash)] = s => new StateHash(s.Number(), s.Coin() ? (ulong)s.Number() : null),
+        [typeof(StateHash)] = s => new StateHash(s.Number(), s.Hash()) { State = s.Hash() },
         [typeof(NodeStatus)] = s => s.Status(),
     };
 
@@ -245,6 +247,15 @@ internal sealed class Samples(int seed)
         };
     }
 
+    private ulong? Hash() => Coin() ? (ulong)Number() : null;
+
+    private HashReport[]? Reports() => Coin() ? null :
+    [
+        .. Enumerable.Range(0, _random.Next(1, 3)).Select(_ => new HashReport(
+            Node(), Number(), _random.Next(9), Coin(),
+            [.. Enumerable.Range(0, _random.Next(3)).Select(_ => new Checkpoint(Number(), Hash(), Hash()))])),
+    ];
+
     private NodeStatus Status() => new()
     {
         Node = Node(),
@@ -259,6 +270,7 @@ internal sealed class Samples(int seed)
         AnnouncedCommit = Coin() ? Number() : null,
         StateBytes = Coin() ? Number() : null,
         MaxStateBytes = Coin() ? Number() : null,
+        Divergence = Coin() ? new Divergence(Number(), [Node(), Node()], Coin(), Coin()) : null,
         Configuration = Configuration(),
         Peers = [.. Enumerable.Range(0, _random.Next(5)).Select(_ => new PeerStatus(
             Node(), Text(), Coin() ? "voter" : "learner", Coin() ? Number() : null, Coin() ? Number() : null))],

@@ -27,6 +27,7 @@ internal static class Structure
         nameof(VoteReply.LogEndIndex), nameof(VoteReply.LogEndTerm), nameof(ChangeMembership.ExpectedConfiguration),
         nameof(PeerEnvelope.Level), nameof(ClientCall.Version), nameof(ClientReturn.ReadsBatches),
         nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes),
+        nameof(AppendEntries.Hashes), nameof(NodeStatus.Divergence), nameof(StateHash.State),
     ];
 
     /// <summary>The newer parts of a type.</summary>

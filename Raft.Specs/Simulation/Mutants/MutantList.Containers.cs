@@ -11,7 +11,7 @@ internal static partial class MutantList
     private static IReadOnlyList<Mutant> ForSpecs =>
     [
         .. OfTheCodecs, .. OfTheMachines, .. OfTheStore, .. OfTheOfflineTools, .. OfTheContainers, .. OfTheLocks,
-        .. OfAutopilot, .. OfTheParts, .. OfTheHeartbeats, .. OfLeaders, .. OfSnapshots,
+        .. OfAutopilot, .. OfTheParts, .. OfTheHeartbeats, .. OfLeaders, .. OfSnapshots, .. OfTheComparison,
     ];
 
     private static readonly IReadOnlyList<Mutant> OfTheContainers =

@@ -7,7 +7,10 @@ namespace Raft.Specs.Simulation.Mutants;
 internal static partial class MutantList
 {
     public static IReadOnlyList<Mutant> All =>
-        [.. OfTheConsensus, .. OfTheDriver, .. ForSpecs.Select(mutant => mutant with { IsForSpecs = true })];
+    [
+        .. OfTheConsensus, .. OfTheDriver, .. OfTheHashes,
+        .. ForSpecs.Select(mutant => mutant with { IsForSpecs = true }),
+    ];
 
     private static readonly IReadOnlyList<Mutant> OfTheConsensus =
     [
@@ -272,8 +275,7 @@ internal static partial class MutantList
             "if (_transferee != peer || progress.Match != replica.Ledger.Log.LastIndex)",
             "if (_transferee != peer)"),
         new("an image forgets the sessions", nameof(Applier),
-            "(index, clockMs, hash, sessions);",
-            "(index, clockMs, hash, new Sessions());", "etcd#13766") { Seed = 10 },
+            "(index, clockMs, sessions);", "(index, clockMs, new Sessions());", "etcd#13766") { Seed = 10 },
         new("sessions end by another clock than the log's", nameof(Sessions),
             "while (_byUse.First is { } longest && longest.Value.IsOver(clockMs))",
             "while (_byUse.First is { } longest && longest.Value.IsOver(clockMs + Random.Shared.Next(20_000)))"),

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.Testing.Simulation;
 
@@ -45,7 +47,7 @@ internal readonly record struct Register(long Value, long Version);
 /// </param>
 /// <param name="disk">Where the state rests, or null if it is in memory.</param>
 internal sealed partial class RegisterMachine(IStateMachine? user = null, int? level = null, RegisterDisk? disk = null)
-    : IStateMachine
+    : IStateMachine, IHashedState
 {
     /// <summary>The feature level of the present version.</summary>
     public const int NewLevel = 2;
@@ -66,6 +68,9 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
     public long LastExecuted { get; private set; }
 
     public Register this[int key] => _registers[key];
+
+    public ulong StateHash => FieldHash.Empty.And(MemoryMarshal.AsBytes(_registers.AsSpan()))
+        .And((user as IHashedState)?.StateHash ?? 0).Value;
 
     public int Level => level ?? NewLevel;
 

@@ -43,7 +43,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     public RegisterMachine Machine { get; private set; } = new();
 
     /// <summary>A hash of all applied entries.</summary>
-    public ulong? StateHash => _driver?.Applier.HashAt(AppliedIndex);
+    public ulong? StateHash => _driver?.Applier.Hashes.At(AppliedIndex).Hash;
 
     /// <summary>
     /// Whether the node runs the previous version: its events have fewer fields, its messages tell no feature level,
@@ -73,6 +73,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             cluster.RestsOnDisk && !IsOld ? Disk.Registers : null);
         var incarnation = Disk.Written == 0 ? cluster.Random.NextInt64(1, long.MaxValue) : 0;
         var settings = cluster.SettingsOf(id) with { InitialConfiguration = first };
+        settings = IsOld ? settings with { CompareInterval = TimeSpan.Zero } : settings;
         var driver = new NodeDriver(
             settings, this, Machine, Disk, new Random(cluster.Random.Next()), new StepObserver(this, cluster),
             IsOld ? null : Disk.Archive);

@@ -1,0 +1,155 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Compares this node with the other members. Their hashes travel in messages that are sent anyway: from time to time
+/// an AppendEntries has the reports of all members, and the next answer has that of the follower. Each node draws its
+/// own conclusion, so a new leader loses nothing. Earlier versions ignore the reports and send none.
+/// </summary>
+internal sealed class StateComparison(INodeState node, INodeThread thread, TurnObserver observer)
+{
+    private readonly Differences _differences = new();
+    private readonly Dictionary<NodeId, TimeSpan> _sentAt = [];
+    private readonly Dictionary<NodeId, (HashReport Report, TimeSpan At)> _heard = [];
+    private (int Restores, long Number)? _life;
+    private HashReport? _own;
+    private bool _owesReport = true;
+    private bool _hasNews;
+
+    /// <summary>The difference that this node knows of, or null.</summary>
+    public Divergence? Divergence { get; private set; }
+
+    /// <summary>Why this node refuses reads and commands, or null.</summary>
+    public string? Refusal => Divergence is { StopsServing: true } found
+        ? $"the state of {Self} differs from the majority at index {found.Index}: use another node"
+        : null;
+
+    private NodeId Self => node.Settings.Node;
+
+    private TimeSpan Interval => node.Settings.CompareInterval;
+
+    private ClusterConfiguration Members => node.Ledger.Configuration;
+
+    // Another thread changes the hashes while it restores a snapshot.
+    private bool IsPossible => Interval > TimeSpan.Zero && !node.Applier.IsRestoring;
+
+    /// <summary>Adds the reports to a message if they are due.</summary>
+    public PeerMessage WithReports(NodeId to, PeerMessage message)
+    {
+        switch (message)
+        {
+            case AppendEntries append when IsPossible && IsDue(to):
+                return append with { Hashes = [Report(), .. Relayed(to)] };
+            case AppendReply reply when _owesReport && IsPossible:
+                _owesReport = false;
+                return reply with { Hashes = [Report()] };
+            default: return message;
+        }
+    }
+
+    /// <summary>Takes the reports of a message.</summary>
+    public void Heard(Received received)
+    {
+        var reports = (received.Message as AppendEntries)?.Hashes ?? (received.Message as AppendReply)?.Hashes;
+        if (reports is null || !IsPossible || node.Ledger.IsOtherEpoch(received.Epoch))
+            return;
+        _owesReport |= received.Message is AppendEntries;
+        Report();
+        foreach (var report in reports)
+        {
+            if (report.Node == Self || !Members.IsMember(report.Node))
+                continue;
+            var isNew = _differences.Add(report, Members);
+            if (received.Message is not AppendReply)
+                continue;
+            _heard[report.Node] = (report, node.Now);
+            if (isNew)
+                _sentAt.Remove(report.Node);    // a node that has just started must not serve a wrong state for long
+        }
+    }
+
+    /// <summary>Draws the conclusion from new reports, after a turn. Returns a signal for the role, or null.</summary>
+    public Signal? Conclude()
+    {
+        if (!_hasNews)
+            return null;
+        _hasNews = false;
+        _differences.KeepOnly(Members);
+        var found = _differences.SeenBy(Self);
+        if (found == Divergence)
+            return null;
+        Divergence = found;
+        _sentAt.Clear();
+        _owesReport = true;
+        observer.Compared(found);
+        return new StatesCompared([.. _differences.Stopped]);
+    }
+
+    private bool IsDue(NodeId to)
+    {
+        var now = node.Now;
+        if (_sentAt.TryGetValue(to, out var at) && now - at < Interval)
+            return false;
+        if (_sentAt.Count > MemberRules.MaxMembers)
+            _sentAt.Clear();
+        _sentAt[to] = now;
+        return true;
+    }
+
+    /// <summary>
+    /// The recent reports of the other followers: an old one could be from before a restart. If they are too many for a
+    /// message, the learners take turns.
+    /// </summary>
+    private IEnumerable<HashReport> Relayed(NodeId to)
+    {
+        var (now, pause) = (node.Now, node.Settings.Consensus.IdlePause + node.Settings.Consensus.ElectionTimeoutMax);
+        foreach (var (member, (_, at)) in _heard)
+        {
+            if (now - at > 2 * (Interval + pause))
+                _heard.Remove(member);
+        }
+
+        var reports = _heard.Values.Select(heard => heard.Report).Where(report => report.Node != to);
+        return _heard.Count < HashReport.MaxInMessage
+            ? reports
+            : reports.OrderByDescending(report => Members.IsVoter(report.Node))
+                .ThenBy(report => FieldHash.Empty.And(report.Life).And(now.Ticks).Value)
+                .Take(HashReport.MaxInMessage - 1);
+    }
+
+    /// <summary>This node's present report. It is compared like those of the others.</summary>
+    private HashReport Report()
+    {
+        var hashes = node.Applier.Hashes;
+        if (_life?.Restores != hashes.Restores)
+            _life = (hashes.Restores, (long)FieldHash.Empty.And(node.Now.Ticks).And(node.Position).Value);
+        _hasNews = true;
+        var (life, latest) = (_life.Value.Number, Latest(hashes));
+        if (_own?.Life == life && latest.SequenceEqual(_own.Checkpoints))
+            return _own;
+        var stops = node.Settings.OnDivergence switch
+        {
+            DivergenceAction.Auto => node.Machine is IHashedState { IsBuiltIn: true },
+            var action => action == DivergenceAction.Stop,
+        };
+        _own = new HashReport(Self, life, node.Applier.MachineLevel, stops, latest);
+        _differences.Add(_own, Members);
+        return _own;
+    }
+
+    private Checkpoint[] Latest(AppliedHashes hashes)
+    {
+        try
+        {
+            return hashes.Latest();
+        }
+        catch (Exception broken)
+        {
+            thread.Stop($"the state machine cannot compute its hash: {broken.Message}", broken);
+            return [];
+        }
+    }
+}

@@ -1,0 +1,19 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// A state machine that has a hash of its state. The nodes of a group compare the results of commands anyway. With this
+/// interface they also find a difference that no result has shown yet, and still know it after a restart.
+/// </summary>
+public interface IHashedState
+{
+    /// <summary>
+    /// The hash of the present state. It must depend only on the state: not on the process, as
+    /// <see cref="object.GetHashCode"/> does, and not on whether commands or an image led to it. The node reads it
+    /// after each entry, so it must be fast: keep the sum of the hashes of all items, and correct it with each change.
+    /// Only nodes with the same <see cref="IStateMachine.Level"/> compare their hashes.
+    /// </summary>
+    ulong StateHash { get; }
+
+    /// <summary>Whether the machine belongs to this library, so that a difference is certainly a fault.</summary>
+    internal bool IsBuiltIn => false;
+}
