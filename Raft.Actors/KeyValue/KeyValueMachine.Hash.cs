@@ -11,13 +11,13 @@ public sealed partial class KeyValueMachine : IHashedState
 
     /// <summary>
     /// The hash of all keys at a revision, and that revision; 0 means the present one. Null if the store does not have
-    /// the revision, or keeps no hash. Any thread may call this.
+    /// the revision. Any thread may call this.
     /// </summary>
     internal (ulong Hash, long Revision)? HashAt(long revision)
     {
         Func<ulong>? hash;
         lock (_gate)
-            (hash, revision) = (_store.HashAt(revision), revision == 0 ? Revision : revision);
+            (hash, revision) = (_isReplacing ? null : _store.HashAt(revision), revision == 0 ? Revision : revision);
         return hash is null ? null : (hash(), revision);
     }
 }

@@ -87,10 +87,11 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
                 + "\",\"etcdcluster\":\"" + MaintenanceCalls.StorageVersion + "\"}"));
         routes.MapGet("/health", async context =>
         {
-            var hasLeader = (await _calls.Service.Status(context.RequestAborted))?.Leader is not null;
-            if (!hasLeader)
+            var isHealthy = await _calls.Service.Status(context.RequestAborted)
+                is { Leader: not null, Divergence: not { StopsServing: true } };
+            if (!isHealthy)
                 context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsync($$"""{"health":"{{(hasLeader ? "true" : "false")}}"}""");
+            await context.Response.WriteAsync($$"""{"health":"{{(isHealthy ? "true" : "false")}}"}""");
         });
     }
 

@@ -19,6 +19,8 @@ internal sealed class NodeOperations(RaftGroup group, Func<NodeId?> lastLeader) 
 
     public string? Autopilot => group.Autopilot;
 
+    public Divergence? Divergence => group.Link.Divergence;
+
     public GroupMembers Members => _client.Members;
 
     public async Task<NodeStatus?> Status(CancellationToken cancel)

@@ -52,11 +52,13 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
     }
 
     /// <summary>Checks the rights that the client has now.</summary>
-    /// <exception cref="RefusalException">It lacks one.</exception>
+    /// <exception cref="RefusalException">It lacks one, or the node does not serve its store.</exception>
     public Access Check(Demand demand)
     {
         var access = Access = Granted ?? service.Identities.Find(token) ?? throw service.Identities.RefusalOf(token);
-        return demand.Denial(access) is { } denial ? throw new RefusalException(Refusal.Forbidden, denial) : access;
+        if (demand.Denial(access) is { } denial)
+            throw new RefusalException(Refusal.Forbidden, denial);
+        return demand.IsForStore && service.Diverged() is { } refusal ? throw refusal : access;
     }
 
     /// <summary>

@@ -46,6 +46,9 @@ internal sealed class Demand
     public bool IsRead =>
         _somewhere <= Right.Read && _everywhere <= Right.Read && !_needs.Exists(need => need.Right > Right.Read);
 
+    /// <summary>Whether the request is for keys or leases, and not for the node or the cluster.</summary>
+    public bool IsForStore => _needs.Count > 0 || _somewhere > Right.None || _needsKeys;
+
     /// <summary>The keys that the request may write, without values; null if there are none.</summary>
     public string? Writes => TextOf(Right.Write);
 

@@ -12,6 +12,9 @@ public interface IRunningNode
     /// <summary>What autopilot does with the members, or waits for; null while it is off.</summary>
     string? Autopilot => null;
 
+    /// <summary>The members whose states differ, or null. Reading it sends no message.</summary>
+    Divergence? Divergence => null;
+
     /// <summary>Changes the members.</summary>
     GroupMembers Members { get; }
 

@@ -12,15 +12,17 @@ internal sealed class OpenCalls : IDisposable
 
     private readonly HashSet<OpenCall> _calls = [];
     private readonly Identities _identities;
+    private readonly Func<RefusalException?> _diverged;
     private readonly CancellationTokenRegistration _stop;
     private readonly CancellationToken _stopping;
     private readonly Timer _timer;
 
     /// <param name="identities">Finds the rights of a token.</param>
+    /// <param name="diverged">Returns why the node does not serve its store, or null.</param>
     /// <param name="stopping">Is cancelled when the node stops.</param>
-    public OpenCalls(Identities identities, CancellationToken stopping)
+    public OpenCalls(Identities identities, Func<RefusalException?> diverged, CancellationToken stopping)
     {
-        (_identities, _stopping) = (identities, stopping);
+        (_identities, _diverged, _stopping) = (identities, diverged, stopping);
         _timer = new Timer(_ => CheckAll(), null, Interval, Interval);
         _stop = stopping.Register(() => Array.ForEach(All(), call => call.End(Stopped)));
     }
@@ -45,6 +47,12 @@ internal sealed class OpenCalls : IDisposable
 
     private void CheckAll()
     {
+        foreach (var call in _diverged() is null ? [] : All())
+        {
+            if (call.IsForStore && _diverged() is { } refusal)
+                call.End(refusal);
+        }
+
         if (_identities.IsOpen)
             return;
         foreach (var call in All())
@@ -85,6 +93,16 @@ internal sealed class OpenCall(string? token, Action<OpenCall> leave, Cancellati
 
     /// <summary>Why the service has ended the call, or null.</summary>
     public RefusalException? Reason => _reason;
+
+    /// <summary>Whether the call watches keys, waits for them, or renews leases.</summary>
+    public bool IsForStore
+    {
+        get
+        {
+            lock (_held)
+                return _held.Any(demand => demand.IsForStore);
+        }
+    }
 
     /// <summary>Ends the call as soon as its client may no longer do this.</summary>
     public void Hold(Demand demand)

@@ -17,6 +17,9 @@ internal enum Refusal
     /// <summary>The node has not caught up since its start. Another node may serve the request.</summary>
     Starting,
 
+    /// <summary>The state of the node differs from the majority. Another node may serve the request.</summary>
+    Diverged,
+
     /// <summary>Unread responses use all the memory for responses.</summary>
     NoMemory,
 

@@ -38,7 +38,7 @@ internal sealed partial class StoreService : IDisposable
     {
         (_store, _node, _watches) = (store as IServedStore ?? new PlainStore(store), node, watches);
         Identities = identities;
-        OpenCalls = new OpenCalls(identities, watches.Closed);
+        OpenCalls = new OpenCalls(identities, Diverged, watches.Closed);
         Audit = audit is null ? null : new AuditTrail(audit);
     }
 
@@ -69,6 +69,23 @@ internal sealed partial class StoreService : IDisposable
     {
         caller.Require(demand);
         return _node;
+    }
+
+    /// <summary>The refusal of all requests for the store while it differs from the majority; otherwise null.</summary>
+    public RefusalException? Diverged() =>
+        _node.Divergence is { StopsServing: true } found ? new(Refusal.Diverged, found.ToString()) : null;
+
+    /// <summary>
+    /// The hash of this node's keys at a revision, and that revision; 0 means the present one. A node that differs from
+    /// the others answers too.
+    /// </summary>
+    public async Task<(ulong Hash, long Revision)> HashOfKeys(Caller caller, long revision)
+    {
+        caller.Require(Demand.ReadAll);
+        await SeeAnswered(caller);
+        await _watches.Reach(revision, MaxLag, caller.Cancel);
+        return _watches.HashAt(revision) ?? throw RefusalException.Of(new KeyValueReply.Rejected(
+            revision > Revision ? StoreProblem.FutureRevision : StoreProblem.Compacted, Revision));
     }
 
     /// <summary>The node's status; null if it does not answer in time.</summary>

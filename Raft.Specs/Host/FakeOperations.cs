@@ -22,6 +22,10 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
 
     public ulong? HashValue { get; set; } = 0xAB;
 
+    public ulong? StateValue { get; set; }
+
+    public Divergence? Divergence => status()?.Divergence;
+
     public (long From, int Count) Asked { get; private set; }
 
     public LedgerSnapshot? Image { get; set; }
@@ -73,7 +77,7 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
     }
 
     public Task<StateHash> Hash(long index, TimeSpan timeout, CancellationToken cancel) =>
-        Task.FromResult(new StateHash(index == 0 ? 7 : index, HashValue));
+        Task.FromResult(new StateHash(index == 0 ? 7 : index, HashValue) { State = StateValue });
 
     /// <summary>How long the node needs for a backup.</summary>
     public TimeSpan BackupDelay { get; set; }

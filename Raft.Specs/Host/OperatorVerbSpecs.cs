@@ -124,6 +124,21 @@ public sealed class OperatorVerbSpecs : HttpFixture
         Assert.Equal(1, (await Run("hash", "--index", "3")).Code);
     }
 
+    [Theory]
+    [InlineData(1UL, 0)]
+    [InlineData(2UL, 1)]
+    [InlineData(null, 0)]                       // a node of 0.1.0
+    public async Task The_states_are_compared_too(ulong? state, int code)
+    {
+        Operations.StateValue = 1;
+        await using var other = await OtherNode.Start(new FakeOperations(() => Status) { StateValue = state });
+
+        var compared = await Cli.Run("hash", "--nodes", $"{Nodes},{other.Address}");
+
+        Assert.Equal(code, compared.Code);
+        Assert.Contains("00000000000000ab\t0000000000000001\n", compared.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Nodes_that_have_diverged_are_exit_code_1()
     {

@@ -16,20 +16,27 @@ internal sealed partial class VersionedStore
     /// </summary>
     public ulong Hash => new FieldHash(ItemsHash).And(HasHistory ? _revision : 0).And(_leases.Hash).Value;
 
-    private ulong ItemsHash => _itemsHash ??= FieldHash.Sum(_items.From([]), static item => item.Hash());
+    private ulong ItemsHash => _itemsHash ??= HashOf(_items);
 
     /// <summary>
-    /// Prepares the hash of the items at a revision. The function takes back the later changes, and any thread may call
-    /// it. Returns null if the store does not have the revision, or keeps no hash.
+    /// Prepares the hash of the items at a revision. The function takes back the later changes. Call it once, on any
+    /// thread. Returns null if the store does not have the revision.
     /// </summary>
     public Func<ulong>? HashAt(long revision)
     {
-        if (_itemsHash is not { } present || ProblemOf(revision, OldestReadable) is not null)
+        if (ProblemOf(revision, OldestReadable) is not null)
             return null;
         var first = IsPast(revision) ? _changes.FirstAfter(revision) : _changes.Count;
         var later = _changes.Slice(first, _changes.Count - first);
-        return () => present - FieldHash.Sum(later, HashOf);
+        var (present, items) = (_itemsHash, _itemsHash is null ? _items.Capture() : null);
+        return () =>
+        {
+            using (items)
+                return (present ?? HashOf(items!)) - FieldHash.Sum(later, HashOf);
+        };
     }
+
+    private static ulong HashOf(IItems items) => FieldHash.Sum(items.From([]), static item => item.Hash());
 
     private static ulong HashOf(ItemChange change) => (change.After?.Hash() ?? 0) - (change.Before?.Hash() ?? 0);
 }

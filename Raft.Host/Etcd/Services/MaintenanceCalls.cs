@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
-using Raft.Actors.Client;
 using Raft.Actors.Protocol;
-using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store;
 using Action = Raft.Host.Etcd.Protocol.AlarmRequest.Types.AlarmAction;
@@ -94,21 +92,9 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
 
     public override async Task<HashKVResponse> HashKV(HashKVRequest request, ServerCallContext context)
     {
-        var caller = EtcdCalls.CallerOf(context);
-        var node = calls.Service.NodeFor(caller, Demand.ReadAll);
-        await calls.Service.SeeAnswered(caller);
-        // This refuses a revision of the future, and one that is gone.
-        if (request.Revision > 0)
-            await calls.Service.Read(
-                caller, new RangeRead(KeyRange.Of(" ")) { Revision = request.Revision, CountOnly = true },
-                new Freshness(ReadConsistency.Stale), calls.Timeout(context));
-        var hash = await node.Hash(0, calls.Timeout(context), context.CancellationToken);
-        return new HashKVResponse
-        {
-            Header = calls.Header(),
-            Hash = (uint)(hash.Hash ?? 0),
-            HashRevision = hash.Index,
-        };
+        var (hash, revision) =
+            await calls.Service.HashOfKeys(EtcdCalls.CallerOf(context), Math.Max(0, request.Revision));
+        return new HashKVResponse { Header = calls.Header(), Hash = (uint)hash, HashRevision = revision };
     }
 
     public override async Task<MoveLeaderResponse> MoveLeader(MoveLeaderRequest request, ServerCallContext context)

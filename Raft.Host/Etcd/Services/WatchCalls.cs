@@ -106,7 +106,7 @@ internal sealed class WatchStream(
             var after = request.StartRevision > 0 ? request.StartRevision - 1 : (long?)null;
             watch = await calls.Service.Watch(session, id, filter, after, calls.Timeout(context));
         }
-        catch (RefusalException refused) when (refused.Kind != Refusal.Starting)
+        catch (RefusalException refused) when (refused.Kind is not (Refusal.Starting or Refusal.Diverged))
         {
             await Refuse(EtcdError.TextOf(EtcdError.Of(refused)));
             return;

@@ -54,7 +54,7 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
         {
             var hash = await node.Hash(index, timeout, cancel);
             await (hash.Hash is { } value
-                ? Write(context, new HashBody(hash.Index, value.ToString("x16", CultureInfo.InvariantCulture)),
+                ? Write(context, new HashBody(hash.Index, Hex(value)!) { State = Hex(hash.State) },
                     ApiJson.Bodies.HashBody)
                 : Problems.NotFound(
                     context, $"This node has not applied {hash.Index} yet, or no longer has its hash."));
@@ -125,6 +125,8 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
             throw new TimeoutException("the node does not report its status");
         }
     }
+
+    private static string? Hex(ulong? hash) => hash?.ToString("x16", CultureInfo.InvariantCulture);
 
     private static async Task Answer(HttpContext context, Func<CancellationToken, Task> ask)
     {

@@ -54,6 +54,8 @@ public sealed class Readiness(int maxApplyLag)
             return "The node stops.";
         if (now is null)
             return NoStatus;
+        if (now.Divergence is { StopsServing: true } diverged)
+            return diverged.ToString();
         if (now.Leader is null)
             return "No leader is known.";
         if (now is { AppliedIndex: 0, AnnouncedCommit: > 0 })

@@ -56,6 +56,9 @@ internal sealed class WatchHub : IDisposable
     /// <summary>All items as they are now. Dispose them.</summary>
     public KeyValueImage Capture() => _machine.Capture();
 
+    /// <summary>The hash of all keys at a revision, or null if the store does not have that revision.</summary>
+    public (ulong Hash, long Revision)? HashAt(long revision) => _machine.HashAt(revision);
+
     /// <summary>Waits until the store of this node has a revision, with a time limit.</summary>
     public async Task Reach(long revision, TimeSpan timeout, CancellationToken cancel)
     {
