@@ -148,6 +148,10 @@ public sealed class RaftGroup : IClientSource
         }
     }
 
+    /// <summary>Makes the node give up its state, and get it again from a leader. The only voter stops.</summary>
+    /// <param name="reason">The reason, as a clause for the log.</param>
+    internal void DiscardState(string reason) => Node.Tell(new Actors.Node.DiscardState(reason), ActorRefs.NoSender);
+
     /// <summary>Starts a suspended node again from its disk.</summary>
     public void Resume() => Node.Tell(Actors.Node.Resume.Instance, ActorRefs.NoSender);
 }

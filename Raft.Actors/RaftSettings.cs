@@ -60,6 +60,7 @@ public sealed record RaftSettings : NodeSettings
             SnapshotPluginId = read.Text("snapshot-plugin"),
             JournalDeadline = read.Span("journal-deadline", TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10)),
             SnapshotDeadline = read.Span("snapshot.deadline", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
+            ScrubInterval = read.Span("scrub-interval", TimeSpan.Zero, TimeSpan.FromDays(30)),
             MaxStateBytes = read.Size("max-state-size", 1, 64L << 40),
             StateMemoryBytes = read.Size("state-memory", 1, 64L << 40),
             CompareInterval = read.Span("compare-interval", TimeSpan.Zero, TimeSpan.FromSeconds(3)),

@@ -29,6 +29,9 @@ jobs:
             verb: chaos --minutes 10 --nodes 5 --seed ${{ github.run_number }} --history history.jsonl
           - name: fuzz
             verb: fuzz --requests 100000 --seed ${{ github.run_number }}
+          - name: flipped bits
+            verb: test FlippedBitSpecs
+            flips: 200
           - name: upgrades
             verb: measure released
           - name: Kubernetes
@@ -54,6 +57,8 @@ jobs:
           ls -d /usr/lib/postgresql/*/bin "$HOME/clients/bin" >> "$GITHUB_PATH"
       - name: ./raft ${{ matrix.verb }}
         run: ./raft ${{ matrix.verb }}
+        env:
+          RAFT_FLIPS: ${{ matrix.flips }}
       - name: Keep the history
         if: failure() && hashFiles('history.jsonl') != ''
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2

@@ -119,6 +119,16 @@ public sealed class Ledger
     }
 
     /// <summary>
+    /// Empties the log, for a repair. The committed members stay, so that the node knows its peers and its epoch.
+    /// </summary>
+    internal void Forget()
+    {
+        var members = ConfigurationAt(Committed);
+        Committed = 0;
+        Install(new SnapshotHeader(0, 0, 0, members, 0, 0), []);
+    }
+
+    /// <summary>
     /// Deletes the entries up to <paramref name="index"/> from memory. A durable snapshot must have them.
     /// </summary>
     internal void CompactTo(long index)

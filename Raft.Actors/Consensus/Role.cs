@@ -52,6 +52,8 @@ internal abstract class Role(Replica replica)
             PrepareToStop(turn);
         else if (message is StatesCompared compared)
             Compared(compared, turn);
+        else if (message is Resign)
+            HandOver("it replaces its state", turn);
         else if (message is PartStored part)
             replica.Receiver.Stored(part, mayInstall: this is Follower, turn);
         else if (message is SnapshotInstalled installed)
@@ -234,12 +236,15 @@ internal abstract class Role(Replica replica)
 
     private void Compared(StatesCompared compared, Turn turn)
     {
-        const string Reason = "its state differs from the majority";
         replica.Diverged = compared.Diverged;
-        if (Kind == NodeRole.Follower || !replica.Diverged.Contains(replica.Self))
-            return;
-        (this as Leader)?.AskSuccessor(Reason, turn);
-        StepDown(Ledger.Term, null, Reason, turn);
+        if (Kind != NodeRole.Follower && replica.Diverged.Contains(replica.Self))
+            HandOver("its state differs from the majority", turn);
+    }
+
+    private void HandOver(string reason, Turn turn)
+    {
+        (this as Leader)?.AskSuccessor(reason, turn);
+        StepDown(Ledger.Term, null, reason, turn);
     }
 
     private void Saved(SnapshotSaved saved)
@@ -289,10 +294,12 @@ internal abstract class Role(Replica replica)
             // The sender requests no vote, so a voter with priority 0 learns only here that it may have to lead.
             replica.HasNewerLog |= !EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), Log.End);
             turn.Role.OnVoteRefused(turn.Now);
+            var end = replica.Lost.LacksState ? replica.LostEnd : Log.End;
             turn.Promise(from, new VoteReply(Ledger.Term, request.Term, false, request.PreVote, incarnation)
             {
-                LogEndTerm = Log.LastTerm,
-                LogEndIndex = Log.LastIndex,
+                LogEndTerm = end.Term,
+                LogEndIndex = end.Index,
+                LacksState = replica.Lost.LacksState,
             });
             return;
         }

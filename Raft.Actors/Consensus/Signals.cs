@@ -69,6 +69,13 @@ internal sealed record StepDownNow : Signal
     public static readonly StepDownNow Instance = new();
 }
 
+/// <summary>The node gives up its state: it ends its role, and a leader names a successor.</summary>
+internal sealed record Resign : Signal
+{
+    /// <summary>The single instance.</summary>
+    public static readonly Resign Instance = new();
+}
+
 /// <summary>
 /// The node stops soon. From now on it starts no election: it would be a leader that soon stops.
 /// </summary>

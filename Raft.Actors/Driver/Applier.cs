@@ -33,6 +33,9 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         set => _beforeRestore = value ? (StateBytes, MachineLevel) : null;
     }
 
+    /// <summary>The state machine is not open yet. Until then it counts as being restored.</summary>
+    public void AwaitState() => _beforeRestore = (0, machine.Level);
+
     /// <summary>The index of the last applied entry.</summary>
     public long AppliedIndex { get; private set; }
 
@@ -137,7 +140,9 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     /// Queries the state machine. An empty query is a barrier: the state machine does not get it. An exception refuses
     /// the query and does not stop the node, because a query does not change the state.
     /// </summary>
-    public ClientAnswer Answer(ReadOnlyMemory<byte> query)
+    /// <param name="query">The query.</param>
+    /// <param name="refusal">Gives the answer to an exception; null is <see cref="Refusal"/>.</param>
+    public ClientAnswer Answer(ReadOnlyMemory<byte> query, Func<Exception, ClientAnswer>? refusal = null)
     {
         try
         {
@@ -145,7 +150,7 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         }
         catch (Exception broken)
         {
-            return Refusal(broken);
+            return (refusal ?? Refusal)(broken);
         }
     }
 

@@ -15,7 +15,6 @@ internal static class ApplyFailure
         return broken switch
         {
             TooOldException => broken.Message,
-            _ when Has(broken, cause => cause is DamagedFileException) => problem,
             _ when Has(broken, cause => cause is OutOfMemoryException) =>
                 $"{problem}. Give this node more memory, and start it again",
             _ when Has(broken, IsOfTheDisk) => $"{problem}. Check this node's disk, and start it again",

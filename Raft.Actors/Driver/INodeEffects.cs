@@ -53,6 +53,12 @@ internal interface INodeEffects
     void UpdateMembers(ClusterConfiguration configuration);
 
     /// <summary>
+    /// Starts the node again from its disk, with a new driver, a new state machine and the same <see cref="Repairs"/>.
+    /// The driver is suspended already.
+    /// </summary>
+    void Restart();
+
+    /// <summary>
     /// Stops the node, because it could otherwise break a promise to another node or a client. The next start uses only
     /// the data in the journal.
     /// </summary>

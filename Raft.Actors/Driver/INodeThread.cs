@@ -23,6 +23,15 @@ internal interface INodeThread
     /// <summary>Logs a problem with which the node continues.</summary>
     void Warn(string problem, Exception? cause);
 
+    /// <summary>
+    /// Gives up the state between two turns, and gets it again from a leader. The only voter stops instead.
+    /// </summary>
+    /// <param name="reason">The reason, as a clause for the log.</param>
+    void DiscardState(string reason);
+
+    /// <summary>Begins a repair if a damaged file has caused a failure of a running node. Returns whether.</summary>
+    bool Repairs(Exception failure);
+
     /// <summary>Stops the node. See <see cref="INodeEffects.Stop"/>.</summary>
     void Stop(string reason, Exception? cause);
 }

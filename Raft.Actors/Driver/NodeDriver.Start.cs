@@ -29,8 +29,10 @@ internal sealed partial class NodeDriver
     /// Ends recovery and starts the node. A new disk gets its identity first; a used disk must belong to this cluster.
     /// </summary>
     /// <param name="incarnation">A random number, for a new disk.</param>
-    public void Start(long incarnation)
+    /// <param name="repairs">Those of this node since its process began, or null.</param>
+    public void Start(long incarnation, Repairs? repairs = null)
     {
+        _repair.Start(repairs ?? new Repairs());
         if (Ledger.Bootstrap is not { } bootstrap)
             _restorer.PrepareNew(() => Write(
                 [new NodeBootstrapped(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration)]));
@@ -39,6 +41,8 @@ internal sealed partial class NodeDriver
                 $"the data of {Settings.Node} belongs to cluster {bootstrap.ClusterId}, and raft.cluster-id is "
                 + $"{Settings.ClusterId}: use another data folder, or the configuration of that cluster",
                 null);
+        else if (_repair.IsPending)
+            _restorer.PrepareWithoutState(() => new StartingPoint(null, _mark.FindLoss()), Continue);
         else
             _restorer.Prepare(
                 _snapshots.Latest, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss()), Continue);
@@ -61,15 +65,18 @@ internal sealed partial class NodeDriver
     {
         if (_isStopped || _isSuspended)
             return;
-        var now = Now;
+        var (now, latest) = (Now, _repair.IsPending ? null : _snapshots.Latest?.Snapshot);
+        var marked = _start.Lost is { } mark ? (mark.LastLogTerm, mark.LastLogIndex) : default;
+        var lost = _repair.Forget(marked);
         var replica = new Replica(
-            Settings.Node, Settings.Consensus, Ledger, _random, now, _snapshots.Latest?.Snapshot, _start.Receiving,
-            Applier.MachineLevel)
+            Settings.Node, Settings.Consensus, Ledger, _random, now, latest, _start.Receiving, Applier.MachineLevel)
         {
-            Image = _snapshots.Whole.Latest?.Snapshot,
+            Image = latest is null ? null : _snapshots.Whole.Latest?.Snapshot,
             Archived = _snapshots.Archive.Log,
-            LostEnd = _start.Lost is { } lost ? (lost.LastLogTerm, lost.LastLogIndex) : default,
+            LostEnd = lost?.End ?? marked,
         };
+        replica.Lost.State = lost;
+        _scrubber.Rest();
         Role = new Follower(replica, now);
         UpdateMembers();
         _observer.Started(this);

@@ -18,6 +18,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly SnapshotManager _snapshots;
     private readonly MachineRestorer _restorer;
     private readonly JournalLossDetector _mark;
+    private readonly StateRepair _repair;
+    private readonly Scrubber _scrubber;
     private Turn? _writing;                     // the turn whose events the journal writes now
     private IReadOnlyList<RaftEvent> _unsaved = [];
     private ClusterConfiguration? _members;
@@ -46,7 +48,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _requests = new Requests(settings, _observer);
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
         _mark = new JournalLossDetector(this, this, images);
-        _server = new RequestServer(this, effects, _requests, _snapshots, _restorer);
+        _repair = new StateRepair(this, this, images, _snapshots, _restorer);
+        _scrubber = new Scrubber(this, this, images, () => _snapshots.Latest);
+        _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
     }
 
     public NodeSettings Settings { get; set; }
@@ -104,6 +108,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         var now = Now;
         _snapshots.CheckDeadline(now);
         _mark.SaveIfDue(now);
+        if (!_isSuspended)
+            _scrubber.CheckDeadline(now);
         _requests.RefuseOverdue(now);
         if (now - _writingSince >= Settings.JournalDeadline)
             Stop($"the journal has not responded to a write for {Settings.JournalDeadline.TotalSeconds:0.#} s", null);
@@ -226,6 +232,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     /// </summary>
     private void TakeTurn(Signal signal)
     {
+        if (_repair.Holds(signal))
+            return;
         _observer.Begins(signal, Role);
         if (signal is Received received)
             Comparison.Heard(received);
@@ -273,6 +281,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         }
 
         _observer.Ends(turn);
+        _repair.TurnEnded();
         _mark.SaveIfDue(Now);
         Arm();
     }
@@ -295,7 +304,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     }
 
     /// <summary>
-    /// Applies entries in order. If the state machine throws, its state is unknown, so the node stops.
+    /// Applies entries in order. If the state machine throws, its state is unknown: the node stops, or replaces it.
     /// </summary>
     private bool Apply(IReadOnlyList<CommittedEntry> committed)
     {
@@ -304,7 +313,10 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             _observer.Applies(entry, ticket);
             if (Applier.TryApply(entry, out var answer) is { } broken)
             {
-                Stop(ApplyFailure.Explain(entry, broken, Applier), broken);
+                if (DamagedFileException.In(broken) is { } damage)
+                    Discard(damage.Message);
+                else
+                    Stop(ApplyFailure.Explain(entry, broken, Applier), broken);
                 return false;
             }
 
@@ -331,6 +343,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         else if (Role is not null && !_isSuspended)
             at = Earlier(at, Role.Wake.At);
         at = Earlier(at, Earlier(_snapshots.DueAt, _mark.DueAt));
+        at = _isSuspended ? at : Earlier(at, _scrubber.DueAt);
         if (at >= _wakeAt || _isStopped)
             return;
         _wakeAt = at;

@@ -77,6 +77,9 @@ public record NodeSettings
     /// <summary>The size of a file of that archive. A smaller archive is not worth its files.</summary>
     internal int ArchivePartBytes { get; init; } = 1 << 20;
 
+    /// <summary>The time between two passes that verify the snapshot and the state on the disk, or zero.</summary>
+    internal TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>The path of the settings of the journal plug-in.</summary>
     public string JournalPluginId { get; init; } = "raft.journal";
 

@@ -87,6 +87,23 @@ public sealed partial class KeyValueMachine
         ReportRestore(index);
     }
 
+    byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes)
+    {
+        IStoreView? view;
+        lock (_gate)
+            view = _isReplacing ? null : _store.OpenItems();
+        using (view)
+        {
+            foreach (var item in view?.From(from) ?? [])
+            {
+                if ((maxBytes -= item.DataBytes + ItemPages.ItemOverhead) <= 0)
+                    return [.. item.Key, 0];
+            }
+        }
+
+        return null;
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {

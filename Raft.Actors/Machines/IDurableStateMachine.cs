@@ -20,6 +20,15 @@ public interface IDurableStateMachine : IStateMachine, IDisposable
     /// </summary>
     long UncommittedBytes => 0;
 
+    /// <summary>
+    /// Reads a part of the state on the disk, to verify its checksums. Another thread calls it, but not during a commit
+    /// or a restore.
+    /// </summary>
+    /// <param name="from">Empty, or the result of the last call.</param>
+    /// <param name="maxBytes">About how many bytes.</param>
+    /// <returns>Where the next part begins, or null after the last one.</returns>
+    internal byte[]? Scrub(byte[] from, long maxBytes) => null;
+
     /// <summary>Only a machine whose <see cref="CaptureChanges"/> can return null needs this method.</summary>
     IMachineImage IStateMachine.Capture() => throw new NotSupportedException(
         "the state machine has no Capture: it needs the default snapshot plug-in, and CaptureChanges must not be null");

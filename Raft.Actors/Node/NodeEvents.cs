@@ -38,6 +38,16 @@ internal sealed record Suspend : INoSerializationVerificationNeeded
     public static readonly Suspend Instance = new();
 }
 
+/// <summary>An order to a guardian: the node gives up its state, and gets it again from a leader.</summary>
+/// <param name="Reason">The reason, as a clause for the log.</param>
+internal sealed record DiscardState(string Reason) : INoSerializationVerificationNeeded;
+
+/// <summary>A node's message to itself: its driver has ended, and it starts again from its disk.</summary>
+internal sealed record RestartNow : INoSerializationVerificationNeeded
+{
+    public static readonly RestartNow Instance = new();
+}
+
 /// <summary>An order to a guardian: start the suspended node again from its disk.</summary>
 internal sealed record Resume : INoSerializationVerificationNeeded
 {

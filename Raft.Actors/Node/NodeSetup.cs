@@ -43,6 +43,9 @@ internal sealed record NodeSetup
     /// <summary>What the node shows to its process.</summary>
     public NodeLink Link { get; init; } = new(TimeProvider.System);
 
+    /// <summary>The repairs of the node. They outlive its actor.</summary>
+    public Repairs Repairs { get; } = new();
+
     /// <summary>Observes the node's turns, or null.</summary>
     public INodeObserver? Observer { get; init; }
 }

@@ -54,6 +54,7 @@ internal sealed class NodeTelemetry : TurnObserver
         Publish();
         _setup.Link.Divergence = null;
         _setup.Link.Changes.Replaced();
+        _setup.Link.IsBehind = driver.Role.Replica.Lost.LacksState;
         _setup.Link.HasStarted();
         if (driver.Ledger.Configuration.Members.Count == 0)
             _log.Warning(
@@ -187,7 +188,7 @@ internal sealed class NodeTelemetry : TurnObserver
     /// </summary>
     private bool IsBehind(Replica replica)
     {
-        if (replica.Installing)
+        if (replica.Installing || replica.Lost.LacksState)
             return true;
         var (now, applied) = (_setup.Clock(), _driver.Applier.AppliedIndex);
         if (applied >= _goal.Index)

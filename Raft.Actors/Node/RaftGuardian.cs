@@ -58,7 +58,7 @@ internal sealed class RaftGuardian : UntypedActor
         {
             case NodeFailed failed: _failure ??= failed; break;
             case Terminated ended when ended.ActorRef.Equals(_node): Report(); break;
-            case CampaignNow or StepDownNow or PrepareStop or BootstrapGroup or Suspend or Resume:
+            case CampaignNow or StepDownNow or PrepareStop or BootstrapGroup or Suspend or Resume or DiscardState:
                 _node.Tell(message);
                 break;
             case DisassociatedEvent gone: ReportPeerLost(gone.RemoteAddress); break;

@@ -97,6 +97,8 @@ internal sealed partial class RaftNode
                 _telemetry.Unauthenticated(Sender.Path.Address, rejected.HasTag);
                 break;
             case Suspend: SuspendNode(); break;
+            case DiscardState order: _driver.DiscardState(order.Reason); break;
+            case RestartNow: RestartNode(); break;
             case PeerLost or Resume: break;                     // for a follower, and for a suspended node
             default:
                 if (!HandleStoreAnswer(message))

@@ -104,6 +104,8 @@ internal sealed partial class RaftNode : INodeEffects
 
     public void UpdateMembers(ClusterConfiguration configuration) => _setup.Peers.UpdateMembers(configuration);
 
+    public void Restart() => Self.Tell(RestartNow.Instance);
+
     public void Stop(string reason, Exception? cause)
     {
         Context.Parent.Tell(new NodeFailed(reason, cause));

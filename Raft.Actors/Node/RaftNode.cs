@@ -90,7 +90,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
                 _driver.Recover(snapshot, offer.Metadata.SequenceNr);
                 break;
             case RaftEvent happened: _driver.Recover(happened, LastSequenceNr); break;
-            case RecoveryCompleted: _driver.Start(_setup.Random.NextInt64(1, long.MaxValue)); break;
+            case RecoveryCompleted: _driver.Start(_setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs); break;
             default:
                 throw new InvalidDataException(
                     $"the journal of {PersistenceId} has a {message.GetType().Name}, "
@@ -168,6 +168,13 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _telemetry.End();
         Context.System.EventStream.Publish(new NodeSuspended(_setup.Group, Me));
         Become(Suspended);
+    }
+
+    /// <summary>Restarts the actor as soon as its effects have ended.</summary>
+    private void RestartNode()
+    {
+        SuspendNode();
+        Suspended(Resume.Instance);
     }
 
     private const string SuspendedReason = "this node is suspended";

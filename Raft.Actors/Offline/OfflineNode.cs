@@ -45,7 +45,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
                 each(record);
             },
             _ => [], null).ConfigureAwait(false);
-        return report.Damage is null && snapshot is not null ? report with { Damage = DamageOf(snapshot) } : report;
+        return report with { Damage = report.Damage ?? (snapshot is null ? null : DamageOf(snapshot, report.Ledger)) };
     }
 
     /// <summary>
@@ -59,10 +59,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         LedgerSnapshot? snapshot = null;
         var report = await Run(record => snapshot = record.Event as LedgerSnapshot ?? snapshot, _ => [], null)
             .ConfigureAwait(false);
-        if (snapshot is not null && DamageOf(snapshot) is { } damage)
+        if (snapshot is not null && DamageOf(snapshot, report.Ledger) is { } damage)
             return report with { Damage = report.Damage ?? damage };
         var applier = new Applier(machine);
-        if (snapshot is not null)
+        if (snapshot is { Snapshot.Index: > 0 })
         {
             if (applier.Disk.IsPossible && _images.StateFolder is { } state)
                 applier.Disk.Open(CopyOf(state, snapshot.ChangesSince > 0), settings.StateMemoryBytes);
@@ -207,8 +207,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     }
 
     /// <summary>What is wrong with the image of a snapshot, or null. Without its image a node does not start.</summary>
-    private string? DamageOf(LedgerSnapshot snapshot)
+    private string? DamageOf(LedgerSnapshot snapshot, Ledger ledger)
     {
+        if (snapshot.Lost is { } lost && !EntryLog.Covers(ledger.Log.End, lost.End))
+            return $"the node has given up its state up to entry {lost.Index}, and no leader has sent it again yet";
         var header = snapshot.Snapshot;
         try
         {

@@ -6,16 +6,20 @@ namespace Raft.Actors.Protocol;
 /// </summary>
 internal sealed class DamagedFileException : Exception
 {
-    private DamagedFileException(string problem)
-        : base(problem)
-    {
-    }
+    private DamagedFileException(string problem, bool isImage)
+        : base(problem) => IsImage = isImage;
 
-    /// <summary>The error for a damaged file. Its message says what to do.</summary>
+    /// <summary>Whether it is the image of a snapshot. A node that runs does not need it for its state.</summary>
+    public bool IsImage { get; }
+
+    /// <summary>The error for a damaged file.</summary>
     /// <param name="file">The path, or another name of the data.</param>
     /// <param name="problem">What is wrong.</param>
-    public static InvalidDataException Of(string file, string problem) => new(
-        $"{file} is damaged: {problem}. Check the disk. Then remove this node from the cluster, and add it again with "
-        + "an empty data folder. If no other node has the data, keep the folder, and restore a backup",
-        new DamagedFileException(problem));
+    /// <param name="isImage">Whether it is the image of a snapshot.</param>
+    public static InvalidDataException Of(string file, string problem, bool isImage = false) =>
+        new($"{file} is damaged: {problem}", new DamagedFileException($"{file} is damaged: {problem}", isImage));
+
+    /// <summary>Finds the damage among the causes of a failure, or returns null.</summary>
+    public static DamagedFileException? In(Exception? failure) =>
+        failure is null ? null : failure as DamagedFileException ?? In(failure.InnerException);
 }

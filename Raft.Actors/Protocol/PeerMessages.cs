@@ -74,6 +74,9 @@ internal sealed record VoteReply(long Term, long Asked, bool Granted, bool PreVo
 
     /// <summary>The term of that entry.</summary>
     public long LogEndTerm { get; init; }
+
+    /// <summary>Whether the voter had that log, and gave it up for a repair.</summary>
+    public bool LacksState { get; init; }
 }
 
 /// <summary>Replicates entries (§5.3). Without entries it is a heartbeat (§5.2).</summary>

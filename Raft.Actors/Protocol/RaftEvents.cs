@@ -109,6 +109,24 @@ internal sealed record LedgerSnapshot(
     /// they are all of it. Null if the image has the whole state.
     /// </summary>
     public long? ChangesSince { get; init; }
+
+    /// <summary>What the node gave up for a repair, while its log lacks it; otherwise null.</summary>
+    public LostState? Lost { get; init; }
+}
+
+/// <summary>What a node had before it gave up its state and its log.</summary>
+/// <param name="Term">The term of the last entry that it may have acknowledged.</param>
+/// <param name="Index">The index of that entry.</param>
+/// <param name="Committed">The last entry that it knew to be committed, at least 1.</param>
+/// <param name="Members">Its latest configuration.</param>
+internal sealed record LostState(long Term, long Index, long Committed, ClusterConfiguration Members)
+{
+    /// <summary>The end of its log.</summary>
+    internal (long Term, long Index) End
+    {
+        get => (Term, Index);
+        init => (Term, Index) = value;
+    }
 }
 
 /// <summary>

@@ -105,7 +105,7 @@ internal sealed class EventTable : IDisposable
         while (rows.Read())
         {
             yield return new Persistent(
-                StoredPayload.Read(rows, 2, _system),
+                StoredPayload.Read(rows, 2).ValueIn(_system),
                 rows.GetInt64(0),
                 persistenceId,
                 rows.GetString(2),

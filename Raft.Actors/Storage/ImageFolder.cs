@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Akka.Actor;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
@@ -24,6 +23,7 @@ internal sealed class ImageFolder(
     private const string Prefix = "image-";
     private const string Header = ".header";
 
+    private readonly string _owner = owner;
     private readonly string _place = $"{database}-images";
     private readonly string _folder = Path.Combine($"{database}-images", owner);
 
@@ -59,8 +59,7 @@ internal sealed class ImageFolder(
     public override void Complete(long image, Stream written)
     {
         ((FileStream)written).Flush(flushToDisk: true);
-        if (!OperatingSystem.IsWindows())
-            SyncFolder(_folder);                // the name of the file too
+        DurableFile.SyncFolderOf(Path.Combine(_folder, NameOf(image)));
     }
 
     public override Stream Read(long image) => image < FirstNumber
@@ -86,6 +85,7 @@ internal sealed class ImageFolder(
     public override (long Image, SnapshotHeader Header, Stream Written)? Resume(IReadOnlyCollection<long> kept)
     {
         DeletePartsExcept(kept);
+        CheckRecord();
         (long, SnapshotHeader, Stream)? found = null;
         if (!Directory.Exists(_folder))
             return found;
@@ -105,6 +105,42 @@ internal sealed class ImageFolder(
         return found;
     }
 
+    public override string SetAside()
+    {
+        using var unused = LockState(CancellationToken.None);
+        var aside = Path.Combine(SnapshotCopies.DamagedFolderOf(database), _owner);
+        var record = new SnapshotCopies(database).PathOf(_owner);
+        OwnFile.MakeFolder(SnapshotCopies.DamagedFolderOf(database));
+        OwnFile.MakeFolder(aside);
+        if (File.Exists(record))
+            File.Copy(record, Path.Combine(aside, Path.GetFileName(record)), overwrite: true);
+        foreach (var (folder, name) in new[] { (_folder, "images"), (StateFolder, "state") })
+        {
+            if (!Directory.Exists(folder))
+                continue;                       // also after a crash during this method
+            var target = Path.Combine(aside, name);
+            if (Directory.Exists(target))
+                Directory.Delete(target, recursive: true);
+            Move(folder, target);
+        }
+
+        return aside;
+    }
+
+    protected override object CheckOf(string node) => new SqliteSnapshotStore.CheckLatest(node);
+
+    /// <summary>Moves the files one by one, because the folder may be on another file system.</summary>
+    private static void Move(string folder, string target)
+    {
+        OwnFile.MakeFolder(target);
+        foreach (var inner in Directory.GetDirectories(folder))
+            Move(inner, Path.Combine(target, Path.GetFileName(inner)));
+        foreach (var file in Directory.GetFiles(folder))
+            File.Move(file, Path.Combine(target, Path.GetFileName(file)));
+        Directory.Delete(folder);
+        DurableFile.SyncFolderOf(folder);
+    }
+
     private static string NameOf(long image) => $"{Prefix}{image - IImageStore.FirstFile}";
 
     /// <summary>The file with the header of the snapshot that a leader sends.</summary>
@@ -116,7 +152,7 @@ internal sealed class ImageFolder(
         {
             return ((ImagePart)RaftCodec.Decode("IP", File.ReadAllBytes(HeaderOf(image)))).Header;
         }
-        catch (Exception e) when (e is IOException or CorruptRecordException)
+        catch (Exception e) when (e is IOException or System.Runtime.Serialization.SerializationException)
         {
             return null;                        // an own image, or the power failed while the file was written
         }
@@ -124,25 +160,4 @@ internal sealed class ImageFolder(
 
     private static FileStream Open(FileMode mode, string path) =>
         OwnFile.Open(path, mode, FileShare.ReadWrite | FileShare.Delete);
-
-    /// <summary>.NET cannot sync a folder, so this calls the system.</summary>
-    private static void SyncFolder(string path)
-    {
-        var folder = OpenFile(System.Text.Encoding.UTF8.GetBytes(path + '\0'), 0);
-        var isSynced = folder >= 0 && SyncFile(folder) == 0;
-        var problem = Marshal.GetLastPInvokeErrorMessage();
-        if (folder >= 0)
-            _ = CloseFile(folder);
-        if (!isSynced)
-            throw new IOException($"{path} cannot be synced: {problem}");
-    }
-
-    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
-    private static extern int OpenFile(byte[] path, int flags);
-
-    [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static extern int SyncFile(int file);
-
-    [DllImport("libc", EntryPoint = "close")]
-    private static extern int CloseFile(int file);
 }

@@ -16,6 +16,9 @@ namespace Raft.Actors.Storage;
 /// <param name="patience">The time limit for one request to the plug-in.</param>
 internal class PluginImages(ActorSystem system, IActorRef store, string owner, TimeSpan patience) : IImageStore
 {
+    /// <summary>The end of the persistence id of a high-water mark.</summary>
+    public const string MarkEnding = "/mark";
+
     private const int PartBytes = 256 << 10;
 
     public virtual long FirstNumber => 1;
@@ -92,9 +95,21 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
         return null;
     }
 
+    public virtual string? SetAside() => null;
+
+    public void CheckRecord()
+    {
+        if (Ask(CheckOf(owner)) is LoadSnapshotFailed failed)
+            throw new IOException($"the latest snapshot cannot be read: {failed.Cause.Message}", failed.Cause);
+    }
+
     public void SaveMark(HighWaterMark mark) => Save(NameOfMark, 1, mark);
 
     public HighWaterMark? LoadMark() => Load(NameOfMark, 1) as HighWaterMark;
+
+    /// <summary>The request that reads the latest snapshot of a node.</summary>
+    protected virtual object CheckOf(string node) =>
+        new LoadSnapshot(node, SnapshotSelectionCriteria.Latest, long.MaxValue);
 
     /// <summary>Deletes all images in the database of <see cref="SqliteSnapshotStore"/>, except some.</summary>
     protected void DeletePartsExcept(IEnumerable<long> kept) =>
@@ -130,7 +145,7 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
             _ => null,
         };
 
-    private string NameOfMark => $"{owner}/mark";
+    private string NameOfMark => owner + MarkEnding;
 
     private string NameOf(long? image) => $"{owner}/image{image}";
 }

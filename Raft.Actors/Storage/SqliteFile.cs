@@ -22,6 +22,7 @@ internal static class SqliteFile
     private const int LogPages = 1000, LogBytesOfPage = 4400;
 
     private const int CannotOpen = 14;          // SQLITE_CANTOPEN
+    private const int NoSuchColumn = 1, ReadOnly = 8, Damaged = 11, NoDatabase = 26;
     private const int LeastPages = 512;         // 2 MiB
     private const int PagesPerStep = 2048;
 
@@ -45,14 +46,17 @@ internal static class SqliteFile
     /// <param name="section">The default path of these settings, for error messages.</param>
     /// <param name="tables">SQL that creates missing tables.</param>
     /// <param name="logPages">The usual size of the write-ahead log.</param>
+    /// <param name="file">Another file than that of the settings, or null.</param>
     /// <exception cref="ConfigurationException">
     /// The connection string is missing or not valid, or its file cannot be opened.
     /// </exception>
     /// <exception cref="SqliteException">The file is not a database.</exception>
     /// <exception cref="InvalidDataException">The file or its write-ahead log is damaged.</exception>
-    public static SqliteConnection Open(Config config, string section, string tables, int logPages = LogPages)
+    public static SqliteConnection Open(
+        Config config, string section, string tables, int logPages = LogPages, string? file = null)
     {
         var settings = Read(config, section);
+        settings.DataSource = file ?? settings.DataSource;
         WriteAheadLog.Check(settings.DataSource);
         // A pool would keep the file open after the plug-in has stopped.
         var connection = new SqliteConnection(settings.ToString());
@@ -85,6 +89,14 @@ internal static class SqliteFile
     }
 
     /// <summary>
+    /// Whether the content of a file can have caused a failure to read it. A flipped bit can also rename a column,
+    /// change the type of a value, or mark the file as read-only.
+    /// </summary>
+    public static bool IsDamage(Exception failure) => failure is SqliteException sqlite
+        ? sqlite.SqliteErrorCode is NoSuchColumn or ReadOnly or Damaged or NoDatabase
+        : failure is not (IOException or UnauthorizedAccessException or OutOfMemoryException);
+
+    /// <summary>
     /// Returns unused pages to the file system if the file has more of them than used ones. It does so in steps,
     /// because other requests wait meanwhile. With fewer unused pages it does nothing, because new data soon needs
     /// them.
@@ -110,7 +122,10 @@ internal static class SqliteFile
     {
         using var check = connection.Prepare("PRAGMA integrity_check(1)", 0);
         if ($"{check.ExecuteScalar()}" is not "ok" and var problem)
-            throw DamagedFileException.Of(connection.DataSource, problem.Split('\n')[^1]);
+            throw DamagedFileException.Of(
+                connection.DataSource,
+                $"{problem.Split('\n')[^1]}. Check the disk. Then remove this node from the cluster, and add it again "
+                + "with an empty data folder. If no other node has the data, keep the folder, and restore a backup");
     }
 
     /// <summary>Rebuilds a file of an older version that is mostly empty. It could never shrink.</summary>

@@ -1,8 +1,10 @@
 using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Storage;
 
@@ -11,7 +13,7 @@ namespace Raft.Actors.Storage;
 /// <see cref="SqliteJournal"/>, and uses the same table.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SqliteSnapshotStore : ActorBase
+public sealed partial class SqliteSnapshotStore : ActorBase
 {
     private const string Section = "raft.snapshots";
 
@@ -30,6 +32,9 @@ public sealed class SqliteSnapshotStore : ActorBase
         )
         """;
 
+    private const string Select =
+        "SELECT persistence_id, sequence_nr, created_at, manifest, payload, serializer_id FROM snapshot";
+
     private readonly Config _config;
     private SqliteConnection? _file;
     private TableNames? _names;
@@ -38,7 +43,17 @@ public sealed class SqliteSnapshotStore : ActorBase
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
     public SqliteSnapshotStore(Config config) => _config = config;
 
-    private SqliteConnection OpenFile => _file ??= SqliteFile.Open(_config, Section, Names.In(Create), LogPages);
+    private SqliteConnection OpenFile
+    {
+        get
+        {
+            if (_file is not null)
+                return _file;
+            _file = SqliteFile.Open(_config, Section, Names.In(Create), LogPages);
+            Review();
+            return _file;
+        }
+    }
 
     private TableNames Names => _names ??= new TableNames(_config, Section, ("table-name", "snapshot"));
 
@@ -64,6 +79,7 @@ public sealed class SqliteSnapshotStore : ActorBase
         object? answer = message switch
         {
             LoadSnapshot load => Try(() => Load(load), failure => new LoadSnapshotFailed(failure)),
+            CheckLatest check => Try(() => Check(check), failure => new LoadSnapshotFailed(failure)),
             SaveSnapshot save => Try(() => Save(save), failure => new SaveSnapshotFailure(save.Metadata, failure)),
             DeleteSnapshot one => Try(() => Delete(one), failure => new DeleteSnapshotFailure(one.Metadata, failure)),
             DeleteSnapshots all => Try(() => Delete(all), failure => new DeleteSnapshotsFailure(all.Criteria, failure)),
@@ -80,7 +96,7 @@ public sealed class SqliteSnapshotStore : ActorBase
     /// <inheritdoc/>
     protected override void PostStop() => Close();
 
-    private object Try(Func<object> request, Func<Exception, object> failed)
+    private object Try(Func<object> request, Func<Exception, object> failed, bool mayRebuild = true)
     {
         try
         {
@@ -89,54 +105,80 @@ public sealed class SqliteSnapshotStore : ActorBase
         catch (Exception failure)
         {
             Close();
-            return failed(failure);
+            return mayRebuild && Rebuild(failure) ? Try(request, failed, mayRebuild: false) : failed(failure);
         }
     }
 
-    private LoadSnapshotResult Load(LoadSnapshot request)
+    private LoadSnapshotResult Load(LoadSnapshot request, Action<SnapshotRow>? loaded = null, bool mayMend = true)
     {
-        var criteria = request.Criteria;
+        var (owner, criteria) = (request.PersistenceId, request.Criteria);
+        var upTo = Math.Min(criteria.MaxSequenceNr, request.ToSequenceNr);
+        var hasTime = criteria.MaxTimeStamp < DateTime.MaxValue;        // otherwise a damaged time would hide its row
         using var command = Prepare(
-            """
-            SELECT sequence_nr, created_at, manifest, payload, serializer_id FROM snapshot
-            WHERE persistence_id = @0 AND sequence_nr BETWEEN @1 AND @2 AND created_at <= @3
+            $"""
+            {Select} WHERE persistence_id = @0 AND sequence_nr BETWEEN @1 AND @2 AND (NOT @4 OR created_at <= @3)
             ORDER BY sequence_nr DESC LIMIT 1
             """,
-            4);
-        using var row = command.With(
-            request.PersistenceId,
-            criteria.MinSequenceNr,
-            Math.Min(criteria.MaxSequenceNr, request.ToSequenceNr),
-            criteria.MaxTimeStamp.Ticks).ExecuteReader();
-        if (!row.Read())
+            5);
+        using var rows = command.With(owner, criteria.MinSequenceNr, upTo, criteria.MaxTimeStamp.Ticks, hasTime)
+            .ExecuteReader();
+        if (!rows.Read())
             return new LoadSnapshotResult(null, request.ToSequenceNr);
-        var metadata = new SnapshotMetadata(
-            request.PersistenceId, row.GetInt64(0), new DateTime(row.GetInt64(1), DateTimeKind.Utc));
-        var found = new SelectedSnapshot(metadata, StoredPayload.Read(row, 2, Context.System));
-        return new LoadSnapshotResult(found, request.ToSequenceNr);
+        var sequenceNr = rows.GetInt64(1);
+        try
+        {
+            var row = RowOf(rows);
+            var metadata = new SnapshotMetadata(owner, sequenceNr, new DateTime(row.Ticks, DateTimeKind.Utc));
+            var found = new SelectedSnapshot(metadata, row.Payload.ValueIn(Context.System));
+            rows.Close();
+            loaded?.Invoke(row);
+            return new LoadSnapshotResult(found, request.ToSequenceNr);
+        }
+        catch (Exception damage) when (mayMend && damage is not SqliteException && SqliteFile.IsDamage(damage))
+        {
+            rows.Close();
+            if (Mend(owner, sequenceNr, damage))
+                return Load(request, loaded, mayMend: false);
+            if (!IsMark(owner))
+                throw;
+            Context.GetLogger().Warning(
+                "{0} is damaged, and the node saves a new one. Check the disk: {1}", owner, damage.Message);
+            return new LoadSnapshotResult(null, request.ToSequenceNr);
+        }
     }
+
+    private static SnapshotRow RowOf(SqliteDataReader row) =>
+        new(row.GetString(0), row.GetInt64(1), row.GetInt64(2), StoredPayload.Read(row, 3));
 
     private SaveSnapshotSuccess Save(SaveSnapshot request)
     {
         var metadata = request.Metadata;
         if (metadata.Timestamp == DateTime.MinValue)
             metadata = new SnapshotMetadata(metadata.PersistenceId, metadata.SequenceNr, DateTime.UtcNow);
-        var payload = StoredPayload.Of(request.Snapshot, Context.System);
-        using var command = Prepare(
-            """
-            INSERT OR REPLACE INTO snapshot
-                (persistence_id, sequence_nr, created_at, manifest, payload, serializer_id)
-            VALUES (@0, @1, @2, @3, @4, @5)
-            """,
-            6);
-        command.With(
-            metadata.PersistenceId,
-            metadata.SequenceNr,
-            metadata.Timestamp.Ticks,
-            payload.Manifest,
-            payload.Bytes,
-            payload.SerializerId).ExecuteNonQuery();
+        var row = new SnapshotRow(
+            metadata.PersistenceId, metadata.SequenceNr, metadata.Timestamp.Ticks,
+            StoredPayload.Of(request.Snapshot, Context.System));
+        var file = OpenFile;
+        if (request.Snapshot is not (LedgerSnapshot or HighWaterMark) && Copies is { } copies)
+            copies.AreComplete = false;
+        Insert(file, row);
+        if (request.Snapshot is LedgerSnapshot)
+            Copy(row);
         return new SaveSnapshotSuccess(metadata);
+    }
+
+    private void Insert(SqliteConnection file, SnapshotRow row)
+    {
+        using var command = file.Prepare(
+            Names.In(
+                """
+                INSERT OR REPLACE INTO snapshot
+                    (persistence_id, sequence_nr, created_at, manifest, payload, serializer_id)
+                VALUES (@0, @1, @2, @3, @4, @5)
+                """),
+            6);
+        var (bytes, serializer, manifest) = row.Payload;
+        command.With(row.Owner, row.SequenceNr, row.Ticks, manifest, bytes, serializer).ExecuteNonQuery();
     }
 
     private DeleteSnapshotSuccess Delete(DeleteSnapshot request)
@@ -178,7 +220,11 @@ public sealed class SqliteSnapshotStore : ActorBase
             WHERE persistence_id = @0 AND sequence_nr BETWEEN @1 AND @2 AND created_at <= @3
             """,
             4);
+        using var highest = Prepare("SELECT MAX(sequence_nr) FROM snapshot WHERE persistence_id = @0", 1);
+        var latest = highest.With(persistenceId).ExecuteScalar();
         command.With(persistenceId, from, to, notAfter.Ticks).ExecuteNonQuery();
+        if (!Equals(latest, highest.ExecuteScalar()))
+            Review(outdated: persistenceId);
         OpenFile.Shrink();
     }
 

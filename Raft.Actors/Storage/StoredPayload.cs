@@ -17,10 +17,11 @@ internal readonly record struct StoredPayload(byte[] Bytes, int SerializerId, st
     }
 
     /// <summary>
-    /// Reads a value from the columns <c>manifest</c>, <c>payload</c> and <c>serializer_id</c>, which follow each
-    /// other.
+    /// Reads the columns <c>manifest</c>, <c>payload</c> and <c>serializer_id</c>, which follow each other.
     /// </summary>
-    public static object Read(SqliteDataReader row, int first, ActorSystem system) =>
-        system.Serialization.Deserialize(
-            row.GetFieldValue<byte[]>(first + 1), row.GetInt32(first + 2), row.GetString(first));
+    public static StoredPayload Read(SqliteDataReader row, int first) =>
+        new(row.GetFieldValue<byte[]>(first + 1), row.GetInt32(first + 2), row.GetString(first));
+
+    /// <summary>Deserializes the value.</summary>
+    public object ValueIn(ActorSystem system) => system.Serialization.Deserialize(Bytes, SerializerId, Manifest);
 }

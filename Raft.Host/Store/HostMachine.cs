@@ -74,6 +74,9 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
 
     public long UncommittedBytes => ((IDurableStateMachine)keys).UncommittedBytes;
 
+    byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes) =>
+        ((IDurableStateMachine)keys).Scrub(from, maxBytes);
+
     public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
         keys.RequestLevel(command, logLevel);
 

@@ -5,15 +5,21 @@ namespace Raft.Actors.Consensus;
 /// <summary>
 /// The entries that this node's disk lost after the node may have acknowledged them. A leader that has them sends them
 /// again. If each voter lost them, there can be no such leader. So this node asks all voters, and then waits only for
-/// the entries that one of them has.
+/// the entries that one of them has. A node that gave up a damaged state has lost all its entries in this way.
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
 internal sealed class LostEntries(Replica replica)
 {
     private const int RoundsBeforeWarning = 10;
 
+    /// <summary>The other damaged nodes need this node's answer to come to the same conclusion.</summary>
+    private const int RoundsBeforeStop = 3;
+
     private readonly SortedSet<NodeId> _silent = [];
+    private readonly Dictionary<NodeId, (long Term, long Index)> _ends = [];
     private (long Term, long Index) _longest;
+    private (long Term, long Index) _longestSound;
+    private (int Round, TimeSpan LeaderAt)? _hopelessSince;
     private int _rounds;
 
     /// <summary>
@@ -25,6 +31,19 @@ internal sealed class LostEntries(Replica replica)
     /// <summary>Whether the log still lacks entries that a leader can send again.</summary>
     public bool AreMissing => !EntryLog.Covers(replica.Ledger.Log.End, End);
 
+    /// <summary>What the node gave up for a repair, or null.</summary>
+    public LostState? State { get; set; }
+
+    /// <summary>Whether the node gave up its state, and does not have its log again yet.</summary>
+    public bool LacksState => State is not null && AreMissing;
+
+    /// <summary>The members at <see cref="End"/>. A log that begins again has earlier ones for a while.</summary>
+    public ClusterConfiguration Members => LacksState ? State!.Members : replica.Ledger.Configuration;
+
+    /// <summary>Whether all voters have answered, and none with a sound state can be elected.</summary>
+    public bool HasNoCopy => _hopelessSince is var (round, leaderAt)
+        && leaderAt == replica.LeaseSince && _rounds >= round + RoundsBeforeStop;
+
     /// <summary>
     /// There is no leader: asks each other voter for the end of its log. Earlier answers do not count any more, because
     /// the voters may have new entries.
@@ -35,8 +54,9 @@ internal sealed class LostEntries(Replica replica)
             turn.Note(new Decision.EntriesAwaited(End.Index, [.. _silent]));
         var (ledger, log) = (replica.Ledger, replica.Ledger.Log);
         _silent.Clear();
-        _longest = log.End;
-        foreach (var voter in ledger.Configuration.Voters.Union(ledger.Configuration.Outgoing))
+        _ends.Clear();
+        (_longest, _longestSound) = (log.End, default);
+        foreach (var voter in Members.Voters.Union(Members.Outgoing))
         {
             if (voter == replica.Self)
                 continue;
@@ -58,14 +78,38 @@ internal sealed class LostEntries(Replica replica)
             return;
         if (!EntryLog.Covers(_longest, (reply.LogEndTerm, index)))
             _longest = (reply.LogEndTerm, index);
+        _ends[from] = (reply.LogEndTerm, index);
+        if (!reply.LacksState && !EntryLog.Covers(_longestSound, _ends[from]))
+            _longestSound = _ends[from];
         Conclude(turn);
     }
 
     private void Conclude(Turn turn)
     {
+        if (_silent.Count == 0 && LacksState && !FindsCopy())
+            return;
         if (_silent.Count > 0 || EntryLog.Covers(_longest, End))
             return;
-        turn.Note(new Decision.EntriesLost(_longest.Index, End.Index));
+        if (!LacksState)                        // otherwise the others have all that was committed
+            turn.Note(new Decision.EntriesLost(_longest.Index, End.Index));
         End = _longest;
+    }
+
+    /// <summary>
+    /// Whether a majority would vote for the longest log that has a sound state. Otherwise it may lack committed
+    /// entries.
+    /// </summary>
+    private bool FindsCopy()
+    {
+        _ends[replica.Self] = EntryLog.Covers(_longest, End) ? End : _longest;
+        var isThere = _longestSound.Index >= State!.Committed
+            && Quorum.Reached(Members, voter => EntryLog.Covers(_longestSound, EndOf(voter)) ? 1 : 0) == 1;
+        if (isThere)
+            _hopelessSince = null;
+        else if (_hopelessSince?.LeaderAt != replica.LeaseSince)
+            _hopelessSince = (_rounds, replica.LeaseSince);
+        return isThere;
+
+        (long, long) EndOf(NodeId voter) => _ends.GetValueOrDefault(voter, End);
     }
 }

@@ -5,7 +5,7 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// Runs the queries that a state machine has prepared for another thread, so that they delay no write and no heartbeat.
 /// </summary>
-internal sealed class BackgroundQueries(INodeState node, INodeEffects effects, Requests requests)
+internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INodeEffects effects, Requests requests)
 {
     /// <summary>The most queries that wait. Each keeps a view of the state in memory.</summary>
     internal const int MaxWaiting = 256;
@@ -14,6 +14,11 @@ internal sealed class BackgroundQueries(INodeState node, INodeEffects effects, R
 
     private readonly Queue<(long Ticket, long Position, Func<ReadOnlyMemory<byte>> Run)> _waiting = new();
     private int _running;
+
+    /// <summary>The answer to a query that has thrown an exception. After damage another node can serve it.</summary>
+    public Func<Exception, ClientAnswer> Refusal { get; } = broken => thread.Repairs(broken)
+        ? new ReadAnswer.Unavailable("this node has found damage in its state")
+        : Applier.Refusal(broken);
 
     /// <summary>Takes a confirmed read. Returns false if the node's thread must answer it.</summary>
     public bool Take(long ticket, ReadOnlyMemory<byte> query)
@@ -29,7 +34,7 @@ internal sealed class BackgroundQueries(INodeState node, INodeEffects effects, R
         }
         catch (Exception broken)
         {
-            requests.Answer(ticket, Applier.Refusal(broken), node.Now);
+            requests.Answer(ticket, Refusal(broken), node.Now);
         }
 
         BeginNext();
@@ -46,7 +51,7 @@ internal sealed class BackgroundQueries(INodeState node, INodeEffects effects, R
         {
             _running--;
             requests.Answer(
-                next.Ticket, broken is null ? new ReadAnswer.Value(result, next.Position) : Applier.Refusal(broken),
+                next.Ticket, broken is null ? new ReadAnswer.Value(result, next.Position) : Refusal(broken),
                 node.Now);
             BeginNext();
         });

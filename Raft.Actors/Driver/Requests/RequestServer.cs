@@ -7,11 +7,12 @@ namespace Raft.Actors.Driver;
 /// Decides which node answers a client's request: this node or the leader. Without a leader the request waits.
 /// </summary>
 internal sealed class RequestServer(
-    INodeState node, INodeEffects effects, Requests requests, SnapshotManager snapshots, MachineRestorer restorer)
+    INodeState node, INodeThread thread, INodeEffects effects, Requests requests, SnapshotManager snapshots,
+    MachineRestorer restorer)
 {
     private const long LeastUncommittedBytes = 128 << 20;
 
-    private readonly BackgroundQueries _slow = new(node, effects, requests);
+    private readonly BackgroundQueries _slow = new(node, thread, effects, requests);
 
     /// <summary>
     /// Whether a state on the disk changes faster than snapshots write it, so that clients must wait.
@@ -48,11 +49,13 @@ internal sealed class RequestServer(
     /// <summary>Answers a confirmed read from the state machine.</summary>
     public void AnswerRead(long ticket)
     {
-        var refusal = restorer.IsBusy ? "a snapshot is replacing this node's state" : node.Comparison.Refusal;
+        var refusal = restorer.IsBusy || node.Applier.AppliedIndex < Replica.Lost.State?.Committed
+            ? "a snapshot is replacing this node's state"
+            : node.Comparison.Refusal;
         if (requests.QueryOf(ticket) is not { } query || (refusal is null && _slow.Take(ticket, query)))
             return;
-        requests.Answer(
-            ticket, refusal is null ? node.Applier.Answer(query) : new ReadAnswer.Unavailable(refusal), node.Now);
+        var answer = refusal is null ? node.Applier.Answer(query, _slow.Refusal) : new ReadAnswer.Unavailable(refusal);
+        requests.Answer(ticket, answer, node.Now);
     }
 
     private bool IsServedByAnyNode(IClientRequest request) => request switch

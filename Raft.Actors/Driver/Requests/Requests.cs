@@ -28,7 +28,7 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
     public long Admit(ClientCall call, ICaller caller, TimeSpan now)
     {
         var query = call.Request is ClientRead read ? read.Query : default;
-        _waiting[++_lastTicket] = new Waiter(caller, query, now);
+        _waiting[++_lastTicket] = new Waiter(caller, query, now, call.Request is ClientRead);
         observer.Admitted(_lastTicket, call);
         return _lastTicket;
     }
@@ -112,6 +112,13 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
             Answer(caller, Refusal(call, reason));
     }
 
+    /// <summary>Answers all requests that have a ticket. A command may still be applied on the other nodes.</summary>
+    public void Abandon(string reason, TimeSpan now)
+    {
+        foreach (var (ticket, waiter) in _waiting.OrderBy(waiting => waiting.Key).ToList())
+            Answer(ticket, waiter.IsRead ? new ReadAnswer.Unavailable(reason) : new CommandAnswer.Unknown(reason), now);
+    }
+
     /// <summary>The answer to a request that was not appended to a log.</summary>
     public static ClientAnswer Refusal(ClientCall call, string reason) => call.Request switch
     {
@@ -120,7 +127,7 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
         _ => new NoAnswer(reason),
     };
 
-    private readonly record struct Waiter(ICaller Caller, ReadOnlyMemory<byte> Query, TimeSpan At);
+    private readonly record struct Waiter(ICaller Caller, ReadOnlyMemory<byte> Query, TimeSpan At, bool IsRead);
 
     private sealed record Parked(ClientCall Call, ICaller Caller, TimeSpan Until);
 }

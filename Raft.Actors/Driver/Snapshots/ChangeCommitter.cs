@@ -60,7 +60,7 @@ internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Actio
             DueAt = node.Now + RetryDelay;
             thread.Arm();
         }
-        else
+        else if (!thread.Repairs(failure))
             thread.Stop($"the state machine cannot change its state on the disk: {failure.Message}", failure);
 
         return null;

@@ -83,7 +83,7 @@ internal interface IImageStore
     {
         if (snapshot.Image.Length == snapshot.Snapshot.SizeBytes)
             return new MemoryStream(snapshot.Image.ToArray(), writable: false);
-        var image = Read(snapshot.ImageNumber);
+        var image = OpenUnverified(snapshot);
         try
         {
             Verify(image, snapshot.Snapshot);
@@ -96,17 +96,52 @@ internal interface IImageStore
         }
     }
 
+    /// <summary>Opens the image of a snapshot that is too large for its record.</summary>
+    /// <exception cref="InvalidDataException">The image is missing, or a part of it is damaged.</exception>
+    Stream OpenUnverified(LedgerSnapshot snapshot)
+    {
+        try
+        {
+            return Read(snapshot.ImageNumber);
+        }
+        catch (IOException lost) when (
+            lost is FileNotFoundException or DirectoryNotFoundException or { InnerException: CorruptRecordException })
+        {
+            throw DamagedFileException.Of(
+                $"the image of snapshot {snapshot.Snapshot.Index}", lost.Message.TrimEnd('.'), isImage: true);
+        }
+    }
+
     /// <summary>Compares an open image with the length and the checksum in its header.</summary>
     /// <exception cref="InvalidDataException">The image is damaged.</exception>
     static void Verify(Stream image, SnapshotHeader header)
     {
+        image.Position = 0;
+        Verify(image, header, Crc32C.Of(image));
+        image.Position = 0;
+    }
+
+    /// <summary>Compares an image whose checksum is known with its header.</summary>
+    /// <exception cref="InvalidDataException">The image is damaged.</exception>
+    static void Verify(Stream image, SnapshotHeader header, uint checksum)
+    {
         var name = (image as FileStream)?.Name ?? "the image";
         if (image.Length != header.SizeBytes)
-            throw DamagedFileException.Of(name, $"it has {image.Length} bytes instead of {header.SizeBytes}");
-        image.Position = 0;
-        if (Crc32C.Of(image) != header.Checksum)
-            throw DamagedFileException.Of(name, "its checksum is wrong");
-        image.Position = 0;
+            throw DamagedFileException.Of(
+                name, $"it has {image.Length} bytes instead of {header.SizeBytes}", isImage: true);
+        if (checksum != header.Checksum)
+            throw DamagedFileException.Of(name, "its checksum is wrong", isImage: true);
+    }
+
+    /// <summary>
+    /// Moves the images and <see cref="StateFolder"/> out of the node's way, in the place of those of the last time.
+    /// </summary>
+    /// <returns>The folder that has them now, or null if this store has no folders.</returns>
+    string? SetAside();
+
+    /// <summary>Reads the record of the latest snapshot, to verify its checksum.</summary>
+    void CheckRecord()
+    {
     }
 
     /// <summary>Deletes an image, if there is one.</summary>

@@ -26,11 +26,14 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
         node.Applier.IsRestoring = true;
         thread.Background(() => Read(snapshot), failure =>
         {
+            if (failure is not null)
+            {
+                CannotStart(snapshot, failure);
+                return null;
+            }
+
             node.Applier.IsRestoring = false;
-            if (failure is null)
-                return then;
-            CannotRead(thread, snapshot, failure);
-            return null;
+            return then;
         });
     }
 
@@ -41,11 +44,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
             then();
         else
             effects.Background(
-                () =>
-                {
-                    Open();
-                    node.Applier.Disk.CheckIsEmpty();
-                },
+                OpenEmpty,
                 failure =>
                 {
                     if (failure is null)
@@ -53,6 +52,27 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
                     else
                         CannotOpen(failure);
                 });
+    }
+
+    /// <summary>Opens the state of a node without a snapshot. This method blocks.</summary>
+    public void OpenEmpty()
+    {
+        Open();
+        node.Applier.Disk.CheckIsEmpty();
+    }
+
+    /// <summary>Reads only the other data of a node that has given up its state: see <see cref="Prepare"/>.</summary>
+    public void PrepareWithoutState(Func<StartingPoint> readRest, Action<StartingPoint> then)
+    {
+        node.Applier.AwaitState();
+        StartingPoint? start = null;
+        effects.Background(() => start = readRest(), failure =>
+        {
+            if (failure is null)
+                then(start!);
+            else
+                CannotOpen(failure);
+        });
     }
 
     /// <summary>Restores the state machine from the latest snapshot, before the node handles any message.</summary>
@@ -76,10 +96,8 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
             {
                 if (failure is null)
                     then(start!);
-                else if (latest is { } snapshot)
-                    CannotRead(thread, snapshot, failure);
                 else
-                    CannotOpen(failure);
+                    CannotStart(latest, failure);
             });
     }
 
@@ -92,6 +110,16 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
             ? failure.Message
             : $"the image of snapshot {snapshot.Snapshot.Index} cannot be read: {failure.Message}",
         failure);
+
+    private void CannotStart(LedgerSnapshot? snapshot, Exception failure)
+    {
+        if (DamagedFileException.In(failure) is { } damage)
+            thread.DiscardState(damage.Message);
+        else if (snapshot is not null)
+            CannotRead(thread, snapshot, failure);
+        else
+            CannotOpen(failure);
+    }
 
     private static bool IsExplained(Exception failure) =>
         failure is TooOldException or StateMismatchException or { InnerException: DamagedFileException };

@@ -19,6 +19,12 @@ internal sealed class SnapshotCallers(INodeState node, Func<LedgerSnapshot?> lat
     /// <summary>Adds a caller that needs all entries that are applied now. Returns whether it has to wait.</summary>
     public bool Add(ICaller caller, bool wantsImage)
     {
+        if (node.Applier.AppliedIndex < node.Role.Replica.Lost.State?.Committed)
+        {
+            Report(caller, wantsImage, 0, new IOException("this node is replacing its state"));
+            return false;
+        }
+
         var waits = node.Applier.AppliedIndex > Covered;
         if (waits)
             _callers.Add((caller, wantsImage, node.Applier.AppliedIndex));

@@ -8,7 +8,7 @@ namespace Raft.Actors.Driver;
 /// Takes, saves and deletes the snapshots of a node (§7). The node keeps two snapshots and the events after the older
 /// one, so it can still recover if one snapshot is damaged. The image that it writes counts as one of the two.
 /// </summary>
-internal sealed class SnapshotManager
+internal sealed partial class SnapshotManager
 {
     /// <summary>
     /// The most images on the disk: two of the node's snapshots, a whole one for others, one that it receives, and as
@@ -60,8 +60,8 @@ internal sealed class SnapshotManager
     /// <summary>The entries before the latest snapshot, for followers.</summary>
     public LogArchive Archive { get; }
 
-    /// <summary>The latest durable snapshot, or null if there is none.</summary>
-    public LedgerSnapshot? Latest => _latest?.Snapshot;
+    /// <summary>The latest durable snapshot, or null if there is none with a state.</summary>
+    public LedgerSnapshot? Latest => IsEmpty ? null : _latest?.Snapshot;
 
     /// <summary>The time of the next deadline or the next try, or <see cref="TimeSpan.MaxValue"/>.</summary>
     public TimeSpan DueAt
@@ -142,7 +142,7 @@ internal sealed class SnapshotManager
     {
         var applied = _node.Applier;
         if (_isWritingImage || _saving is not null || _changes.IsBusy || Replica.Installing
-            || applied.AppliedIndex <= (Latest?.Snapshot.Index ?? 0))
+            || !HasNews)
             return;
         _isWritingImage = true;
         _pace.Begin();
@@ -182,6 +182,7 @@ internal sealed class SnapshotManager
             Whole.Want();
         if (LacksEpoch && !_node.IsWriting && _node.Now >= _savingSince + RetryDelay)
             Take();
+        TakeIfOwed();
     }
 
     /// <summary>
@@ -221,6 +222,7 @@ internal sealed class SnapshotManager
             PreviousPosition = _latest?.Position ?? 0,
             LeaseMs = Ledger.LeaseMs,
             ChangesSince = changesSince,
+            Lost = Replica.Lost.LacksState ? Replica.Lost.State! with { End = Replica.LostEnd } : null,
         },
         _node.Position);
 
@@ -239,7 +241,10 @@ internal sealed class SnapshotManager
 
         if (failure is not null)
         {
-            _thread.Stop($"the state machine's image cannot be written: {failure.Message}", failure);
+            if (DamagedFileException.In(failure) is { } damage)
+                _thread.DiscardState(damage.Message);
+            else
+                _thread.Stop($"the state machine's image cannot be written: {failure.Message}", failure);
             return null;
         }
 
@@ -355,7 +360,7 @@ internal sealed class SnapshotManager
         }
         else
             _numbers.Delete(_latest?.Snapshot.ImageNumber ?? 0);
-        _latest = saved;
+        (_latest, _isDamaged) = (saved, false);
         DeleteBefore(_previous.Position);
         _events.DeleteUpTo(_previous.Position);
     }

@@ -48,13 +48,22 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
     /// <summary>Opens a view of the state at the last commit.</summary>
     public IMachineView OpenView() => _durable!.OpenView();
 
+    /// <summary>Verifies a part of the state: see <see cref="IDurableStateMachine.Scrub"/>. This blocks.</summary>
+    public byte[]? Scrub(byte[] from, long maxBytes)
+    {
+        byte[]? next = null;
+        Change(() => next = _durable?.Scrub(from, maxBytes));
+        return next;
+    }
+
     /// <summary>Restores the machine from the image of a snapshot. This method blocks.</summary>
     /// <param name="image">The image, after the part of the node.</param>
     /// <param name="since">
     /// The position to which the changes in the image belong; null if the image has the whole state.
     /// </param>
     /// <param name="position">The position of the snapshot.</param>
-    /// <exception cref="StateMismatchException">The state on the disk does not fit the snapshot.</exception>
+    /// <exception cref="StateMismatchException">The snapshot needs a state on the disk.</exception>
+    /// <exception cref="InvalidDataException">The state on the disk does not fit the snapshot.</exception>
     public void Restore(Stream image, long? since, long position)
     {
         if (since is { } from)
@@ -98,10 +107,10 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
                 "the latest snapshot has only the changes of a state on the disk, and this state machine or its "
                 + "snapshot plug-in has none. Start the node with the program and the settings that it had");
         if (since != 0 && _position != since && _position != position)
-            throw new StateMismatchException(
-                $"{_folder} has {(_position == 0 ? "no state" : $"the state at position {_position}")}, and the latest "
-                + $"snapshot needs the one at {since} or {position}. Restore the whole data folder from one copy; or "
-                + "remove the node from the cluster, and add it again with an empty data folder");
+            throw Protocol.DamagedFileException.Of(
+                _folder,
+                $"it has {(_position == 0 ? "no state" : $"the state at position {_position}")}, and the latest "
+                + $"snapshot needs the one at {since} or {position}");
     }
 
     private void Change(Action change)

@@ -108,7 +108,8 @@ internal sealed class WholeImages(
     {
         if (Latest is { } own && ReferenceEquals(own, latestSnapshot()))
         {
-            MachineRestorer.CannotRead(thread, own, failure);
+            if (!thread.Repairs(failure))
+                MachineRestorer.CannotRead(thread, own, failure);
             return;
         }
 
@@ -136,6 +137,7 @@ internal sealed class WholeImages(
         {
             numbers.Delete(number);
             warnings.Warn("The whole image for followers and backups was not written", failure);
+            thread.Repairs(failure);
             _tryAt = node.Now + RetryDelay;
             foreach (var (caller, _) in _backups)
                 caller.Answer(new NoAnswer($"the image of the backup was not written: {failure.Message}"));
@@ -176,6 +178,8 @@ internal sealed class WholeImages(
             caller.Answer(broken is null
                 ? new BackupTaken(whole, image)
                 : new NoAnswer($"the image of the snapshot cannot be read: {broken.Message}"));
+            if (DamagedFileException.In(broken) is not null && ReferenceEquals(whole, Latest))
+                CannotRead(broken!);
             return null;
         });
     }

@@ -21,15 +21,28 @@ internal sealed class Database : IDisposable
 
     /// <param name="file">The path. The file is created if it does not exist.</param>
     /// <param name="cacheBytes">The memory for pages of the file.</param>
-    public Database(string file, long cacheBytes)
+    /// <param name="checksums">Those of the pages. All connections to a file have the same.</param>
+    public Database(string file, long cacheBytes, DatabaseChecksums checksums)
     {
-        _file = file;
-        var code = raw.sqlite3_open_v2(
-            file, out _handle, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | OneThread, null);
-        Check(code);
-        Check(raw.sqlite3_busy_timeout(_handle, PatienceMs));
-        Run(string.Create(CultureInfo.InvariantCulture, $"PRAGMA cache_size = -{Math.Max(1024, cacheBytes / 1024)}"));
+        (_file, Checksums) = (file, checksums);
+        var code = CheckedFiles.Connect(
+            file, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | OneThread, checksums, out _handle);
+        try
+        {
+            Check(code);
+            Check(raw.sqlite3_busy_timeout(_handle, PatienceMs));
+            var kibibytes = Math.Max(1024, cacheBytes / 1024);
+            Run(string.Create(CultureInfo.InvariantCulture, $"PRAGMA cache_size = -{kibibytes}"));
+        }
+        catch
+        {
+            _handle.Dispose();
+            throw;
+        }
     }
+
+    /// <summary>The checksums of the pages.</summary>
+    public DatabaseChecksums Checksums { get; }
 
     /// <summary>Whether a transaction has begun.</summary>
     public bool IsInTransaction => raw.sqlite3_get_autocommit(_handle) == 0;
@@ -67,7 +80,10 @@ internal sealed class Database : IDisposable
         if (code is raw.SQLITE_OK or raw.SQLITE_ROW or raw.SQLITE_DONE)
             return;
         var problem = _handle.IsInvalid ? $"code {code}" : raw.sqlite3_errmsg(_handle).utf8_to_string();
-        throw (code & 0xFF) is Damaged or NoDatabase
+        // All statements fit a sound file. A flipped bit can rename a column, or mark a writable file as read-only.
+        throw (code & 0xFF) is Damaged or NoDatabase or raw.SQLITE_ERROR
+            || (code == raw.SQLITE_READONLY && raw.sqlite3_extended_errcode(_handle) == code
+                && raw.sqlite3_db_readonly(_handle, "main") == 0)
             ? DamageOf(problem)
             : new IOException($"{_file} cannot be read or written: {problem}");
     }

@@ -37,7 +37,7 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
     private long _position;
 
     private SqliteStore(string file, long cacheBytes, Database writer)
-        : base(file, cacheBytes)
+        : base(file, cacheBytes, writer.Checksums)
     {
         _writer = writer;
         _put = writer.Prepare(
@@ -55,7 +55,7 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
     /// <param name="isNew">Whether the file is empty.</param>
     public static SqliteStore Open(string file, long cacheBytes, bool isNew = false)
     {
-        var writer = new Database(file, WriterCacheBytes);
+        var writer = new Database(file, WriterCacheBytes, new DatabaseChecksums());
         try
         {
             // The node's thread waits for a new file, which has no state before its first commit.
@@ -64,6 +64,7 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
             writer.Run(Format);
             writer.Run(Tables);
             writer.Run(Settings);
+            writer.Checksums.Begin((int)writer.Number("PRAGMA page_size"));
             return new SqliteStore(file, cacheBytes, writer);
         }
         catch

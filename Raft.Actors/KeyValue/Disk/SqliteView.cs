@@ -3,7 +3,9 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Store.Disk;
 
-/// <summary>Reads a store in a SQLite file. Each item has a checksum, because SQLite's pages have none.</summary>
+/// <summary>
+/// Reads a store in a SQLite file. Each item has a checksum in the file. The pages have theirs only in memory.
+/// </summary>
 internal class SqliteView : IStoreView
 {
     protected const string SelectByKey = Select + "key = ?";
@@ -19,10 +21,19 @@ internal class SqliteView : IStoreView
 
     /// <param name="file">The path of the file, which has its tables.</param>
     /// <param name="cacheBytes">The memory for pages of the file.</param>
-    protected SqliteView(string file, long cacheBytes)
+    /// <param name="checksums">Those of the pages.</param>
+    protected SqliteView(string file, long cacheBytes, DatabaseChecksums checksums)
     {
-        (_file, _database) = (file, new Database(file, cacheBytes));
-        _find = _database.Prepare(SelectByKey);
+        (_file, _database) = (file, new Database(file, cacheBytes, checksums));
+        try
+        {
+            _find = _database.Prepare(SelectByKey);
+        }
+        catch
+        {
+            _database.Dispose();
+            throw;
+        }
     }
 
     public StoreHead? Head
@@ -62,14 +73,15 @@ internal class SqliteView : IStoreView
 
     public IStoreView OpenView()
     {
-        var view = new SqliteView(_file, ViewCacheBytes);
+        var view = new SqliteView(_file, ViewCacheBytes, _database.Checksums);
         view._database.Run("BEGIN; SELECT id FROM state");          // the first read takes the view
         return view;
     }
 
     /// <summary>
     /// Checks what the checksums of the items cannot show: that a search finds each item. It compares the indexes with
-    /// the rows, and the number of rows with that of the state. This reads the whole file.
+    /// the rows, and the number of rows with that of the state. This reads the whole file, so afterwards each page has
+    /// its checksum.
     /// </summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public void Verify()

@@ -56,6 +56,9 @@ internal sealed partial class VersionedStore : IDisposable
     /// <summary>Opens a view of the last commit.</summary>
     public StoreCapture OpenView() => CaptureOf(_items.Disk!.OpenView());
 
+    /// <summary>Opens a view of only the items of the last commit, or returns null if they are in memory.</summary>
+    public IStoreView? OpenItems() => _items.Disk?.OpenView();
+
     public void Dispose() => _items.Dispose();
 
     private static (long Index, StoreHistory? History) HistoryOf(IStoreView view, StoreHead head) =>

@@ -173,6 +173,12 @@ internal static class EventCodec
         to.Number(9, ledger.PreviousPosition);
         to.Number(10, ledger.LeaseMs);
         to.NumberOrNull(11, ledger.ChangesSince);
+        if (ledger.Lost is not { } lost)
+            return;
+        to.Number(12, lost.Term);
+        to.Number(13, lost.Index);
+        to.Number(14, lost.Committed);
+        LogCodec.Write(to, 15, lost.Members);
     }
 
     private static void Write(WireWriter to, HighWaterMark mark)
@@ -249,6 +255,8 @@ internal static class EventCodec
         var image = ReadOnlyMemory<byte>.Empty;
         long imageNumber = 0, previousImage = 0, previousPosition = 0, leaseMs = 0;
         long? changesSince = null;
+        long lostTerm = 0, lostIndex = 0, lostCommitted = 0;
+        var lostMembers = ClusterConfiguration.Empty;
         while (from.Next())
         {
             switch (from.Field)
@@ -264,6 +272,10 @@ internal static class EventCodec
                 case 9: previousPosition = from.Number(); break;
                 case 10: leaseMs = from.Number(); break;
                 case 11: changesSince = from.Number(); break;
+                case 12: lostTerm = from.Number(); break;
+                case 13: lostIndex = from.Number(); break;
+                case 14: lostCommitted = from.Number(); break;
+                case 15: lostMembers = LogCodec.ReadConfiguration(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
@@ -281,6 +293,7 @@ internal static class EventCodec
             PreviousPosition = previousPosition,
             LeaseMs = leaseMs,
             ChangesSince = changesSince,
+            Lost = lostCommitted == 0 ? null : new LostState(lostTerm, lostIndex, lostCommitted, lostMembers),
         };
     }
 }

@@ -110,17 +110,18 @@ internal static class PeerCodec
     {
         to.Numbers(reply.Term, reply.Asked, Bit(reply.Granted), Bit(reply.PreVote), reply.AskedBy, reply.LogEndTerm);
         to.NumberOrNull(7, reply.LogEndIndex);
+        to.Number(8, Bit(reply.LacksState));
     }
 
     private static VoteReply ReadVoteReply(WireReader from)
     {
-        Span<long> field = stackalloc long[7];
+        Span<long> field = stackalloc long[9];
         long? logEndIndex = null;
         while (from.Next())
         {
             switch (from.Field)
             {
-                case < 7: field[from.Field] = from.Number(); break;
+                case < 7 or 8: field[from.Field] = from.Number(); break;
                 case 7: logEndIndex = from.Number(); break;
                 default: from.Skip(); break;
             }
@@ -130,6 +131,7 @@ internal static class PeerCodec
         {
             LogEndTerm = field[6],
             LogEndIndex = logEndIndex,
+            LacksState = field[8] != 0,
         };
     }
 

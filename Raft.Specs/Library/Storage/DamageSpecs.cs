@@ -1,7 +1,7 @@
 namespace Raft.Specs.Library.Storage;
 
 /// <summary>
-/// A node finds a damaged or unusable file when it starts or writes. It names the file and never skips it.
+/// A node finds a damaged or unusable file when it starts or writes. It repairs or names the file.
 /// </summary>
 public sealed class DamageSpecs : IAsyncLifetime
 {
@@ -104,11 +104,28 @@ public sealed class DamageSpecs : IAsyncLifetime
         Assert.Contains("cannot be read after event 0: damaged record", await _node.ReasonOfEnd());
     }
 
+    [Theory]
+    [InlineData(Needle)]
+    [InlineData("SQLite format")]
+    [InlineData("created_at")]
+    [InlineData(DiskNode.PersistenceId)]
+    public async Task A_flipped_bit_in_the_file_of_the_snapshots_is_repaired_from_the_second_copy(string place)
+    {
+        await WriteAndStop(snapshot: true);
+        _node.Rows("DELETE FROM event_journal WHERE sequence_nr = 1");
+        DiskNode.FlipInFile(_node.Snapshots, place);
+
+        _node.Start();
+
+        Assert.Equal(Needle, await _node.Get("x"));
+    }
+
     [Fact]
-    public async Task A_flipped_bit_in_the_file_of_the_snapshots_is_reported_as_damage_of_a_snapshot()
+    public async Task A_damaged_snapshot_without_its_second_copy_is_reported()
     {
         await WriteAndStop(snapshot: true);
         DiskNode.FlipInFile(_node.Snapshots, Needle);
+        DiskNode.FlipInFile(Path.Combine(_node.Snapshots + "-copies", DiskNode.PersistenceId + ".snapshot"), Needle);
 
         _node.Start();
 
@@ -118,7 +135,22 @@ public sealed class DamageSpecs : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_the_damaged_snapshot_the_node_recovers_from_the_one_before()
+    public async Task A_damaged_file_of_the_snapshots_stays_if_it_has_other_data_too()
+    {
+        await WriteAndStop(snapshot: true);
+        _node.Rows("INSERT INTO snapshot VALUES ('an-order', 1, 0, '', x'00', 4)", _node.Snapshots);
+        await WriteAndStop();
+        DiskNode.FlipInFile(_node.Snapshots, "SQLite format");
+        var damaged = File.ReadAllBytes(_node.Snapshots);
+
+        _node.Start();
+
+        Assert.Contains("not a database", await _node.ReasonOfEnd());
+        Assert.Equal(damaged, File.ReadAllBytes(_node.Snapshots));
+    }
+
+    [Fact]
+    public async Task Without_the_latest_snapshot_the_node_recovers_from_the_one_before()
     {
         _node.Start();
         await _node.Set("x", "1");
@@ -128,10 +160,6 @@ public sealed class DamageSpecs : IAsyncLifetime
         await _node.Set("z", "3");
         await _node.Stop();
         var latest = _node.Rows("SELECT MAX(sequence_nr) FROM snapshot", _node.Snapshots)[0];
-        DiskNode.FlipInRow(_node.Snapshots, "snapshot", long.Parse(latest));
-        _node.Start();
-        await _node.ReasonOfEnd();
-        await _node.Stop();
 
         _node.Rows($"DELETE FROM snapshot WHERE sequence_nr = {latest}", _node.Snapshots);
         _node.Start();

@@ -40,6 +40,11 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
         var refused = await Assert.ThrowsAnyAsync<Exception>(() => _node.Group.Client.Backup(DiskNode.MaxWait));
 
         Assert.Contains("is damaged: its checksum is wrong", refused.Message);
+        await _node.Set("y", "2");
+        await _node.Snapshot();
+        await _node.Stop();
+        _node.Start();
+        Assert.StartsWith(Needle, await _node.Get("x"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -105,7 +110,7 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
     {
         var reason = await _node.ReasonOfEnd();
         Assert.Contains($"{file} is damaged: ", reason);
-        Assert.Contains("add it again with an empty data folder", reason);
+        Assert.Contains("restore a backup (raft restore)", reason);
         Assert.DoesNotContain("skip", reason);
     }
 

@@ -1,6 +1,5 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 using static Raft.Specs.Pure.Consensus.Given;
 
 namespace Raft.Specs.Pure.Driver;
@@ -14,7 +13,6 @@ public sealed class ApplyFailureSpecs
         Assert.EndsWith("Check this node's disk, and start it again", Explain(new IOException("no room")));
         Assert.EndsWith("start it again", Explain(new FormatException("", new UnauthorizedAccessException())));
         Assert.EndsWith("more memory, and start it again", Explain(new InsufficientMemoryException()));
-        Assert.EndsWith("restore a backup", Explain(DamagedFileException.Of("a file", "its checksum is wrong")));
     }
 
     [Fact]

@@ -108,6 +108,8 @@ public sealed class LeadersSnapshotSpecs : INodeEffects, ICaller
 
     void INodeEffects.DeleteEvents(long upTo, Action done) => _work.Enqueue(done);
 
+    void INodeEffects.Restart() => Assert.Fail("the node restarts");
+
     void INodeEffects.Stop(string reason, Exception? cause) => Assert.Fail(reason);
 
     void INodeEffects.Send(NodeId to, PeerMessage message)

@@ -66,25 +66,19 @@ public sealed class SlowLinkSpecs
     }
 
     [Fact]
-    public void A_leader_whose_image_is_damaged_sends_none_of_it()
+    public void A_leader_whose_image_is_damaged_takes_a_new_snapshot_and_sends_that()
     {
         var next = _cluster.All.Single(node => node != _leader && node != _follower);
         next.TakeImage();
         _cluster.Run(TimeSpan.FromSeconds(1));
+        var missed = next.AppliedIndex;
         next.Disk.Damage();
         _leader.Crash();
-        var reason = "";
-        _cluster.OnStop = why => (reason = why) != "";
-        _cluster.Delivers = (from, _, message) =>
-        {
-            Assert.False(from == next.Id && message is InstallSnapshot);
-            return true;
-        };
 
         _cluster.Restart(_follower);
 
-        Assert.True(_cluster.RunUntil(() => reason != "", TimeSpan.FromSeconds(10)));
-        Assert.StartsWith("the image is damaged: its checksum is wrong", reason);
+        Assert.True(_cluster.RunUntil(() => _follower.AppliedIndex >= missed, TimeSpan.FromSeconds(10)));
+        Assert.Equal(0, next.Crashes);
     }
 
     private void CatchUp(Trouble trouble)

@@ -118,7 +118,7 @@ public sealed class StateOnDiskSpecs
 
         Assert.False(Node.IsUp);
         Assert.Contains(found, reason);
-        Assert.EndsWith("add it again with an empty data folder", reason);
+        Assert.EndsWith("(raft recover)", reason);
     }
 
     [Fact]

@@ -148,7 +148,7 @@ public sealed class StoreDiskSpecs : IDisposable
         Commit();
         _machine.Dispose();
         var file = Assert.Single(Directory.GetFiles(_folder, "*.db"));
-        using (var database = new Database(file, 0))
+        using (var database = new Database(file, 0, new DatabaseChecksums()))
             database.Run("DELETE FROM state");
 
         _machine = Open(MemoryBytes);
@@ -157,7 +157,7 @@ public sealed class StoreDiskSpecs : IDisposable
     }
 
     [Fact]
-    public void A_damaged_file_is_named_with_what_to_do()
+    public void A_damaged_file_is_named()
     {
         for (var key = 0; key < 10_000; key++)
             Put($"{key}", 500);
@@ -255,7 +255,6 @@ public sealed class StoreDiskSpecs : IDisposable
     {
         var problem = Assert.Throws<InvalidDataException>(use).Message;
         Assert.StartsWith($"{file} is damaged: ", problem, StringComparison.Ordinal);
-        Assert.Contains("add it again with an empty data folder", problem, StringComparison.Ordinal);
         Assert.DoesNotContain("\n", problem, StringComparison.Ordinal);
     }
 

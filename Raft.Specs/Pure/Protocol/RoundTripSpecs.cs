@@ -11,7 +11,7 @@ public class RoundTripSpecs
     private static readonly Type[] Parts =
     [
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
-        typeof(Divergence), typeof(HashReport),
+        typeof(Divergence), typeof(HashReport), typeof(LostState),
     ];
 
     // This answer stays in the process, because a state can be larger than a frame.

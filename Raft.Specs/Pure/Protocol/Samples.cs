@@ -29,6 +29,7 @@ internal sealed class Samples(int seed)
         [typeof(VoteReply)] = s => new VoteReply(s.Number(), s.Number(), s.Coin(), s.Coin(), s.Number())
         {
             LogEndTerm = s.Number(),
+            LacksState = s.Coin(),
             LogEndIndex = s.Coin() ? s.Number() : null,
         },
         [typeof(AppendEntries)] = s => new AppendEntries(
@@ -67,6 +68,7 @@ internal sealed class Samples(int seed)
             PreviousPosition = s.Number(),
             LeaseMs = s.Number(),
             ChangesSince = s.Coin() ? s.Number() : null,
+            Lost = s.Coin() ? new LostState(s.Number(), s.Number(), s.Number() | 1, s.Configuration()) : null,
         },
         [typeof(ImagePart)] = s => new ImagePart(
             s.Coin() ? s.Header() : null, s.Number(), (uint)s.Number(), s.Bytes()),

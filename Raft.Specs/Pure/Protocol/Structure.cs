@@ -28,6 +28,7 @@ internal static class Structure
         nameof(PeerEnvelope.Level), nameof(ClientCall.Version), nameof(ClientReturn.ReadsBatches),
         nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes),
         nameof(AppendEntries.Hashes), nameof(NodeStatus.Divergence), nameof(StateHash.State),
+        nameof(VoteReply.LacksState), nameof(LedgerSnapshot.Lost),
     ];
 
     /// <summary>The newer parts of a type.</summary>

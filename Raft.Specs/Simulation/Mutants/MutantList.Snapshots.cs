@@ -21,12 +21,16 @@ internal static partial class MutantList
         new("uses an archive with a gap", nameof(ArchiveFiles), "(part.Last, part.Term) != end", "part.Last < 0"),
         new("takes only one snapshot after deletes", nameof(ShrinkPace), "SnapshotsKept = 2", "SnapshotsKept = 1"),
         new("uses an image without its checksum", nameof(IImageStore),
-            "Crc32C.Of(image) != header.Checksum", "header.SizeBytes < 0"),
+            "checksum != header.Checksum", "header.SizeBytes < 0"),
         new("saves a leader's snapshot with events that are not durable", nameof(SnapshotManager),
             " && !_node.IsWriting ? _savingSince", " ? _savingSince"),
         new("calls the state machine while another thread restores it", nameof(Applier),
             "_beforeRestore?.StateBytes ?? machine.StateBytes", "machine.StateBytes"),
         new("a voter with priority 0 does not help a node that lost entries", nameof(Role),
             "replica.HasNewerLog |= !", "_ = !"),
+        new("forgets at a restart which entries it gave up for a repair", nameof(SnapshotManager),
+            "Replica.Lost.LacksState ? Replica.Lost.State!", "Ledger.Term < 0 ? Replica.Lost.State!"),
+        new("takes a damaged voter for one that never had the entries", nameof(Role),
+            "replica.Lost.LacksState ? replica.LostEnd : Log.End", "Log.End"),
     ];
 }

@@ -10,6 +10,7 @@ internal sealed partial class FaultInjector
 
     private SimulatedNode? _nodeWithNewDisk;
     private SimulatedNode? _damaged;
+    private long _damagedLife;
     private (SimulatedNode Node, long Life, long Call)? _change;
 
     private void ChangeMembers(Random random)
@@ -32,7 +33,8 @@ internal sealed partial class FaultInjector
     /// remaining nodes may be just a majority.
     /// </summary>
     private bool IsWhole() => (_nodeWithNewDisk is not { } wiped || HasRejoined(wiped))
-        && (_damaged is not { } damaged || damaged is { IsUp: true, Replica.LacksEntries: false });
+        && (_damaged is not { } damaged || (damaged is { IsUp: true, Replica.LacksEntries: false }
+            && damaged.Crashes > _damagedLife));
 
     private void Change(IReadOnlyList<Member> members, IReadOnlyList<NodeId> voters)
     {
@@ -69,7 +71,8 @@ internal sealed partial class FaultInjector
 
     /// <summary>
     /// A journal loses its last events, for example because of a damaged bit. The node notices this if the high-water
-    /// mark has these events. The others must have a majority until they have sent the lost entries again.
+    /// mark has these events. The others must have a majority until they have sent the lost entries again. Or a node
+    /// gives up its state, and so all its entries.
     /// </summary>
     private void LoseTail(Random random, int tries)
     {
@@ -82,7 +85,15 @@ internal sealed partial class FaultInjector
             return;
         }
 
-        _damaged = node;
+        (_damaged, _damagedLife) = (node, node.Crashes);
+        if (!_cluster.MixesVersions && random.Next(2) == 0)
+        {
+            _cluster.Count(FaultKinds.LostEvents);
+            _cluster.Say($"{node.Id} finds damage in its state");
+            node.Do(driver => driver.DiscardState("a file is damaged"));
+            return;
+        }
+
         var events = 1 + random.Next(random.Next(2) == 0 ? 3 : 100);
         _cluster.Count(FaultKinds.LostEvents);
         _cluster.Say($"the journal of {node.Id} loses its last {events} events");

@@ -53,6 +53,12 @@ internal class MemoryImages : IImageStore
         return found;
     }
 
+    public virtual string? SetAside()
+    {
+        _images.Clear();
+        return null;
+    }
+
     public void SaveMark(HighWaterMark mark) => Mark = mark;
 
     public HighWaterMark? LoadMark() => Mark;

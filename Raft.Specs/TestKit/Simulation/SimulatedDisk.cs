@@ -48,6 +48,8 @@ internal sealed class SimulatedDisk : MemoryImages
     public void Save(LedgerSnapshot snapshot, long position)
     {
         _snapshots[position] = snapshot;
+        if (snapshot.Snapshot.Index == 0)
+            NoteInstalled();
         LastIndex = Math.Max(LastIndex, snapshot.Snapshot.Index + snapshot.Tail.Count);
     }
 
@@ -114,8 +116,17 @@ internal sealed class SimulatedDisk : MemoryImages
         Registers = new RegisterDisk();
     }
 
-    /// <summary>Whether durable events were lost.</summary>
-    public bool HasLostEvents { get; private set; }
+    public override string? SetAside()
+    {
+        Registers = new RegisterDisk();
+        return base.SetAside();
+    }
+
+    /// <summary>Whether durable events were lost, or given up for a repair.</summary>
+    public bool HasLostEvents { get; set; }
+
+    /// <summary>Whether the latest snapshot is the empty one of a repair.</summary>
+    public bool HasEmptySnapshot => _snapshots.Count > 0 && _snapshots.Values[^1].Snapshot.Index == 0;
 
     /// <summary>Whether the high-water mark is at the last event.</summary>
     public bool IsMarked => Mark?.Position == Written;

@@ -13,6 +13,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     private readonly Queue<Action> _whilePaused = new();
     private NodeDriver? _driver;
     private IReadOnlyList<RaftEvent>? _writing;
+    private Repairs _repairs = new();
     private bool _isStarting;
     private TimeSpan? _suspendedAt;
     private long _alarm;
@@ -79,7 +80,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             IsOld ? null : Disk.Archive);
         (_driver, _isStarting) = (driver, true);
         Disk.Recover(driver);
-        driver.Start(incarnation);
+        driver.Start(incarnation, _repairs);
         while (_whilePaused.TryDequeue(out var next))
             next();
         _isStarting = false;
@@ -107,6 +108,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
         _alarm++;
         (_driver, _writing, IsPaused, _suspendedAt) = (null, null, false, null);
         _whilePaused.Clear();
+        _repairs = new Repairs();
         cluster.Ended(this, stores);
     }
 
@@ -252,6 +254,14 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     public void UpdateMembers(ClusterConfiguration configuration)
     {
     }
+
+    public void Restart() => cluster.After(TimeSpan.Zero, WhileUp(_ =>
+    {
+        var repairs = _repairs;
+        Crash();
+        (_repairs, Disk.HasLostEvents) = (repairs, true);
+        cluster.Restart(this);
+    }));
 
     public void Stop(string reason, Exception? cause)
     {

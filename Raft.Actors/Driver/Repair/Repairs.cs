@@ -1,0 +1,29 @@
+namespace Raft.Actors.Driver;
+
+/// <summary>What a node keeps in memory while it restarts for a repair.</summary>
+internal sealed class Repairs
+{
+    /// <summary>The most repairs within <see cref="Period"/>. Then the disk is beyond repair.</summary>
+    public const int Most = 5;
+
+    /// <summary>The time in which repairs are counted.</summary>
+    public static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
+
+    private readonly Queue<TimeSpan> _recent = new();
+
+    /// <summary>Why the node must not use the state on its disk, or null.</summary>
+    public string? Reason { get; private set; }
+
+    /// <summary>Records a repair. Returns false if there were too many.</summary>
+    public bool TryBegin(string reason, TimeSpan now)
+    {
+        while (_recent.TryPeek(out var oldest) && now - oldest >= Period)
+            _recent.Dequeue();
+        _recent.Enqueue(now);
+        Reason = reason;
+        return _recent.Count <= Most;
+    }
+
+    /// <summary>The disk does not have that state any more.</summary>
+    public void StateIsGone() => Reason = null;
+}

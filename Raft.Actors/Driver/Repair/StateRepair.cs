@@ -1,0 +1,124 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Replaces a state that the node cannot use by that of a leader. The node starts with an empty log, as if it had lost
+/// all entries (<see cref="LostEntries"/>), and keeps its identity, term and vote. Its files change only when a leader
+/// has shown that there is a sound copy.
+/// </summary>
+internal sealed class StateRepair(
+    INodeState node, INodeThread thread, IImageStore images, SnapshotManager snapshots, MachineRestorer restorer)
+{
+    private Repairs _repairs = new();
+    private string _reason = "this node had damaged files";
+    private bool _isMoving;
+    private bool _isUnderWay;
+
+    /// <summary>Whether the disk still has the state that the node must not use.</summary>
+    public bool IsPending => _repairs.Reason is not null;
+
+    /// <summary>The reason to stop a node that no other one can repair.</summary>
+    public static string WithoutCopy(string reason) =>
+        $"{reason}. No other voter has a sound copy of the state. Check the disk, and keep the data folder. Then "
+        + "restore a backup (raft restore), or continue with a node whose files are sound (raft recover)";
+
+    /// <summary>The node starts.</summary>
+    public void Start(Repairs repairs) => (_repairs, _reason) = (repairs, repairs.Reason ?? _reason);
+
+    /// <summary>Decides to restart without the state. Returns the reason to stop instead, or null.</summary>
+    public string? Begin(string reason)
+    {
+        var (ledger, members) = (node.Ledger, node.Role?.Replica.Lost.Members ?? node.Ledger.Configuration);
+        var hasPeers = members.Voters.Union(members.Outgoing).Any(voter => voter != node.Settings.Node);
+        if (snapshots.Lost is null && (!hasPeers || ledger.Log.LastIndex == 0))
+            return WithoutCopy(reason);
+        if (!_repairs.TryBegin(reason, node.Now))
+            return $"{reason}. This node has replaced its state {Repairs.Most} times in {Repairs.Period.TotalMinutes} "
+                + "minutes. Check its disk, and start it again";
+        thread.Warn(
+            "This node gives up its state, and gets it again from a leader. Until then it serves no reads and starts "
+            + $"no election. The reason: {reason}", null);
+        return null;
+    }
+
+    /// <summary>
+    /// Empties the log in memory if the state is given up. Returns what the node has lost, now or before its restart.
+    /// </summary>
+    /// <param name="marked">The end of the log before the journal lost events, or (0, 0).</param>
+    public LostState? Forget((long Term, long Index) marked)
+    {
+        var (ledger, lost) = (node.Ledger, snapshots.Lost);
+        if (IsPending)
+        {
+            var (log, committed) = (ledger.Log, Math.Max(ledger.Committed, lost?.Committed ?? 1));
+            lost = lost is not null && !EntryLog.Covers(log.End, lost.End)
+                ? lost with { Committed = committed }
+                : new LostState(log.LastTerm, log.LastIndex, committed, ledger.Configuration);
+            ledger.Forget();
+        }
+
+        _isUnderWay = lost is not null && !EntryLog.Covers(ledger.Log.End, lost.End);
+        return lost is null || EntryLog.Covers(lost.End, marked) ? lost : lost with { End = marked };
+    }
+
+    /// <summary>
+    /// Whether a signal is a leader's message that the log cannot take yet. The first one begins to clear the disk.
+    /// </summary>
+    public bool Holds(Signal signal)
+    {
+        if (!IsPending || signal is not Received { Message: AppendEntries or InstallSnapshot } received
+            || received.Message.Term < node.Ledger.Term || node.Ledger.IsOtherEpoch(received.Epoch))
+            return false;
+        if (!_isMoving)
+            MoveAside(received.From);
+        return true;
+    }
+
+    /// <summary>Reports the end of a repair, or stops the node if there can be none.</summary>
+    public void TurnEnded()
+    {
+        if (!_isUnderWay || _isMoving)
+            return;
+        var lost = node.Role.Replica.Lost;
+        if (lost.HasNoCopy)
+            thread.Stop(WithoutCopy(_reason), null);
+        else if (!lost.LacksState && node.Applier.AppliedIndex >= lost.State!.Committed)
+        {
+            _isUnderWay = false;
+            thread.Warn("The repair is complete: this node has the state again", null);
+        }
+    }
+
+    private void MoveAside(NodeId leader)
+    {
+        _isMoving = true;
+        string? place = null;
+        thread.Background(() => place = images.SetAside(), Then(() =>
+        {
+            if (place is not null)
+                thread.Warn(
+                    $"The former state is in {place} until the next repair, and you can delete it. {leader} sends the "
+                    + "new one", null);
+            snapshots.SaveEmpty(Then(() => thread.Background(restorer.OpenEmpty, Then(End))));
+        }));
+    }
+
+    private void End()
+    {
+        _repairs.StateIsGone();
+        (_isMoving, node.Applier.IsRestoring) = (false, false);
+    }
+
+    private Func<Exception?, Signal?> Then(Action next) => failure =>
+    {
+        if (failure is null)
+            next();
+        else
+            thread.Stop(
+                $"{_reason}. The state cannot be replaced: {failure.Message}. Check the disk, and start the node again",
+                failure);
+        return null;
+    };
+}

@@ -1,0 +1,211 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+using SQLitePCL;
+
+namespace Raft.Actors.Store.Disk;
+
+/// <summary>
+/// A layer between SQLite and its files (https://www.sqlite.org/vfs.html) that compares each page with its
+/// <see cref="PageChecksums"/> before SQLite sees it. So a damaged page of an index cannot hide a key.
+/// </summary>
+internal static class CheckedFiles
+{
+    private const string Name = "raft-checked";
+    private const int Version = 3;              // of SQLite's two structures, which end with tables of functions
+    private const int SystemFunctions = 16, FileFunctions = 18;
+    private const int MainFile = 0x100, LogFile = 0x80000;      // SQLITE_OPEN_MAIN_DB, SQLITE_OPEN_WAL
+
+    private static readonly ConcurrentDictionary<nint, OpenFile> Files = new();
+    private static readonly ConcurrentDictionary<nint, Lazy<Methods>> Tables = new();
+
+    // SQLite calls these for as long as the process runs.
+    private static readonly OpenCall OnOpen = Open;
+    private static readonly CloseCall OnClose = Close;
+    private static readonly TransferCall OnRead = Read, OnWrite = Write;
+    private static readonly TruncateCall OnTruncate = Truncate;
+    private static readonly Lazy<Library?> Native = new(Register);
+
+    [ThreadStatic]
+    private static DatabaseChecksums? _opening;
+
+    [ThreadStatic]
+    private static byte[]? _page;
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate nint FindCall(nint name);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate int RegisterCall(nint system, int isDefault);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate int OpenCall(nint system, nint name, nint file, int flags, nint flagsOut);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate int CloseCall(nint file);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate int TransferCall(nint file, nint bytes, int length, long offset);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate int TruncateCall(nint file, long length);
+
+    /// <summary>
+    /// Opens a connection. If the application has linked SQLite in a way that hides its functions, the pages are not
+    /// checked.
+    /// </summary>
+    public static int Connect(string file, int flags, DatabaseChecksums checksums, out sqlite3 handle)
+    {
+        _opening = checksums;
+        try
+        {
+            return raw.sqlite3_open_v2(file, out handle, flags, Native.Value is null ? null : Name);
+        }
+        finally
+        {
+            _opening = null;
+        }
+    }
+
+    private static Library? Register()
+    {
+        if (!NativeLibrary.TryLoad(raw.GetNativeLibraryName(), typeof(raw).Assembly, null, out var library)
+            || !NativeLibrary.TryGetExport(library, "sqlite3_vfs_find", out var find)
+            || !NativeLibrary.TryGetExport(library, "sqlite3_vfs_register", out var register)
+            || !NativeLibrary.TryGetExport(library, "sqlite3_database_file_object", out var databaseOf))
+            return null;
+        var usual = Call<FindCall>(find)(0);
+        if (usual == 0 || Marshal.ReadInt32(usual) < Version)
+            return null;
+        // Three numbers, then the next system, the name, the system's own data, and the functions.
+        var next = ((3 * sizeof(int)) + nint.Size - 1) / nint.Size;
+        var own = CopyOf(usual, next + 3 + SystemFunctions);
+        Marshal.WriteIntPtr(own, (next + 1) * nint.Size, Marshal.StringToCoTaskMemUTF8(Name));
+        var found = new Library(usual, Swap(own, next + 3, OnOpen), Call<FindCall>(databaseOf));
+        return Call<RegisterCall>(register)(own, 0) == raw.SQLITE_OK ? found : null;
+    }
+
+    private static int Open(nint system, nint name, nint file, int flags, nint flagsOut)
+    {
+        var native = Native.Value!;
+        var code = native.Open(native.Usual, name, file, flags, flagsOut);
+        var database = (flags & MainFile) != 0 ? _opening
+            : (flags & LogFile) != 0 ? Files.GetValueOrDefault(native.DatabaseOf(name))?.Database
+            : null;
+        if (code != raw.SQLITE_OK || database is null || Marshal.ReadInt32(Marshal.ReadIntPtr(file)) < Version)
+            return code;
+        var methods = Tables.GetOrAdd(Marshal.ReadIntPtr(file), usual => new(() => new Methods(usual))).Value;
+        Files[file] = new OpenFile(methods, database, (flags & MainFile) != 0 ? database.Main : database.Log);
+        Marshal.WriteIntPtr(file, methods.Table);
+        return code;
+    }
+
+    private static int Close(nint file) =>
+        Files.TryRemove(file, out var open) ? open.Usual.Close(file) : raw.SQLITE_OK;
+
+    private static int Read(nint file, nint bytes, int length, long offset)
+    {
+        var (usual, _, pages) = Files[file];
+        var code = usual.Read(file, bytes, length, offset);
+        // SQLite reads the file's header without a lock, and reads it again with its page.
+        if (code != raw.SQLITE_OK || pages.PageWith(offset, length) is not { } start
+            || (length == pages.PageBytes ? pages.IsSound(start, Managed(bytes, length)) : start == 0))
+            return code;
+        if (length < pages.PageBytes && ReadPage() == raw.SQLITE_OK)
+            return code;
+        lock (pages.Writing)
+            return ReadPage();
+
+        int ReadPage()
+        {
+            var page = Marshal.AllocHGlobal(pages.PageBytes);
+            try
+            {
+                if (usual.Read(file, page, pages.PageBytes, start) is not raw.SQLITE_OK and var failed)
+                    return failed;
+                if (!pages.IsSound(start, Managed(page, pages.PageBytes)))
+                    return raw.SQLITE_CORRUPT;
+                Marshal.Copy(_page!, (int)(offset - start), bytes, length);
+                return raw.SQLITE_OK;
+            }
+            finally
+            {
+                Marshal.FreeHGlobal(page);
+            }
+        }
+    }
+
+    private static int Write(nint file, nint bytes, int length, long offset)
+    {
+        var (usual, _, pages) = Files[file];
+        lock (pages.Writing)
+        {
+            var code = usual.Write(file, bytes, length, offset);
+            if (code == raw.SQLITE_OK && length == pages.PageBytes && pages.PageWith(offset, length) is not null)
+                pages.Wrote(offset, Managed(bytes, length));
+            else
+                pages.Forget(offset, offset + length);
+            return code;
+        }
+    }
+
+    private static int Truncate(nint file, long length)
+    {
+        var (usual, _, pages) = Files[file];
+        pages.Forget(length, long.MaxValue);
+        return usual.Truncate(file, length);
+    }
+
+    private static ReadOnlySpan<byte> Managed(nint bytes, int length)
+    {
+        if (_page is null || _page.Length < length)
+            _page = new byte[length];
+        Marshal.Copy(bytes, _page, 0, length);
+        return _page.AsSpan(0, length);
+    }
+
+    private static T Call<T>(nint function) => Marshal.GetDelegateForFunctionPointer<T>(function);
+
+    /// <summary>Copies one of SQLite's structures. The copy is never freed.</summary>
+    private static nint CopyOf(nint structure, int words)
+    {
+        var (copy, content) = (Marshal.AllocHGlobal(words * nint.Size), new nint[words]);
+        Marshal.Copy(structure, content, 0, words);
+        Marshal.Copy(content, 0, copy, words);
+        Marshal.WriteInt32(copy, Version);
+        return copy;
+    }
+
+    /// <summary>Replaces a function in a structure, and returns the one that was there.</summary>
+    private static T Swap<T>(nint structure, int word, T function)
+        where T : Delegate
+    {
+        var before = Call<T>(Marshal.ReadIntPtr(structure, word * nint.Size));
+        Marshal.WriteIntPtr(structure, word * nint.Size, Marshal.GetFunctionPointerForDelegate(function));
+        return before;
+    }
+
+    private sealed record Library(nint Usual, OpenCall Open, FindCall DatabaseOf);
+
+    private sealed record OpenFile(Methods Usual, DatabaseChecksums Database, PageChecksums Pages);
+
+    /// <summary>The usual functions of a kind of file, and a table in which four of them are replaced.</summary>
+    private sealed class Methods
+    {
+        public Methods(nint usual)
+        {
+            Table = CopyOf(usual, 1 + FileFunctions);
+            (Close, Read) = (Swap(Table, 1, OnClose), Swap(Table, 2, OnRead));
+            (Write, Truncate) = (Swap(Table, 3, OnWrite), Swap(Table, 4, OnTruncate));
+        }
+
+        public nint Table { get; }
+
+        public CloseCall Close { get; }
+
+        public TransferCall Read { get; }
+
+        public TransferCall Write { get; }
+
+        public TruncateCall Truncate { get; }
+    }
+}

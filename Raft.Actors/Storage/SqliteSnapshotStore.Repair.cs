@@ -1,0 +1,164 @@
+using Akka.Event;
+using Akka.Persistence;
+using Microsoft.Data.Sqlite;
+using Raft.Actors.Protocol;
+using Raft.Actors.Security;
+
+namespace Raft.Actors.Storage;
+
+/// <summary>Keeps the <see cref="SnapshotCopies"/> up to date, and repairs the database with them.</summary>
+public sealed partial class SqliteSnapshotStore
+{
+    private static readonly string[] Endings = ["", "-wal", "-shm"];
+
+    private SnapshotCopies? Copies =>
+        field ??= SqliteFile.PathOf(_config, Section) is { } file ? new SnapshotCopies(file) : null;
+
+    private static bool IsMark(string owner) => owner.EndsWith(PluginImages.MarkEnding, StringComparison.Ordinal);
+
+    private LoadSnapshotResult Check(CheckLatest request) =>
+        Load(new LoadSnapshot(request.Owner, SnapshotSelectionCriteria.Latest, long.MaxValue), Copy);
+
+    /// <summary>Copies a node's latest record. The database has it, so the request succeeds without it.</summary>
+    private void Copy(SnapshotRow row)
+    {
+        try
+        {
+            Copies?.Write(row);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Context.GetLogger().Warning(
+                "The second copy of the snapshot of {0} was not written. The next snapshot writes it: {1}", row.Owner,
+                e.Message);
+            Review(outdated: row.Owner);
+            return;
+        }
+
+        Review();
+    }
+
+    /// <summary>Deletes the copies of snapshots that are gone, and records whether the others are complete.</summary>
+    /// <param name="outdated">The owner of a copy that is not the latest snapshot any more, or null.</param>
+    private void Review(string? outdated = null)
+    {
+        if (Copies is not { } copies)
+            return;
+        var owners = Texts(Names.In("SELECT DISTINCT persistence_id FROM snapshot")).FindAll(owner => !IsMark(owner));
+        var isShared = Texts("SELECT name FROM sqlite_master WHERE type = 'table'").Count > 1;
+        try
+        {
+            foreach (var gone in copies.Owners.Except(owners.Where(owner => owner != outdated)))
+                copies.Delete(gone);
+            copies.AreComplete = !isShared && owners.Count > 0 && !owners.Except(copies.Owners).Any();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Context.GetLogger().Warning("The second copies of the snapshots cannot be changed: {0}", e.Message);
+        }
+    }
+
+    private List<string> Texts(string sql)
+    {
+        using var command = OpenFile.Prepare(sql, 0);
+        using var rows = command.ExecuteReader();
+        List<string> texts = [];
+        while (rows.Read())
+            texts.Add(rows.GetString(0));
+        return texts;
+    }
+
+    /// <summary>Replaces a damaged row by its copy. Returns false if there is none.</summary>
+    private bool Mend(string owner, long sequenceNr, Exception damage)
+    {
+        if (Copies?.Read(owner) is not { } copy || copy.SequenceNr != sequenceNr)
+            return false;
+        _ = copy.Payload.ValueIn(Context.System);       // a record of a newer version is not damaged
+        Insert(OpenFile, copy);
+        Context.GetLogger().Warning(
+            "The latest snapshot of {0} was damaged, and is restored from its second copy. Check the disk: {1}", owner,
+            damage.Message);
+        return true;
+    }
+
+    /// <summary>Replaces a damaged database by a new one with the copies. Returns whether that was possible.</summary>
+    private bool Rebuild(Exception damage)
+    {
+        if (damage is not (InvalidDataException or SqliteException) || !SqliteFile.IsDamage(damage)
+            || Copies is not { AreComplete: true } copies)
+            return false;
+        var file = SqliteFile.PathOf(_config, Section)!;
+        var aside = Path.Combine(SnapshotCopies.DamagedFolderOf(file), Path.GetFileName(file));
+        try
+        {
+            if (copies.Owners.Select(copies.Read).ToList() is not { Count: > 0 } rows || rows.Contains(null))
+                return false;
+            OwnFile.MakeFolder(SnapshotCopies.DamagedFolderOf(file));
+            foreach (var ending in Endings)
+            {
+                File.Delete(aside + ending);
+                File.Delete(file + DurableFile.Unfinished + ending);
+                if (File.Exists(file + ending))
+                    File.Copy(file + ending, aside + ending);
+            }
+
+            Replace(file, [.. rows.OfType<SnapshotRow>(), .. ReadableMarks(file)]);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)
+        {
+            Context.GetLogger().Warning("{0} is damaged, and cannot be replaced: {1}", file, e.Message);
+            return false;
+        }
+
+        Context.GetLogger().Warning(
+            "{0} was damaged, and is restored from the second copies of its snapshots. The damaged file is {1}. Check "
+            + "the disk", file, aside);
+        return true;
+    }
+
+    /// <summary>The old file stays until the new one is complete: a missing file would be that of a new node.</summary>
+    private void Replace(string file, List<SnapshotRow> rows)
+    {
+        var next = file + DurableFile.Unfinished;
+        OwnFile.Open(next, FileMode.CreateNew).Dispose();
+        using (var created = SqliteFile.Open(_config, Section, Names.In(Create), LogPages, next))
+        {
+            created.Run("BEGIN");
+            rows.ForEach(row => Insert(created, row));
+            created.Run("COMMIT; PRAGMA wal_checkpoint(TRUNCATE)");
+        }
+
+        Array.ForEach(Endings[1..], ending => File.Delete(file + ending));
+        File.Move(next, file, overwrite: true);
+        DurableFile.SyncFolderOf(file);
+    }
+
+    /// <summary>The high-water marks that a damaged database still has. They change too often for a copy.</summary>
+    private List<SnapshotRow> ReadableMarks(string file)
+    {
+        List<SnapshotRow> marks = [];
+        try
+        {
+            using var damaged = new SqliteConnection($"{SqliteFile.ConnectionTo(file)};Pooling=False");
+            damaged.Open();
+            using var command = damaged.Prepare(Names.In($"{Select} NOT INDEXED"), 0);
+            using var rows = command.ExecuteReader();
+            while (rows.Read())
+            {
+                if (IsMark(rows.GetString(0)) && RowOf(rows) is var row
+                    && row.Payload.ValueIn(Context.System) is HighWaterMark)
+                    marks.Add(row);
+            }
+        }
+        catch (Exception e) when (SqliteFile.IsDamage(e))
+        {
+            // Each node saves a new mark when it starts.
+        }
+
+        return marks;
+    }
+
+    /// <summary>Loads a node's latest snapshot, and writes its copy if that is missing or damaged.</summary>
+    /// <param name="Owner">The persistence id of the node.</param>
+    internal sealed record CheckLatest(string Owner);
+}

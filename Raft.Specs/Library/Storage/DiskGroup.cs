@@ -1,0 +1,118 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Configuration;
+using Raft.Actors;
+using Raft.Actors.Machines;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Library.Storage;
+
+/// <summary>
+/// Three nodes of the key-value store with real files, in one process and in real time. Each has an actor system of its
+/// own, and their messages need no network.
+/// </summary>
+internal sealed class DiskGroup : IPeers, IAsyncLifetime
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("raft-storage-").FullName;
+    private readonly ConcurrentDictionary<NodeId, RaftGroup> _nodes = new();
+
+    /// <summary>HOCON for the section <c>raft</c> of the nodes that start from now on.</summary>
+    public string Settings { get; set; } = "";
+
+    /// <summary>A running node, from 1.</summary>
+    public RaftGroup this[int node] => _nodes[IdOf(node)];
+
+    /// <summary>The data folder of a node.</summary>
+    public string FolderOf(int node) => Directory.CreateDirectory(Path.Combine(_folder, $"n{node}")).FullName;
+
+    /// <summary>The files of a node whose names match.</summary>
+    public string[] Files(int node, string pattern = "*") =>
+        [.. Directory.GetFiles(FolderOf(node), pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+
+    public void Start(params int[] nodes)
+    {
+        foreach (var node in nodes)
+        {
+            var config = ConfigurationFactory.ParseString($$"""
+                akka { loglevel = OFF, stdout-loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
+                raft {
+                  node = n{{node}}
+                  members { n1 = "localhost:1", n2 = "localhost:2", n3 = "localhost:3" }
+                  heartbeat-interval = 20ms
+                  election-timeout { min = 200ms, max = 400ms }
+                  snapshot.retain-entries = 0
+                  journal.connection-string = "Data Source={{FolderOf(node)}}/journal.db"
+                  snapshots.connection-string = "Data Source={{FolderOf(node)}}/snapshots.db"
+                  {{Settings}}
+                }
+                """).WithFallback(RaftSettings.DefaultConfig());
+            _nodes[IdOf(node)] = RaftGroups.For(ActorSystem.Create("disk", config)).Start(
+                "disk", RaftSettings.Create(config.GetConfig("raft")), () => new KeyValueMachine(),
+                setup => setup with { Peers = this });
+        }
+    }
+
+    /// <summary>Stops nodes. Their files stay.</summary>
+    public async Task Stop(params int[] nodes)
+    {
+        foreach (var node in nodes)
+        {
+            if (_nodes.TryRemove(IdOf(node), out var group))
+                await group.System.Terminate().WaitAsync(DiskNode.MaxWait);
+        }
+    }
+
+    /// <summary>Writes a value and waits until it is committed.</summary>
+    public async Task Set(int node, string key, string value) => Assert.IsType<CommandAnswer.Committed>(
+        await this[node].Client.Execute(Node.KeyValues.Put(key, value), DiskNode.MaxWait));
+
+    /// <summary>Reads a key on a node. Fails if the node stops.</summary>
+    public async Task<string?> Get(int node, string key, ReadConsistency consistency = ReadConsistency.Linearizable)
+    {
+        var read = this[node].Client.Read(Node.KeyValues.Get(key).Query, consistency, DiskNode.MaxWait);
+        if (await read is not ReadAnswer.Value && this[node].Stopped is var stopped)
+            await Task.WhenAny(stopped, Task.Delay(TimeSpan.FromSeconds(1))).Unwrap();
+        return Node.KeyValues.ValueOf(Assert.IsType<ReadAnswer.Value>(await read));
+    }
+
+    /// <summary>Takes a snapshot on each node, after it has applied all writes.</summary>
+    public Task Snapshots() => Task.WhenAll(Enumerable.Range(1, 3).Select(async node =>
+    {
+        await Get(node, "any");
+        Assert.IsType<CommandAnswer.Committed>(await this[node].Client.Order(TakeSnapshot.Instance, DiskNode.MaxWait));
+    }));
+
+    /// <summary>Waits until something holds.</summary>
+    public static async Task Until(string what, Func<Task<bool>> holds)
+    {
+        for (var clock = System.Diagnostics.Stopwatch.StartNew(); !await holds(); await Task.Delay(10))
+            Assert.True(clock.Elapsed < DiskNode.MaxWait, $"waited in vain until {what}");
+    }
+
+    public void UpdateMembers(ClusterConfiguration configuration)
+    {
+    }
+
+    public void RecordSender(NodeId from, IActorRef at)
+    {
+    }
+
+    public void Send(NodeId to, object message, IActorRef sender)
+    {
+        if (_nodes.TryGetValue(to, out var group))
+            new ActorSelection(group.Node, RaftGuardian.NodeName).Tell(message, sender);
+    }
+
+    public NodeId? At(Address address) => null;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await Stop(1, 2, 3);
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private static NodeId IdOf(int node) => new($"n{node}");
+}
