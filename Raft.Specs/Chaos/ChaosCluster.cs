@@ -215,6 +215,10 @@ internal sealed class ChaosCluster : IAsyncDisposable
         Directory.Delete(Folder, recursive: true);
     }
 
+    /// <summary>The first log line about nodes that differ, in any life of any node; null if there is none.</summary>
+    public string? Alarm => Nodes.SelectMany(node => LogOf(node).Split('\n'))
+        .FirstOrDefault(line => line.Contains("have diverged", StringComparison.Ordinal));
+
     private string LogOf(int node) => _logs[node - 1].ToString()
         + (_processes[node - 1] is { } process ? process.Output + process.Error : "");
 

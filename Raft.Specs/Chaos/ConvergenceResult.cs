@@ -48,7 +48,7 @@ internal sealed record ConvergenceResult(
             if (hashes.Contains(null))
                 continue;
             var problem = hashes.Distinct().Count() == 1
-                ? null
+                ? cluster.Alarm
                 : $"at {index} their states differ: {string.Join(", ", hashes)}";
             var snapshots = views.Select(v => v!.SnapshotIndex).ToList();
             return new ConvergenceResult(index, hashes[0]!, problem, clock.Elapsed, snapshots);
@@ -62,6 +62,6 @@ internal sealed record ConvergenceResult(
     {
         var path = $"/v1/hash?index={index}";
         var bodies = await Task.WhenAll(cluster.Nodes.Select(n => cluster.Get(n, path, ApiJson.Bodies.HashBody)));
-        return [.. bodies.Select(body => body?.Hash)];
+        return [.. bodies.Select(body => body is null ? null : $"{body.Hash}/{body.State}")];
     }
 }

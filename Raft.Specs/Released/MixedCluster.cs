@@ -43,6 +43,7 @@ internal sealed class MixedCluster : IAsyncDisposable
     {
         Nodes[node].Signal("TERM");
         Assert.Equal(0, await Nodes[node].Exit(ProcessCluster.MaxWait));
+        AssertNoAlarm(node);
     }
 
     /// <summary>Starts a stopped node with a version, and waits until all nodes know the leader.</summary>
@@ -59,20 +60,27 @@ internal sealed class MixedCluster : IAsyncDisposable
         if (applied.Any(status => status is not { AppliedIndex: > 0 }))
             return false;                       // 0 means the last entry of each node
         var index = applied.Min(status => status!.AppliedIndex);
-        var hashes = new List<string?>();
+        var (hashes, states) = (new List<string>(), new HashSet<string>());
         foreach (var node in Members)
         {
             var (status, body) = await Nodes.Send(node, HttpMethod.Get, $"/v1/hash?index={index}");
             if (status != 200 || !body.TryGetProperty("hash", out var hash) || hash.ValueKind == JsonValueKind.Null)
                 return false;
             hashes.Add(hash.ToString());
+            if (body.TryGetProperty("state", out var state))
+                states.Add(state.ToString());
+            AssertNoAlarm(node);
         }
 
         Assert.Single(hashes.Distinct());
+        Assert.InRange(states.Count, 0, 1);
         return true;
     });
 
     public ValueTask DisposeAsync() => Nodes.DisposeAsync();
+
+    private void AssertNoAlarm(int node) =>
+        Assert.DoesNotContain("have diverged", Nodes[node].Output + Nodes[node].Error, StringComparison.Ordinal);
 
     private void Run(int node, bool isReleased) => Nodes.StartProgram(node, isReleased ? _released : null);
 }
