@@ -149,8 +149,8 @@ public sealed class RaftClient
         Submit(Protocol.TakeSnapshot.Instance, timeout, cancel);
 
     /// <summary>
-    /// Sends an admin request: <see cref="ChangeMembership"/>, <see cref="Protocol.TransferLeadership"/> or
-    /// <see cref="Protocol.TakeSnapshot"/>.
+    /// Sends an admin request: <see cref="ChangeMembership"/>, <see cref="Protocol.TransferLeadership"/>,
+    /// <see cref="Protocol.TakeSnapshot"/> or <see cref="ResetState"/>.
     /// </summary>
     public Task<CommandAnswer> Order(
         IClientRequest<CommandAnswer> order, TimeSpan timeout, CancellationToken cancel = default) =>

@@ -155,7 +155,7 @@ internal sealed class Replica
     /// thesis).
     /// </summary>
     public bool MayLead =>
-        !IsStopping && !Installing && !LacksEntries && !Diverged.Contains(Self) && (Votes(Ledger.Configuration)
+        !Diverged.Contains(Self) && !IsStopping && !Installing && !LacksEntries && (Votes(Ledger.Configuration)
             || (Ledger.ConfigurationIndex > CommitIndex
                 && Votes(Ledger.ConfigurationAt(Ledger.ConfigurationIndex - 1))));
 

@@ -169,8 +169,8 @@ internal sealed class NodeTelemetry : TurnObserver
             _log.Info("Group {0}: no difference between the nodes is known any more", _setup.Group);
         else
             _log.Error(
-                "Group {0}: {1} Find out which state is right, and reset the other nodes: see \"Nodes that differ\" in "
-                + "operate.md", _setup.Group, divergence);
+                "Group {0}: {1} Find out which state is right, and reset each other node (raft reset, or the request "
+                + "ResetState)", _setup.Group, divergence);
     }
 
     public override void CannotRestore(long index, string problem)

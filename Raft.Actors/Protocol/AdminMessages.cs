@@ -49,6 +49,14 @@ public sealed record TakeSnapshot : IClientRequest<CommandAnswer>
 }
 
 /// <summary>
+/// Makes this process's node give up its state and its log, and get them again from the leader. It keeps its term, its
+/// vote and its membership. The answer is a <see cref="CommandAnswer"/>, which is committed when the node begins: it
+/// has the state again when it has applied the index of the answer.
+/// </summary>
+/// <param name="Node">The node's name. Any other node refuses the request.</param>
+public sealed record ResetState(NodeId Node) : IClientRequest<CommandAnswer>;
+
+/// <summary>
 /// Requests a backup of the state that this process's node has applied. The answer is a <see cref="BackupTaken"/>. It
 /// works only within the process, because a state does not fit into a frame of the transport.
 /// </summary>

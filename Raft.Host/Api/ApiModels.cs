@@ -153,6 +153,7 @@ public sealed record ProblemBody(
 [JsonSerializable(typeof(TransferBody))]
 [JsonSerializable(typeof(TransferredBody))]
 [JsonSerializable(typeof(SnapshotBody))]
+[JsonSerializable(typeof(ResetBody))]
 [JsonSerializable(typeof(LogBody))]
 [JsonSerializable(typeof(JournalRecordBody))]
 [JsonSerializable(typeof(JournalBody))]

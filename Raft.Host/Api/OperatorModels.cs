@@ -35,6 +35,9 @@ public sealed record TransferredBody(
 /// <summary>A node's snapshot, and the last position that it covers.</summary>
 public sealed record SnapshotBody(string Node, long Index);
 
+/// <summary>A node has begun to replace its state. It has one again when it has applied the index.</summary>
+public sealed record ResetBody(string Node, long Index);
+
 /// <summary>A part of a node's log.</summary>
 public sealed record LogBody(long FirstIndex, long LastIndex, long CommitIndex, IReadOnlyList<EntryBody> Entries)
 {

@@ -89,6 +89,37 @@ public sealed class DivergenceSpecs
         Assert.Equal(stops, cluster.Wait(odd.Group().Client.Execute(new byte[1], Limit)) is CommandAnswer.NotCommitted);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_reset_gives_a_node_the_state_of_the_others_and_ends_the_alarm(bool leads)
+    {
+        using var cluster = Start(() => new Sum());
+        var odd = leads ? cluster.WaitForLeader() : Follower(cluster);
+        ((Sum)_machines[odd.Name]).Total = 100;
+        Add(cluster, odd);
+        cluster.Advance(Limit);
+
+        Assert.IsType<CommandAnswer.Committed>(Reset(cluster, odd, odd));
+        cluster.Advance(Limit);
+
+        Assert.All(_machines.Values, machine => Assert.Equal(1, ((Sum)machine).Total));
+        Assert.All(cluster.Nodes, node => Assert.Equal(HealthStatus.Healthy, HostedGroup.Ready(node.Group()).Status));
+    }
+
+    [Fact]
+    public void A_reset_is_refused_by_another_node_and_if_the_source_of_the_state_is_not_known()
+    {
+        using var cluster = Start(() => new Sum());
+        var (leader, follower) = (cluster.WaitForLeader(), Follower(cluster));
+
+        Assert.IsType<CommandAnswer.Refused>(Reset(cluster, leader, leader));
+        Assert.IsType<CommandAnswer.Refused>(Reset(cluster, follower, leader));
+        cluster.Isolate(follower);
+        cluster.Advance(Limit);
+        Assert.IsType<CommandAnswer.NotCommitted>(Reset(cluster, follower, follower));
+    }
+
     [Fact]
     public void The_alarm_ends_with_an_upgrade_that_changes_the_results()
     {
@@ -113,6 +144,9 @@ public sealed class DivergenceSpecs
         var leader = cluster.WaitForLeader();
         return cluster.Nodes.First(node => node != leader);
     }
+
+    private static CommandAnswer Reset(RaftTestCluster cluster, TestNode asked, TestNode named) =>
+        cluster.Wait(asked.Group().Client.Order(new ResetState(new NodeId(named.Name)), Limit));
 
     private static NodeStatus Status(RaftTestCluster cluster, TestNode node) =>
         cluster.Wait(node.Group().Client.Status(Limit));

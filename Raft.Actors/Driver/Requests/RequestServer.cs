@@ -61,7 +61,7 @@ internal sealed class RequestServer(
     private bool IsServedByAnyNode(IClientRequest request) => request switch
     {
         ClientRead read => read.Consistency == ReadConsistency.Stale || Replica.Leader is not null,
-        GetStatus or TakeSnapshot or GetBackup or ReadLog or GetStateHash => true,
+        GetStatus or TakeSnapshot or GetBackup or ReadLog or GetStateHash or ResetState => true,
         _ => false,
     };
 
@@ -95,6 +95,7 @@ internal sealed class RequestServer(
             case TransferLeadership order: return new StartTransfer(Admit(call, caller), order.To);
             case TakeSnapshot: snapshots.TakeFor(caller, wantsImage: false); break;
             case GetBackup: snapshots.TakeFor(caller, wantsImage: true); break;
+            case ResetState reset: StateReset.Serve(reset, caller, node, thread); break;
             case GetStatus: caller.Answer(NodeReport.Status(node)); break;
             case ReadLog read: caller.Answer(NodeReport.Page(node, read)); break;
             case GetStateHash get: caller.Answer(NodeReport.Hash(node, get, restorer.IsBusy)); break;

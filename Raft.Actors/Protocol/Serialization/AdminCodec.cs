@@ -9,6 +9,9 @@ internal static class AdminCodec
         Format.Message<TransferLeadership>(
             "MH", (to, order) => WriteNode(to, order.To), from => new TransferLeadership(ReadNode(from))),
         Format.Message<TakeSnapshot>("MS", (_, _) => { }, _ => TakeSnapshot.Instance),
+        Format.Message<ResetState>(
+            "MR", (to, order) => WriteNode(to, order.Node),
+            from => new ResetState(ReadNode(from) ?? throw new WireException("the node's name is missing"))),
         Format.Message<GetBackup>("MB", (_, _) => { }, _ => GetBackup.Instance),
         Format.Message<ReadLog>("ML", (to, read) => to.Numbers(read.From, read.Count), ReadReadLog),
         Format.Message<LogPage>("MP", Write, ReadPage),

@@ -11,7 +11,8 @@ using Raft.Host.Api;
 namespace Raft.Host.Http;
 
 /// <summary>
-/// The data of this node: its log, the hash of its state, its snapshot, a backup. It forwards none of these requests.
+/// The data of this node: its log, the hash of its state, its snapshot, a backup, a reset. It forwards none of these
+/// requests.
 /// </summary>
 internal sealed class InspectionApi(INodeOperations node, RequestReader requests)
 {
@@ -29,6 +30,7 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
         routes.MapGet("/v1/log", Log);
         routes.MapGet("/v1/hash", Hash);
         routes.MapPost("/v1/snapshot", Snapshot);
+        routes.MapPost("/v1/reset", Reset);
         routes.MapGet("/v1/backup", Backup);
     }
 
@@ -75,6 +77,22 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
                 await Problems.Of(context, answer);
                 break;
         }
+    }
+
+    private async Task Reset(HttpContext context)
+    {
+        if (await requests.Timeout(context, "node") is not { } timeout)
+            return;
+        if (RequestReader.Target(context)["node"] is not { } name || !NodeId.IsValid(name))
+        {
+            await Problems.BadRequest(context, "The parameter node must have the name of this node.");
+            return;
+        }
+
+        var answer = await node.Order(new ResetState(new NodeId(name)), timeout, context.RequestAborted);
+        await (answer is CommandAnswer.Committed begun
+            ? Write(context, new ResetBody(name, begun.Index), ApiJson.Bodies.ResetBody)
+            : Problems.Of(context, answer));
     }
 
     private async Task Backup(HttpContext context)

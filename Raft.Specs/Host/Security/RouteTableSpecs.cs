@@ -54,6 +54,7 @@ public sealed class RouteTableSpecs : IDisposable
         ["POST /v1/members"] = Right.Admin,
         ["PUT /v1/members"] = Right.Admin,
         ["DELETE /v1/members/{node}"] = Right.Admin,
+        ["POST /v1/reset"] = Right.Admin,
         ["POST /v1/snapshot"] = Right.Admin,
         ["GET /v1/quotas"] = Right.Read,
         ["PUT /v1/quotas"] = Right.Admin,

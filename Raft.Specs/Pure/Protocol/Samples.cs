@@ -132,6 +132,7 @@ internal sealed class Samples(int seed)
                 ExpectedConfiguration = s.Coin() ? s.Configuration() : null,
             },
         [typeof(TransferLeadership)] = s => new TransferLeadership(s.NodeOrNull()),
+        [typeof(ResetState)] = s => new ResetState(s.Node()),
         [typeof(TakeSnapshot)] = _ => TakeSnapshot.Instance,
         [typeof(GetBackup)] = _ => GetBackup.Instance,
         [typeof(ReadLog)] = s => new ReadLog(s.Number(), s._random.Next(ReadLog.MaxCount)),

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using System.Diagnostics;
+using Raft.Host.Api;
+using Raft.Host.Client;
+
+namespace Raft.Host.Cli;
+
+/// <summary><c>raft reset NODE</c>: replaces the state of a node by that of the leader.</summary>
+internal sealed class ResetVerb : ClientVerb
+{
+    private static readonly TimeSpan StatusInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly Argument<string> _node = new("NODE") { Description = "The node whose state is wrong" };
+
+    public ResetVerb()
+        : base(
+            "reset",
+            "Discard the state of a running node, and wait until it has that of the leader. Use it if the nodes have "
+                + "diverged.",
+            "raft reset node-3               # prints: node-3 has the state of node-1") => Add(_node);
+
+    protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
+    {
+        using var cluster = Cluster(line);
+        var (name, view) = (line.GetValue(_node)!, await cluster.GetMemberStatus(cancel));
+        if (view.Nodes.FirstOrDefault(node => node.Status?.Node == name) is not { } node)
+        {
+            var isUnknown = view.Nodes.Any(other => other.Status is not null) && view.Find(name) is null;
+            WriteError(line, isUnknown
+                ? $"{name} is not a member"
+                : $"{name} does not respond: start it, or name its address with --nodes");
+            return isUnknown ? ExitCode.NotFound : ExitCode.Unavailable;
+        }
+
+        var answer = await cluster.Ask(
+            node.Address, HttpMethod.Post, $"/v1/reset?node={Uri.EscapeDataString(name)}", cancel);
+        if (!answer.Ok)
+            return Fail(line, answer);
+        var index = answer.Read(ApiJson.Bodies.ResetBody).Index;
+        if (await WaitForState(cluster, node.Address, index, TimeoutOf(line), cancel) is { } leader)
+            return Report(line, answer, output => output.WriteLine($"{name} has the state of {leader}"));
+        WriteError(line, $"{name} has discarded its state, and does not respond or has no leader now. It continues by "
+            + "itself: look at its log");
+        return ExitCode.Unavailable;
+    }
+
+    /// <summary>
+    /// Returns the leader when the node has the state. A large state takes long, so the time limit is only for a node
+    /// without a leader or without a response.
+    /// </summary>
+    private static async Task<string?> WaitForState(
+        ClusterClient cluster, Uri node, long index, TimeSpan timeout, CancellationToken cancel)
+    {
+        for (var silence = Stopwatch.StartNew(); silence.Elapsed < timeout; await Task.Delay(StatusInterval, cancel))
+        {
+            var answer = await cluster.Ask(node, HttpMethod.Get, "/v1/status", cancel);
+            if (!answer.Ok || answer.Read(ApiJson.Bodies.StatusBody) is not { Leader: { } leader } status)
+                continue;
+            if (status.AppliedIndex >= index)
+                return leader;
+            silence.Restart();
+        }
+
+        return null;
+    }
+}
