@@ -10,6 +10,9 @@ namespace Raft.Host.Etcd;
 /// </summary>
 internal sealed class CallEdge(EtcdCalls calls)
 {
+    /// <summary>The most fields of a request. A request with more is refused before it is parsed.</summary>
+    public long MaxFields => calls.Service.MaxRequestFields;
+
     public UnaryServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
         IMethod method, UnaryServerMethod<TRequest, TResponse> serve)
         where TRequest : class

@@ -33,10 +33,13 @@ internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, 
     }
 
     /// <summary>A message that cannot be read, such as one nested too deeply, would get the code Unknown.</summary>
-    private static Method<TRequest, TResponse> Strict<TRequest, TResponse>(Method<TRequest, TResponse> method)
+    private Method<TRequest, TResponse> Strict<TRequest, TResponse>(Method<TRequest, TResponse> method)
     {
+        var type = ((IMessage)Activator.CreateInstance<TRequest>()!).Descriptor;
         var requests = Marshallers.Create(method.RequestMarshaller.ContextualSerializer, bytes =>
         {
+            if (MessageFields.AreMore(bytes.PayloadAsReadOnlySequence(), type, edge.MaxFields))
+                throw EtcdError.TooLarge;
             try
             {
                 return method.RequestMarshaller.ContextualDeserializer(bytes);

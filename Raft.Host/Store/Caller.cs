@@ -41,6 +41,9 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
     /// <summary>Whether its response counts in the budget now.</summary>
     public bool HasMemory => _memory is { Size: > 0 };
 
+    /// <summary>The most fields of its request.</summary>
+    public long MaxRequestFields => service.MaxRequestFields;
+
     private MemoryBudget.Share Memory => _memory ??= service.Responses.For(from);
 
     /// <summary>Describes the request for the audit log, and checks it.</summary>

@@ -48,6 +48,9 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>The memory for the responses of all protocols that their clients have not read yet.</summary>
     public required MemoryBudget Responses { get; init; }
 
+    /// <summary>The most fields of a request: as many as fit into the memory of one address.</summary>
+    public long MaxRequestFields => Responses.MostOfOne / RequestSize.PartBytes;
+
     public Identities Identities { get; }
 
     public OpenCalls OpenCalls { get; }
@@ -113,6 +116,7 @@ internal sealed partial class StoreService : IDisposable
         Caller caller, Transaction transaction, TimeSpan timeout, SessionPlace? place = null, bool mayBeStale = false)
     {
         var access = caller.Require(Demand.Of(transaction));
+        caller.Reserve(RequestSize.Of(transaction));
         return transaction.HasWrites
             ? Write(caller, transaction, OwnPlace(access, place), timeout)
             : Query(caller, transaction, mayBeStale, timeout);
@@ -165,7 +169,7 @@ internal sealed partial class StoreService : IDisposable
     {
         if (mayBeStale)
             await SeeAnswered(caller, timeout);
-        var memory = new GrowingResult(caller, Responses.MostOfOne);
+        var memory = new GrowingResult(caller, Responses.MostOfOne, RequestSize.Of(transaction));
         var done = memory.Expect<KeyValueReply.Executed>(await _store.Query(
             transaction, mayBeStale ? new Freshness(ReadConsistency.Stale) : Latest, memory.Reserve, timeout,
             caller.Cancel));
@@ -200,11 +204,12 @@ internal sealed partial class StoreService : IDisposable
     private async Task<KeyValueReply.Executed> Apply(
         Caller caller, Transaction transaction, SessionPlace? place, TimeSpan timeout)
     {
-        var worst = Math.Min(ResultSize.Worst(transaction, MaxCommandBytes), Responses.MostOfOne);
+        var request = RequestSize.Of(transaction);
+        var worst = Math.Min(request + ResultSize.Worst(transaction, MaxCommandBytes), Responses.MostOfOne);
         if (!await caller.WaitForMemory(worst, timeout))
             throw RefusalException.NoMemory;
         var done = Expect<KeyValueReply.Executed>(await _store.Execute(transaction, place, timeout, caller.Cancel));
-        caller.Charge(ResultSize.Of(done.Result.Results));
+        caller.Charge(request + ResultSize.Of(done.Result.Results));
         Answered(done.Result.Revision);
         return done;
     }
@@ -244,9 +249,9 @@ internal sealed partial class StoreService : IDisposable
     }
 
     /// <summary>Reserves the memory of a result page by page, while the store reads it.</summary>
-    private sealed class GrowingResult(Caller caller, long mostBytes)
+    private sealed class GrowingResult(Caller caller, long mostBytes, long requestBytes = 0)
     {
-        private long _bytes;
+        private long _bytes = requestBytes;
         private bool _isBusy;
 
         public bool Reserve(long moreBytes) =>

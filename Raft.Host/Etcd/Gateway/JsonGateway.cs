@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
@@ -5,6 +6,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
+using Raft.Host.Store;
 
 namespace Raft.Host.Etcd;
 
@@ -69,7 +71,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         }
     }
 
-    private static async Task<TRequest> Read<TRequest>(HttpContext context)
+    private async Task<TRequest> Read<TRequest>(HttpContext context)
     {
         if (context.Request.ContentLength > EtcdApi.MaxBodyBytes)
             throw EtcdError.TooLarge;
@@ -82,8 +84,11 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
             body.AdvanceTo(read.Buffer.Start, read.Buffer.End);
             read = await body.ReadAsync(context.RequestAborted);
         }
-        var text = Encoding.UTF8.GetString(read.Buffer).TrimStart('\uFEFF');
+        var bytes = read.Buffer.ToArray();
         body.AdvanceTo(read.Buffer.End);
+        if (RequestSize.HasMoreFields(bytes, edge.MaxFields))
+            throw EtcdError.TooLarge;
+        var text = Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF');
         var empty = Activator.CreateInstance<TRequest>();
         try
         {

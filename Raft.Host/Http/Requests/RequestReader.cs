@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Host.Server;
 using Raft.Host.Store;
 
 namespace Raft.Host.Http;
@@ -149,6 +150,11 @@ internal sealed class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout
     {
         if (await bodies.Read(context, maxBytes, "body") is not { } bytes)
             return null;
+        if (Callers.Of(context).MaxRequestFields is var most && RequestSize.HasMoreFields(bytes, most))
+        {
+            await Problems.TooLarge(context, $"The body has more than {most} fields and elements.");
+            return null;
+        }
         try
         {
             if (read(bytes.AsMemory(bytes.AsSpan().StartsWith(ByteOrderMark) ? 3 : 0)) is { } body)
