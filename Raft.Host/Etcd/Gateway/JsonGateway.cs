@@ -33,7 +33,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         {
             var response = (IMessage)await serve(request, call);
             context.Response.ContentType = Json;
-            await ProtobufJson.Write(context.Response.Body, "", response, "", context.RequestAborted);
+            await ProtobufJson.Write(context.Response.Body, response, context.RequestAborted);
         });
     }
 
@@ -156,8 +156,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         {
             if (!context.Response.HasStarted)
                 context.Response.ContentType = Json;
-            return ProtobufJson.Write(
-                context.Response.Body, "{\"result\":", (IMessage)message!, "}\n", cancellationToken);
+            return ProtobufJson.WriteResult(context.Response.Body, (IMessage)message!, cancellationToken);
         }
     }
 }

@@ -38,6 +38,7 @@ public sealed class PooledMemorySpecs : ServiceFixture
         var get = await Body("GET", "/v1/kv/a/1");
         var list = await Body("GET", "/v1/kv?prefix=a/");
         var read = await Body("POST", "/v1/txn", """{"then":[{"get":"a/1"}]}""");
+        var range = await Body("POST", "/v3/kv/range", $"{new RangeRequest { Key = put.Key }}");
         var log = await Body("GET", "/v1/log");
         var events = await Body("GET", $"/v1/watch?key=a/1&previous&from={index}", events: 2);
         Assert.DoesNotContain(rents.Lengths, length => length > Size);
@@ -46,6 +47,7 @@ public sealed class PooledMemorySpecs : ServiceFixture
         var stored = new KeyValueItem("a/1", value, index, item.Term);
         Assert.Equal(ItemBody.Of(stored), item);
         Assert.Equal([ListItemBody.Of(stored)], JsonSerializer.Deserialize(list, ApiJson.Bodies.ListBody)!.Items);
+        Assert.Equal(put.Value, RangeResponse.Parser.ParseJson(range).Kvs.Single().Value);
         Assert.Contains(get, read, StringComparison.Ordinal);
         Assert.Equal(
             CommandBody.Of(command), JsonSerializer.Deserialize(log, ApiJson.Bodies.LogBody)!.Entries[0].Command);
