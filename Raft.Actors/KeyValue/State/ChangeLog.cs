@@ -3,8 +3,10 @@ namespace Raft.Actors.Store;
 /// <summary>Changes in the order of their positions: new ones at the end, and the oldest are dropped.</summary>
 internal sealed partial class ChangeLog
 {
-    private Slot[] _slots = new Slot[64];       // a ring whose length is a power of 2
-    private long _oldest;                       // the id of the oldest change: ids count all changes ever added
+    private const int LeastSlots = 64;
+
+    private Slot[] _slots = new Slot[LeastSlots];   // a ring whose length is a power of 2
+    private long _oldest;                           // the id of the oldest change: ids count all changes ever added
 
     /// <summary>The number of changes.</summary>
     public int Count { get; private set; }
@@ -18,13 +20,7 @@ internal sealed partial class ChangeLog
     public void Add(ItemChange change)
     {
         if (Count == _slots.Length)
-        {
-            var larger = new Slot[Count * 2];
-            for (var old = _oldest; old < _oldest + Count; old++)
-                larger[old & (larger.Length - 1)] = SlotOf(old);
-            _slots = larger;
-        }
-
+            Resize(Count * 2);
         var id = _oldest + Count++;
         SlotOf(id) = new Slot { Change = change, Earlier = -1 };
         Bytes += change.SizeBytes;
@@ -38,12 +34,14 @@ internal sealed partial class ChangeLog
         SlotOf(_oldest++) = default;
         Count--;
         Bytes -= change.SizeBytes;
+        if (_slots.Length > LeastSlots && Count < _slots.Length / 8)
+            Resize(_slots.Length / 2);
         return change;
     }
 
     public void Clear()
     {
-        Array.Clear(_slots);
+        _slots = new Slot[LeastSlots];
         _pages.Clear();
         (Count, Bytes) = (0, 0);
     }
@@ -71,6 +69,14 @@ internal sealed partial class ChangeLog
         for (var at = 0; at < count; at++)
             copy[at] = this[first + at];
         return copy;
+    }
+
+    private void Resize(int length)
+    {
+        var slots = new Slot[length];
+        for (var id = _oldest; id < _oldest + Count; id++)
+            slots[id & (length - 1)] = SlotOf(id);
+        _slots = slots;
     }
 
     private ref Slot SlotOf(long id) => ref _slots[id & (_slots.Length - 1)];

@@ -18,6 +18,8 @@ internal sealed partial class VersionedStore
     /// </summary>
     public const long MaxHistoryMs = 10 * 60_000;
 
+    private const int TrimInterval = 4096;
+
     private readonly PresentItems _items;
     private readonly ChangeLog _changes = new();
     private readonly HistoryLimits _local;
@@ -119,8 +121,12 @@ internal sealed partial class VersionedStore
     /// <summary>Writes all changes of a command, with one revision.</summary>
     public void Write(ChangeSet changes, Moment at, IStoreQuotas? quotas)
     {
+        var written = 0;
         foreach (var (before, after, timeToLiveMs) in changes.All)
         {
+            // The end of the command drops the same changes. A large revision needs their memory before.
+            if (++written % TrimInterval == 0)
+                Trim(at.ClockMs, _limits);
             if (timeToLiveMs > 0)
                 _leases.Add(after!.Lease, timeToLiveMs, at, isOwn: true);
             if (changes.IsTooLargeForHistory)

@@ -185,9 +185,10 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         1 + ((filter.Keys.Start.Length + (filter.Keys.End?.Length ?? 0)) / KeyBytesOfOne);
 
     /// <summary>
-    /// The changes of a watch that fit a page, in whole revisions, and up to where they are complete.
+    /// The changes of a watch that fit a page, in whole revisions, and up to where they are complete. Of a revision
+    /// above <see cref="MaxRevisionBytes"/> it returns only the beginning.
     /// </summary>
-    private static (List<ItemChange> Changes, long Bytes, long UpTo) Take(
+    private (List<ItemChange> Changes, long Bytes, long UpTo) Take(
         Watcher watch, IEnumerable<ItemChange> all, long upTo)
     {
         var (changes, bytes) = (new List<ItemChange>(), 0L);
@@ -200,6 +201,8 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
             bytes += watch.Filter.SizeOf(change);
             if (wholeCount > 0 && (bytes > PageBytes || wholeCount >= PageChanges))
                 return (changes[..wholeCount], wholeBytes, changes[wholeCount - 1].At.Index);
+            if (bytes > MaxRevisionBytes)
+                break;
         }
 
         return (changes, bytes, upTo);
@@ -212,6 +215,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     private void Hold(IReadOnlyList<ItemChange> changes)
     {
         HeldRevision? held = null;
+        List<ItemChange>? some = null;          // null while all changes are wanted: a large revision is not copied
         for (var i = 0; i < changes.Count; i++)
         {
             var change = changes[i];
@@ -227,14 +231,21 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
             }
 
             _found.Clear();
-            if (!isWanted)
-                continue;
-            held!.Changes.Add(change);
-            held.Bytes += change.OldBytes + change.NewBytes;
+            if (isWanted)
+            {
+                some?.Add(change);
+                held!.Bytes += change.OldBytes + change.NewBytes;
+            }
+            else
+            {
+                some ??= [.. changes.Take(i)];
+            }
         }
 
-        if (held is not null)
-            Keep(held);
+        if (held is null)
+            return;
+        held.Changes = some ?? changes;
+        Keep(held);
     }
 
     private void Keep(HeldRevision held)

@@ -80,7 +80,7 @@ internal sealed class HeldRevision(long revision)
 {
     public long Revision => revision;
 
-    public List<ItemChange> Changes { get; } = [];
+    public IReadOnlyList<ItemChange> Changes { get; set; } = [];
 
     /// <summary>The watches that have not sent it.</summary>
     public HashSet<Watcher> Holders { get; } = [];
