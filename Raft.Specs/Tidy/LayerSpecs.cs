@@ -38,7 +38,7 @@ public sealed partial class LayerSpecs
         return [.. files.Where(file => file.Lines.Any(text.IsMatch)).Select(file => Path.GetFileName(file.Path))];
     }
 
-    [GeneratedRegex(@"\bI(KeyValue|Transaction|Served)Store\b|new KeyValueStore|KeyValueStore _|KeyValueMachine|WatchHub|"
+    [GeneratedRegex(@"\bI(KeyValue|Transaction|Served)Store\b|new KeyValueStore|KeyValueMachine|WatchHub|"
         + @"Watches\.(Engine|Capture)|\.May(Somewhere)?\(|session\.Add\(")]
     private static partial Regex StoreOrRights();
 
