@@ -193,14 +193,15 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     /// <param name="since">
     /// The position to which the changes in the image belong; null if the image has the whole state.
     /// </param>
+    /// <param name="lastChange">The <see cref="SnapshotHeader.LastChange"/> of the snapshot.</param>
     /// <exception cref="TooOldException">This version cannot apply the log after the image.</exception>
     /// <exception cref="StateMismatchException">The state on the disk does not fit the changes.</exception>
-    public void Restore(Stream image, ClusterConfiguration members, long? since = null)
+    public void Restore(Stream image, ClusterConfiguration members, long? since = null, long lastChange = 0)
     {
         CheckLevel(members);
         using var reader = new BinaryReader(image, System.Text.Encoding.UTF8, leaveOpen: true);
         var (index, clockMs, hash, sessions) = ReadHead(reader, since is null ? ImageVersion : ChangesVersion);
-        Disk.Restore(image, since, ClusterConfiguration.PositionOf(members.Epoch, index));
+        Disk.Restore(image, since, ClusterConfiguration.PositionOf(members.Epoch, index), lastChange);
         Hashes.Restored(index, clockMs, hash);
         (AppliedIndex, ClockMs, _sessions) = (index, clockMs, sessions);
         (_epoch, _level) = (members.Epoch, members.Level);

@@ -212,6 +212,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
                 input.Next?.Invoke();           // ends what an effect has begun; the node ignores everything else
             else if (input.Call is { } call)
                 Serve(call, input.Caller!);
+            else if (input.Signal is Received { Message: AppendEntries { Entries.Count: > 0 } }
+                && _snapshots.BytesAheadOfTheDisk > 0)
+                _snapshots.Take();              // the entries are lost, and the leader sends them again
             else if ((input.Signal ?? input.Next!()) is { } signal)
                 TakeTurn(signal);
         }

@@ -80,6 +80,9 @@ public record NodeSettings
     /// <summary>The time between two passes that verify the snapshot and the state on the disk, or zero.</summary>
     internal TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(1);
 
+    /// <summary>This much may wait for a state on the disk, also if snapshots are very frequent.</summary>
+    internal long LeastWaitingBytes { get; init; } = 128 << 20;
+
     /// <summary>The path of the settings of the journal plug-in.</summary>
     public string JournalPluginId { get; init; } = "raft.journal";
 

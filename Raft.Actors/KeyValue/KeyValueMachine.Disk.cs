@@ -112,7 +112,7 @@ public sealed partial class KeyValueMachine
     }
 
     /// <summary>Reads a whole image. After a restart the disk may already have its state.</summary>
-    private VersionedStore Load(Stream image, long index)
+    private VersionedStore Load(Stream image, long index, long revision)
     {
         var found = TakeFound();
         if (found?.Head is { } head && head.Position == index && head.Counts.MemoryBytes > _memoryBytes)
@@ -123,7 +123,7 @@ public sealed partial class KeyValueMachine
 
         found?.Dispose();
         using var loader = new ItemLoader(_memoryBytes, ReplaceFile);
-        var store = KeyValueImage.Read(image, reader => new KeyValueImageReader(reader, loader).Read(_local, index));
+        var store = KeyValueImage.Read(image, bytes => new KeyValueImageReader(bytes, loader).Read(_local, revision));
         if (store.IsOnDisk)
             Commit(store, store.BeginCommit(index, ReplaceFile));
         else

@@ -65,7 +65,10 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         if (logLevel >= StoreLimits.SinceLevel)
             return default;
         if (!KeyValueCodec.IsLater(command))
-            return _store is { IsOnDisk: true, HasHistory: true } ? new(StoreLimits.SinceLevel) : default;
+            return !_store.HasHistory ? default
+                : _store.IsOnDisk ? new(StoreLimits.SinceLevel)
+                : logLevel < StoreLimits.LevelOfDisks ? new(StoreLimits.LevelOfDisks)    // another node may be on disk
+                : default;
         var decoded = KeyValueCodec.DecodeCommand(command, out _);
         var isRequired = StoreCommands.NeedsBudget(_store, decoded);
         return isRequired || decoded is not KeyValueCommand.EndLeases
@@ -93,9 +96,13 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
 
     /// <inheritdoc/>
     /// <exception cref="InvalidDataException">The bytes are not a valid image. A state in memory stays.</exception>
-    public void Restore(Stream image, long index)
+    public void Restore(Stream image, long index) => ((IDurableStateMachine)this).Restore(image, index, 0);
+
+    long IDurableStateMachine.LastChange => HasHistory ? 0 : Revision;
+
+    void IDurableStateMachine.Restore(Stream image, long index, long lastChange)
     {
-        Replace(Load(image, index));
+        Replace(Load(image, index, VersionedStore.RevisionOf(index, lastChange)));
         ReportRestore(index);
     }
 
@@ -104,6 +111,9 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
     /// <see cref="IKeyValueObserver"/>, and may call <see cref="ReadChanges"/>.
     /// </summary>
     internal Action<long, bool>? Advanced { get; init; }
+
+    /// <summary>The limits at a feature level. They must be the same on all nodes.</summary>
+    internal Func<int, StoreLimits> LimitsOf { get; init; } = StoreLimits.Of;
 
     /// <summary>Whether the store has had a transaction or a lease. Any thread may read it.</summary>
     internal bool HasHistory => _store.HasHistory;
@@ -134,7 +144,7 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         try
         {
             lock (_gate)
-                return new StoreCommands(_store, at, StoreLimits.Of(context.Level), quotas).Apply(command);
+                return new StoreCommands(_store, at, LimitsOf(context.Level), quotas).Apply(command);
         }
         finally
         {

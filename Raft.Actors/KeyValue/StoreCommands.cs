@@ -58,7 +58,7 @@ internal readonly struct StoreCommands(VersionedStore store, Moment at, StoreLim
     private static bool NeedsBudget(VersionedStore store, Transaction transaction)
     {
         var plan = new TransactionPlan(
-            store, Moment.OfQuery, StoreLimits.Present, Budget.OfTransaction(), store.Compacted);
+            store, Moment.OfQuery, StoreLimits.Present, Budget.OfTransaction(StoreLimits.Present), store.Compacted);
         return TransactionRules.ProblemOf(transaction) is null && (plan.Plan(transaction)
             is StoreProblem.TooManyOperations or > StoreProblem.InvalidRequest || plan.HasLargeRead);
     }
@@ -92,7 +92,7 @@ internal readonly struct StoreCommands(VersionedStore store, Moment at, StoreLim
     }
 
     private TransactionPlan NewPlan() =>
-        new(store, at, limits, limits.HasBudget ? Budget.OfTransaction() : Budget.Unlimited(), store.Compacted);
+        new(store, at, limits, limits.HasBudget ? Budget.OfTransaction(limits) : Budget.Unlimited(), store.Compacted);
 
     private ReadOnlyMemory<byte> Execute(Transaction transaction)
     {
@@ -117,7 +117,7 @@ internal readonly struct StoreCommands(VersionedStore store, Moment at, StoreLim
     private KeyValueAnswer Grant(KeyValueCommand.Grant grant) =>
         !TransactionRules.IsTimeToLive(grant.TimeToLiveMs) ? Rejected(StoreProblem.InvalidRequest)
         : store.Leases.Find(grant.Lease) is not null ? Rejected(StoreProblem.LeaseExists)
-        : limits.HasBudget && store.Leases.Count >= StoreLimits.MaxLeases ? Rejected(StoreProblem.TooManyLeases)
+        : limits.HasBudget && store.Leases.Count >= limits.Leases ? Rejected(StoreProblem.TooManyLeases)
         : Done(store.Leases.Add(grant.Lease, grant.TimeToLiveMs, at).Id);
 
     private long Renew(long id)
@@ -149,11 +149,11 @@ internal readonly struct StoreCommands(VersionedStore store, Moment at, StoreLim
         var (ended, changes, oldBytes) = (new List<long>(), new ChangeSet(), 0L);
         var over = store.Leases.EndedAt(at.ClockMs);
         foreach (var lease in limits.HasBudget
-            ? over.Take((int)StoreLimits.MaxVisitedKeys / KeysOfALease)
+            ? over.Take((int)limits.VisitedKeys / KeysOfALease)
             : over.OrderBy(lease => lease.Id))
         {
             if (limits.HasBudget
-                ? ended.Count > 0 && changes.MemoryBytes + store.MemoryOf(lease) > StoreLimits.MaxChangedBytes
+                ? ended.Count > 0 && changes.MemoryBytes + store.MemoryOf(lease) > limits.ChangedBytes
                 : oldBytes > limits.DeletedBytes)
                 break;
             ended.Add(lease.Id);

@@ -29,6 +29,12 @@ public interface IDurableStateMachine : IStateMachine, IDisposable
     /// <returns>Where the next part begins, or null after the last one.</returns>
     internal byte[]? Scrub(byte[] from, long maxBytes) => null;
 
+    /// <summary>The position of the last change if the image lacks it, or 0. The snapshot keeps it.</summary>
+    internal long LastChange => 0;
+
+    /// <summary>Restores a whole image, with the <see cref="LastChange"/> of its snapshot.</summary>
+    internal void Restore(Stream image, long index, long lastChange) => Restore(image, index);
+
     /// <summary>Only a machine whose <see cref="CaptureChanges"/> can return null needs this method.</summary>
     IMachineImage IStateMachine.Capture() => throw new NotSupportedException(
         "the state machine has no Capture: it needs the default snapshot plug-in, and CaptureChanges must not be null");

@@ -181,7 +181,14 @@ internal sealed record InstallSnapshot(
 /// <param name="SizeBytes">The length of the image in bytes.</param>
 /// <param name="Checksum">The CRC-32C of the whole image.</param>
 internal sealed record SnapshotHeader(
-    long Index, long Term, long ClockMs, ClusterConfiguration Configuration, long SizeBytes, uint Checksum);
+    long Index, long Term, long ClockMs, ClusterConfiguration Configuration, long SizeBytes, uint Checksum)
+{
+    /// <summary>
+    /// The position of the state machine's last change if its image lacks that, or else 0. It is here because earlier
+    /// versions refuse an image with more bytes, and skip an unknown field.
+    /// </summary>
+    public long LastChange { get; init; }
+}
 
 /// <summary>The answer to <see cref="InstallSnapshot"/>.</summary>
 /// <param name="Term">The follower's term.</param>

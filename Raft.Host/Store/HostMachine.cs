@@ -129,7 +129,12 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
 
     /// <inheritdoc/>
     /// <exception cref="InvalidDataException">The bytes are not an image of this machine.</exception>
-    public void Restore(Stream image, long index) => Restore(image, () => keys.Restore(image, index));
+    public void Restore(Stream image, long index) => ((IDurableStateMachine)this).Restore(image, index, 0);
+
+    long IDurableStateMachine.LastChange => ((IDurableStateMachine)keys).LastChange;
+
+    void IDurableStateMachine.Restore(Stream image, long index, long lastChange) =>
+        Restore(image, () => ((IDurableStateMachine)keys).Restore(image, index, lastChange));
 
     private void Restore(Stream image, Action restoreKeys)
     {

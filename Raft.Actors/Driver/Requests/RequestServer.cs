@@ -10,16 +10,7 @@ internal sealed class RequestServer(
     INodeState node, INodeThread thread, INodeEffects effects, Requests requests, SnapshotManager snapshots,
     MachineRestorer restorer)
 {
-    private const long LeastUncommittedBytes = 128 << 20;
-
     private readonly BackgroundQueries _slow = new(node, thread, effects, requests);
-
-    /// <summary>
-    /// Whether a state on the disk changes faster than snapshots write it, so that clients must wait.
-    /// </summary>
-    private bool IsAheadOfTheDisk =>
-        node.Applier.UncommittedBytes is > LeastUncommittedBytes and var bytes
-        && bytes / 4 > node.Settings.SnapshotEveryBytes;
 
     private Replica Replica => node.Role.Replica;
 
@@ -73,10 +64,10 @@ internal sealed class RequestServer(
                 requests.Answer(caller, new CommandAnswer.StateFull(
                     $"the state has {node.Applier.StateBytes} bytes; the limit is {node.Settings.MaxStateBytes}"));
                 break;
-            case ClientCommand when IsAheadOfTheDisk:
+            case ClientCommand when snapshots.BytesAheadOfTheDisk is > 0 and var waiting:
                 snapshots.Take();
                 requests.Answer(caller, new CommandAnswer.NotCommitted(
-                    $"{node.Applier.UncommittedBytes} bytes of changes wait for the disk of {Replica.Self}"));
+                    $"{waiting} bytes of changes wait for the disk of {Replica.Self}"));
                 break;
             case ClientCommand command:
                 var (needed, wanted) = LevelsOf(command);

@@ -133,6 +133,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     private void Read(LedgerSnapshot snapshot)
     {
         using var image = images.Open(snapshot);
-        node.Applier.Restore(image, snapshot.Snapshot.Configuration, snapshot.ChangesSince);
+        var header = snapshot.Snapshot;
+        node.Applier.Restore(image, header.Configuration, snapshot.ChangesSince, header.LastChange);
     }
 }

@@ -60,6 +60,9 @@ internal sealed partial class SnapshotManager
     /// <summary>The entries before the latest snapshot, for followers.</summary>
     public LogArchive Archive { get; }
 
+    /// <summary>See <see cref="SnapshotPace.BytesAheadOfTheDisk"/>.</summary>
+    public long BytesAheadOfTheDisk => _restorer.IsBusy ? 0 : _pace.BytesAheadOfTheDisk(_changes.IsBusy);
+
     /// <summary>The latest durable snapshot, or null if there is none with a state.</summary>
     public LedgerSnapshot? Latest => IsEmpty ? null : _latest?.Snapshot;
 
@@ -150,7 +153,10 @@ internal sealed partial class SnapshotManager
         var index = applied.AppliedIndex;
         var term = Ledger.Log.TermAt(index)
             ?? throw new InvariantViolation($"the log does not have entry {index}, which is applied");
-        var header = new SnapshotHeader(index, term, applied.ClockMs, Ledger.ConfigurationAt(index), 0, 0);
+        var header = new SnapshotHeader(index, term, applied.ClockMs, Ledger.ConfigurationAt(index), 0, 0)
+        {
+            LastChange = (_node.Machine as IDurableStateMachine)?.LastChange ?? 0,
+        };
         var (image, written) = (_changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
         var taken = Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);
         var archive = Archive.Extend(index, _pace.StateBytes(Latest), _pace.Needed(Whole.Kept));

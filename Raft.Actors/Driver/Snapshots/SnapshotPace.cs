@@ -12,6 +12,7 @@ internal sealed class SnapshotPace(INodeState node)
     private readonly ShrinkPace _shrink = new();
     private long _entries;
     private long _bytes;
+    private long _bytesSinceCapture;
 
     private EntryLog Log => node.Ledger.Log;
 
@@ -21,7 +22,16 @@ internal sealed class SnapshotPace(INodeState node)
     public void Start() => _shrink.Start(node.Applier.StateBytes);
 
     /// <summary>Counts from here to the next snapshot.</summary>
-    public void Begin() => (_entries, _bytes) = (0, 0);
+    public void Begin() => (_entries, _bytes, _bytesSinceCapture) = (0, 0, 0);
+
+    /// <summary>
+    /// The memory that waits for the next snapshot if a state on the disk changes faster than snapshots write it, or
+    /// else 0. Then the node must accept no more entries.
+    /// </summary>
+    /// <param name="isCommitting">Whether the last changes are not written yet, so that the log grows too.</param>
+    public long BytesAheadOfTheDisk(bool isCommitting) =>
+        Math.Max(node.Applier.UncommittedBytes, isCommitting ? _bytesSinceCapture : 0) is var bytes
+        && bytes > Settings.LeastWaitingBytes && bytes / 4 > Settings.SnapshotEveryBytes ? bytes : 0;
 
     /// <summary>Whether a snapshot is due after an entry that is applied now.</summary>
     /// <param name="entry">The entry.</param>
@@ -30,13 +40,14 @@ internal sealed class SnapshotPace(INodeState node)
     {
         _entries++;
         _bytes += entry.SizeBytes;
+        _bytesSinceCapture += entry.SizeBytes;
         var hasShrunk = _shrink.IsDueAfter(
             entry.Index, node.Applier.ClockMs, node.Applier.StateBytes, latest?.Snapshot.Index ?? 0);
         // A small entry can bring a large value from the disk into memory, where it stays until the next snapshot.
         if (!hasShrunk && _entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes
             && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)
             return false;
-        Begin();
+        (_entries, _bytes) = (0, 0);
         return IsNearEnd(entry.Index, latest) && !IsTransferWorthMore(latest);
     }
 

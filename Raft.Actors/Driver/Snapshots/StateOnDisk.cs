@@ -62,9 +62,10 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
     /// The position to which the changes in the image belong; null if the image has the whole state.
     /// </param>
     /// <param name="position">The position of the snapshot.</param>
+    /// <param name="lastChange">The position of the last change, or 0.</param>
     /// <exception cref="StateMismatchException">The snapshot needs a state on the disk.</exception>
     /// <exception cref="InvalidDataException">The state on the disk does not fit the snapshot.</exception>
-    public void Restore(Stream image, long? since, long position)
+    public void Restore(Stream image, long? since, long position, long lastChange = 0)
     {
         if (since is { } from)
             CheckFits(from, position);
@@ -72,10 +73,12 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
             image = new StoppableStream(image, _stop.Token);
         Change(() =>
         {
-            if (since is null)
-                machine.Restore(image, position);
-            else
+            if (since is not null)
                 _durable!.Resume(image, position);
+            else if (machine is IDurableStateMachine durable)
+                durable.Restore(image, position, lastChange);
+            else
+                machine.Restore(image, position);
         });
         _position = position;
     }

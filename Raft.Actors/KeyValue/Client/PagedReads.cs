@@ -48,7 +48,7 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
                 : _failure!;
         for (var left = MaxTries; left > 0 && (_isOutdated || (left == MaxTries && IsOverOnePage)); left--)
         {
-            Begin(Budget.OfTransaction());
+            Begin(Budget.OfTransaction(StoreLimits.Present));
             if (await Run(transaction).ConfigureAwait(false) is { } done)
                 return new KeyValueReply.Executed(
                     new TransactionResult(done.Succeeded, done.Results, _revision), _revision, _term);

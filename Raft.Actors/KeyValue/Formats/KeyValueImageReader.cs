@@ -16,8 +16,8 @@ internal sealed class KeyValueImageReader(ItemReader reader, ItemLoader loader)
 
     /// <summary>Reads the image to its end.</summary>
     /// <param name="local">The history that the node keeps for itself.</param>
-    /// <param name="index">The position of the last entry that the image covers.</param>
-    public VersionedStore Read(HistoryLimits local, long index)
+    /// <param name="revision">The revision if the image has no history.</param>
+    public VersionedStore Read(HistoryLimits local, long revision)
     {
         var version = reader.Byte();
         if (version is not (WithoutHistory or WithHistory))
@@ -31,7 +31,7 @@ internal sealed class KeyValueImageReader(ItemReader reader, ItemLoader loader)
         {
             var store = hasHistory
                 ? new VersionedStore(local, items, reader.Number(), ReadHistory(items))
-                : new VersionedStore(local, items, index, null);
+                : new VersionedStore(local, items, revision, null);
             return reader.IsAtEnd()
                 ? store
                 : throw new InvalidDataException("The key-value image has more bytes after its end.");

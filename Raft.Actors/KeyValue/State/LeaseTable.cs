@@ -101,7 +101,9 @@ internal sealed class LeaseTable
     /// <summary>The leases of an image.</summary>
     public static LeaseTable Of(LeaseImage image)
     {
-        var table = new LeaseTable { Term = (image.Term, image.TermSinceMs), ClockMs = image.TermSinceMs };
+        // The image lacks the clock. With an earlier time than its renewal a lease would have more left than its TTL.
+        var clockMs = image.Leases.Select(lease => lease.RenewedMs).Append(image.TermSinceMs).Max();
+        var table = new LeaseTable { Term = (image.Term, image.TermSinceMs), ClockMs = clockMs };
         foreach (var lease in image.Leases)
             table.Add(lease);
         return table;

@@ -19,6 +19,15 @@ internal sealed partial class VersionedStore : IDisposable
         };
     }
 
+    /// <summary>
+    /// The revision of a store without a history after a restore. It is its last change, as on all other nodes. But
+    /// after a recovery it must be higher than all that clients have seen, and older snapshots do not have it.
+    /// </summary>
+    /// <param name="position">The position of the snapshot.</param>
+    /// <param name="lastChange">The position of the last change, or 0 if it is not known.</param>
+    public static long RevisionOf(long position, long lastChange) =>
+        lastChange > 0 && lastChange >> EpochShift == position >> EpochShift ? lastChange : position;
+
     /// <summary>The whole state in a view of the disk. It disposes the view.</summary>
     public static StoreCapture CaptureOf(IStoreView view)
     {
@@ -38,7 +47,7 @@ internal sealed partial class VersionedStore : IDisposable
         var first = Math.Max(_changes.Count - _replicated, _changes.FirstAfter(_committed));
         var (changed, counts) = _items.BeginCommit(newDisk);
         var head = new StoreHead(
-            position, _revision, HasHistory ? Compacted : 0, _replicated,
+            position, Revision, HasHistory ? Compacted : 0, _replicated,
             HasHistory ? _leases.Capture() : LeaseImage.Empty, counts);
         return new StoreChanges(_committed, head, _changes.Slice(first, _changes.Count - first), changed.From([]));
     }
@@ -63,6 +72,6 @@ internal sealed partial class VersionedStore : IDisposable
 
     private static (long Index, StoreHistory? History) HistoryOf(IStoreView view, StoreHead head) =>
         head.Compacted == 0
-            ? (head.Position, null)
+            ? (RevisionOf(head.Position, head.Revision), null)
             : (head.Revision, new StoreHistory(head.Compacted, head.Leases, head.Changes, view.History));
 }

@@ -23,9 +23,8 @@ internal sealed class Budget(long keys, long loadedBytes, long changedBytes, lon
     public StoreProblem? Problem { get; private set; }
 
     /// <summary>The budget of a transaction.</summary>
-    public static Budget OfTransaction() => new(
-        StoreLimits.MaxVisitedKeys, StoreLimits.MaxLoadedBytes, StoreLimits.MaxChangedBytes,
-        StoreLimits.MaxResultBytes);
+    public static Budget OfTransaction(StoreLimits limits) =>
+        new(limits.VisitedKeys, limits.LoadedBytes, limits.ChangedBytes, limits.ResultBytes);
 
     /// <summary>
     /// The budget of one query. It keeps the node's thread for a few milliseconds at most, so that heartbeats and

@@ -27,13 +27,13 @@ internal sealed class PlannedLeases(VersionedStore store, Moment at, StoreLimits
         if (!limits.HasBudget || after is not { Lease: not 0 })
             return null;
         if (timeToLiveMs > 0)
-            return _more > 0 && store.Leases.Count + _more > StoreLimits.MaxLeases ? StoreProblem.TooManyLeases : null;
+            return _more > 0 && store.Leases.Count + _more > limits.Leases ? StoreProblem.TooManyLeases : null;
         if (store.Leases.Find(after.Lease) is not { } lease)
             return null;                        // the key has kept a lease that is gone
         if (lease.IsOwn)
             return before?.Lease == lease.Id ? null : StoreProblem.LeaseOfAnotherKey;
         var growth = _growth[lease.Id] = _growth.GetValueOrDefault(lease.Id) + after.MemoryBytes;
-        return growth > 0 && store.MemoryOf(lease) + growth > StoreLimits.MaxChangedBytes
+        return growth > 0 && store.MemoryOf(lease) + growth > limits.ChangedBytes
             ? StoreProblem.LeaseTooLarge
             : null;
     }

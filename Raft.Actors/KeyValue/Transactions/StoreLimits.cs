@@ -19,6 +19,9 @@ internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long 
     /// <summary>The first feature level with the present limits.</summary>
     public const int SinceLevel = 4;
 
+    /// <summary>The first feature level whose history has a limit in a store on the disk too.</summary>
+    public const int LevelOfDisks = 3;
+
     /// <summary>The most keys that the conditions and reads of a transaction visit.</summary>
     public const long MaxVisitedKeys = 1 << 18;
 
@@ -49,6 +52,22 @@ internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long 
     /// <summary>The limits from <see cref="SinceLevel"/> on.</summary>
     public static StoreLimits Present { get; } = AtLevel3 with { HasBudget = true };
 
+    /// <summary>See <see cref="MaxVisitedKeys"/>. In the simulation this and the next ones are smaller.</summary>
+    public long VisitedKeys { get; init; } = MaxVisitedKeys;
+
+    /// <summary>See <see cref="MaxLoadedBytes"/>.</summary>
+    public long LoadedBytes { get; init; } = MaxLoadedBytes;
+
+    /// <summary>See <see cref="MaxChangedBytes"/>.</summary>
+    public long ChangedBytes { get; init; } = MaxChangedBytes;
+
+    /// <summary>See <see cref="MaxResultBytes"/>.</summary>
+    public long ResultBytes { get; init; } = MaxResultBytes;
+
+    /// <summary>See <see cref="MaxLeases"/>.</summary>
+    public int Leases { get; init; } = MaxLeases;
+
     /// <summary>The limits at a feature level of the log.</summary>
-    public static StoreLimits Of(int level) => level >= SinceLevel ? Present : level == 3 ? AtLevel3 : AtLevel2;
+    public static StoreLimits Of(int level) =>
+        level >= SinceLevel ? Present : level == LevelOfDisks ? AtLevel3 : AtLevel2;
 }

@@ -105,7 +105,7 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
         _ => true,
     };
 
-    // Until the history begins, each node has another revision, and no command may depend on it.
+    // Until the history begins, a node can have the revision of an old snapshot, and no command may depend on it.
     private StoreProblem? ProblemOf(long revision) => store.HasHistory || at == Moment.OfQuery
         ? store.ProblemOf(revision, oldest)
         : revision < at.Index ? null : StoreProblem.FutureRevision;

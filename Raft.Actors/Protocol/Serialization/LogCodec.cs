@@ -131,12 +131,13 @@ internal static class LogCodec
         Write(to, 4, header.Configuration);
         to.Number(5, header.SizeBytes);
         to.Fixed32(6, header.Checksum);
+        to.Number(7, header.LastChange);
         to.Close(start);
     }
 
     public static SnapshotHeader ReadSnapshotHeader(WireReader from)
     {
-        long index = 0, term = 0, clockMs = 0, sizeBytes = 0;
+        long index = 0, term = 0, clockMs = 0, sizeBytes = 0, lastChange = 0;
         uint checksum = 0;
         var configuration = ClusterConfiguration.Empty;
         while (from.Next())
@@ -149,11 +150,12 @@ internal static class LogCodec
                 case 4: configuration = ReadConfiguration(from.Message()); break;
                 case 5: sizeBytes = from.Number(); break;
                 case 6: checksum = from.Fixed32(); break;
+                case 7: lastChange = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new SnapshotHeader(index, term, clockMs, configuration, sizeBytes, checksum);
+        return new SnapshotHeader(index, term, clockMs, configuration, sizeBytes, checksum) { LastChange = lastChange };
     }
 
     public static void Write(WireWriter to, int field, Member member)

@@ -236,6 +236,18 @@ public sealed class BudgetSpecs : IDisposable
         Assert.Equal(new(StoreLimits.SinceLevel), RequestOf(new KeyValueCommand.Renew([7])));
     }
 
+    [Fact]
+    public void A_put_takes_the_limits_of_a_store_on_the_disk_also_if_the_leader_has_it_in_memory()
+    {
+        var put = KeyValueCodec.Encode(new KeyValueCommand.Put("a", new byte[1]));
+        using var leader = new KeyValueMachine();
+        Assert.Equal(default, leader.RequestLevel(put, logLevel: 2));
+
+        leader.Apply(new(1, 1) { Level = 2 }, KeyValueCodec.Encode(new KeyValueCommand.EndLeases()));
+
+        Assert.Equal((new(3), default), (leader.RequestLevel(put, logLevel: 2), leader.RequestLevel(put, logLevel: 3)));
+    }
+
     private LevelRequest RequestOf(KeyValueCommand command) =>
         _store.Machine.RequestLevel(KeyValueCodec.Encode(command), logLevel: 3);
 

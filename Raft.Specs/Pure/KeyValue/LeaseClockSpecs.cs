@@ -9,6 +9,19 @@ public sealed class LeaseClockSpecs
     private readonly LeaseClock _clock = new();
 
     [Fact]
+    public void After_a_restore_a_lease_has_no_more_time_left_than_its_TTL()
+    {
+        using KeyValueMachine first = new(), restored = new();
+        first.Apply(new(1, 1, 0), KeyValueCodec.Encode(new KeyValueCommand.Grant(7, 5000)));
+        first.Apply(new(2, 1, 4000), KeyValueCodec.Encode(new KeyValueCommand.Renew([7])));
+
+        restored.Restore(new MemoryStream(DurableStore.BytesOf(first.Capture())), 2);
+
+        var answer = KeyValueCodec.DecodeAnswer(restored.Query(KeyValueCodec.Encode(new KeyValueQuery.Lease(7))));
+        Assert.Equal(5000, Assert.IsType<KeyValueAnswer.Leased>(answer).LeftMs);
+    }
+
+    [Fact]
     public void A_lease_is_over_when_its_time_has_passed_since_a_command_that_was_seen()
     {
         Assert.False(IsDue(endMs: 5000, clockMs: 3000, atMs: 100));

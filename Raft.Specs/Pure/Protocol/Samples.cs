@@ -223,7 +223,10 @@ internal sealed class Samples(int seed)
     }
 
     private SnapshotHeader Header() =>
-        new(Number(), Number(), Number(), Configuration(), Number(), (uint)_random.NextInt64(uint.MaxValue));
+        new(Number(), Number(), Number(), Configuration(), Number(), (uint)_random.NextInt64(uint.MaxValue))
+        {
+            LastChange = Number(),
+        };
 
     private NodeBootstrapped Bootstrap() => new(Text(), Node(), Number(), Configuration());
 

@@ -26,7 +26,7 @@ internal static class Structure
         nameof(AppendEntries.LeaseMs), nameof(RequestVote.IsOrdered), nameof(RequestVote.AsksLogEnd),
         nameof(VoteReply.LogEndIndex), nameof(VoteReply.LogEndTerm), nameof(ChangeMembership.ExpectedConfiguration),
         nameof(PeerEnvelope.Level), nameof(ClientCall.Version), nameof(ClientReturn.ReadsBatches),
-        nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes),
+        nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes), nameof(SnapshotHeader.LastChange),
         nameof(AppendEntries.Hashes), nameof(NodeStatus.Divergence), nameof(StateHash.State),
         nameof(VoteReply.LacksState), nameof(LedgerSnapshot.Lost),
     ];

@@ -14,6 +14,8 @@ internal static partial class MutantList
             "round < probed)", "probed < 0)"),
         new("deletes the archive that a follower needs after its snapshot", nameof(LogArchive),
             "index >= part.After && index < part.Last", "index < 0"),
+        new("accepts any log while the disk lacks the last changes", nameof(SnapshotPace),
+            "isCommitting ? _bytesSinceCapture : 0", "isCommitting ? 0 : 0"),
         new("keeps any archive for a follower", nameof(LogArchive), " && bytes < most;", ";"),
         new("sends a damaged archive for ever", nameof(LogArchive),
             "later.After >= part.Last", "later.After >= 0"),

@@ -10,6 +10,8 @@ internal static partial class MutantList
     private static readonly IReadOnlyList<Mutant> OfTheStore =
     [
         new("a read in the past sees a later write", nameof(ChangeLog), "id = earlier;", "break;"),
+        new("a restore raises the revision of a store without a history", nameof(VersionedStore),
+            "lastChange > 0 && lastChange", "lastChange < 0 && lastChange"),
         new("a count in the past has the present keys", nameof(VersionedStore),
             "_changes.MoreKeysAt(revision, keys)", "0"),
         new("a count in the past is that of another revision", nameof(ChangeLog),
@@ -57,7 +59,7 @@ internal static partial class MutantList
         new("a restored history has the present value after each change", nameof(KeyValueImageReader),
             "next.TryGetValue(key, out var later) ? later : items.Find(key.Key)", "items.Find(key.Key)"),
         new("drops history otherwise than the last version in the same log", nameof(StoreLimits),
-            "level == 3 ? AtLevel3", "level <= 3 ? AtLevel3"),
+            "level == LevelOfDisks ? AtLevel3", "level <= LevelOfDisks ? AtLevel3"),
         new("a list has keys that were deleted since the last commit", nameof(KeyGaps),
             "if (!item.IsDeleted)", "if (item.Version >= 0)"),
         new("a commit that failed writes over later changes", nameof(PresentItems),
