@@ -21,6 +21,8 @@ jobs:
         include:
           - name: 100,000 seeds
             verb: simulate --seeds 100000 --seed ${{ github.run_number }}00000
+          - name: 5,000 seeds with the store
+            verb: simulate --store --seeds 5000 --seed ${{ github.run_number }}00000
           - name: mutants
             verb: simulate --mutants
           - name: chaos, three nodes

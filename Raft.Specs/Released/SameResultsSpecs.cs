@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.Loader;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
@@ -22,7 +21,7 @@ public sealed class SameResultsSpecs
     [InlineData(3)]
     public async Task Random_commands_with_quotas_and_shared_leases_have_the_same_results(int level)
     {
-        var old = await Load();
+        var old = await ReleasedMachine.Load(Release.Of("0.1.0"));
         for (var seed = 0; seed < 150; seed++)
         {
             using var both = new BothVersions(old, level, $"seed {seed}");
@@ -48,7 +47,7 @@ public sealed class SameResultsSpecs
     [Fact]
     public async Task Large_results_are_cut_in_the_same_place_and_a_dropped_one_has_the_same_checksum()
     {
-        using var both = new BothVersions(await Load(), 3, "large");
+        using var both = new BothVersions(await ReleasedMachine.Load(Release.Of("0.1.0")), 3, "large");
         both.Apply(new KeyValueCommand.Grant(7, 1000));
         for (var key = 0; key < 170; key++)
             both.Run(Put($"{(key < 20 ? "a" : "b")}{key}", MiB) with { Lease = 7 });
@@ -62,32 +61,16 @@ public sealed class SameResultsSpecs
         both.AssertSameImage();
     }
 
-    private static async Task<Assembly> Load()
-    {
-        var program = await Release.Of("0.1.0").Program();
-        var context = new AssemblyLoadContext("0.1.0");
-        context.LoadFromAssemblyPath(Path.Combine(Path.GetDirectoryName(program)!, "Raft.Actors.dll"));
-        return context.LoadFromAssemblyPath(program);
-    }
-
     private sealed class BothVersions : IDisposable
     {
         private readonly HostMachine _new;
-        private readonly object _old;
-        private readonly MethodInfo _apply;
+        private readonly ReleasedMachine _old;
         private readonly int _level;
         private readonly string _name;
 
         public BothVersions(Assembly old, int level, string name)
         {
-            var type = old.GetType("Raft.Host.Users.HostMachine", throwOnError: true)!;
-            var parts = type.GetConstructors()[0].GetParameters();
-            _old = Activator.CreateInstance(
-                type, Activator.CreateInstance(parts[0].ParameterType, [null]),
-                Activator.CreateInstance(
-                    parts[1].ParameterType, BindingFlags.OptionalParamBinding, null,
-                    [TimeProvider.System, Type.Missing], null))!;
-            (_apply, _level, _name) = (type.GetMethod("Apply")!, level, name);
+            (_old, _level, _name) = (new ReleasedMachine(old), level, name);
             _new = new HostMachine(Keys, new UserView(TimeProvider.System));
         }
 
@@ -108,12 +91,11 @@ public sealed class SameResultsSpecs
 
         public void Apply(ReadOnlyMemory<byte> command)
         {
-            var context = Activator.CreateInstance(_apply.GetParameters()[0].ParameterType, ++Index, Term, ClockMs)!;
-            context.GetType().GetProperty("Level")!.SetValue(context, _level);
-            var expected = (ReadOnlyMemory<byte>)_apply.Invoke(_old, [context, command])!;
+            var context = new CommandContext(++Index, Term, ClockMs) { Level = _level };
+            var expected = _old.Apply(context, command);
             try
             {
-                var result = _new.Apply(new CommandContext(Index, Term, ClockMs) { Level = _level }, command);
+                var result = _new.Apply(context, command);
                 Assert.True(expected.Span.SequenceEqual(result.Span), $"{_name}, entry {Index}");
             }
             catch (ResultDroppedException dropped)
@@ -123,13 +105,8 @@ public sealed class SameResultsSpecs
             }
         }
 
-        public void AssertSameImage()
-        {
-            using var expected = new MemoryStream();
-            var image = _old.GetType().GetMethod("Capture")!.Invoke(_old, [])!;
-            image.GetType().GetMethod("WriteTo")!.Invoke(image, [expected]);
-            Assert.True(expected.ToArray().SequenceEqual(DurableStore.BytesOf(_new.Capture())), _name);
-        }
+        public void AssertSameImage() =>
+            Assert.True(_old.Image().SequenceEqual(DurableStore.BytesOf(_new.Capture())), _name);
 
         public void Dispose() => _new.Dispose();
     }

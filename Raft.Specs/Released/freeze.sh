@@ -1,7 +1,8 @@
 #!/bin/sh
 # freeze.sh VERSION: builds a release from the history and makes its frozen files: examples of its formats, lists of its API,
-# the data of a node in memory and of one on the disk, a backup, a recording, its samples and their data. Run it once for
-# each release, and never change the files afterwards. If the release has a new kind of record, write one here first.
+# the data of a node in memory and of one on the disk, a backup, a recording, its samples and their data, and logs with their
+# results. Run it once for each release, and never change the files afterwards. If the release has a new kind of record,
+# write one here first.
 set -eu
 version=$1
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
@@ -147,3 +148,6 @@ raft {
 CONF
 dotnet "$work/shop/out/Shop.dll" "$work/shop.conf"
 rm -f "$folder"/embedded/*.lock "$folder"/embedded/*.pid
+
+# A random log for each feature level that the release has brought.
+RAFT_FREEZE=$version "$here/../../raft" test FrozenLogSpecs

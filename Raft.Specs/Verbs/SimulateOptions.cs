@@ -1,4 +1,5 @@
 using System.Globalization;
+using Raft.Specs.Simulation.Store;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Verbs;
@@ -8,7 +9,7 @@ internal sealed record SimulateOptions
 {
     public const string Usage =
         "[--seeds N] [--seed S] [--nodes K] [--minutes M] [--trace] [--record FILE] [--mutants | --mutant NAME,…]"
-        + " [--only Kind,…] [--without Kind,…] [--clients C] [--for TICKS]";
+        + " [--store] [--only Kind,…] [--without Kind,…] [--clients C] [--for TICKS]";
 
     public int? Seeds { get; private init; }
 
@@ -25,6 +26,9 @@ internal sealed record SimulateOptions
     public FaultKinds? Only { get; private init; }
 
     public FaultKinds Without { get; private init; }
+
+    /// <summary>Whether the nodes run the state machine of the program, on real files.</summary>
+    public bool Store { get; private init; }
 
     public bool Trace { get; private init; }
 
@@ -47,7 +51,9 @@ internal sealed record SimulateOptions
     }
 
     /// <summary>Applies the options to the plan of a seed.</summary>
-    public SimulationPlan Narrow(SimulationPlan plan) => plan with
+    public SimulationPlan Narrow(SimulationPlan plan) => Restrict(Store ? SimulatedStore.In(plan) : plan);
+
+    private SimulationPlan Restrict(SimulationPlan plan) => plan with
     {
         Nodes = Nodes ?? plan.Nodes,
         Clients = Clients ?? plan.Clients,
@@ -65,6 +71,7 @@ internal sealed record SimulateOptions
         "--for" => this with { ForTicks = long.Parse(value(), CultureInfo.InvariantCulture) },
         "--only" => this with { Only = Kinds(value()) },
         "--without" => this with { Without = Kinds(value()) },
+        "--store" => this with { Store = true },
         "--trace" => this with { Trace = true },
         "--record" => this with { Record = value() },
         "--mutants" => this with { Mutants = true },

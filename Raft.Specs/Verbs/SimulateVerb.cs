@@ -68,7 +68,7 @@ internal static class SimulateVerb
         Report(batch);
         if (batch.Failed is not { } failed)
             return 0;
-        Explain(failed);
+        Explain(failed, options.Store ? "simulate --store" : "simulate");
         return 1;
     }
 
@@ -105,17 +105,17 @@ internal static class SimulateVerb
     private static string Times(SimulationBatch batch, FaultKinds kind) =>
         batch.Injected[int.TrailingZeroCount((int)kind)].ToString("N0", CultureInfo.InvariantCulture);
 
-    private static void Explain(SimulationResult failed)
+    private static void Explain(SimulationResult failed, string verb)
     {
         Terminal.Out.MarkupLineInterpolated($"[red]seed {failed.Plan.Seed} failed:[/] {failed.Failure}");
-        Console.WriteLine($"  again:   {Command} simulate {PlanText.Options(failed.Plan)}");
+        Console.WriteLine($"  again:   {Command} {verb} {PlanText.Options(failed.Plan)}");
         Console.WriteLine("shrinking…");
         var small = Shrinker.Shrink(failed);
         Terminal.Out.MarkupLineInterpolated($"[red]still fails:[/] {small.Failure}");
         Console.WriteLine(
             $"  with {small.Plan.Nodes} nodes, {small.Plan.Clients} clients, and {PlanText.Names(small.Plan.Kinds)}");
-        Console.WriteLine($"  again:   {Command} simulate {PlanText.Options(small.Plan)}");
-        Console.WriteLine($"  in full: {Command} simulate {PlanText.Options(small.Plan)} --trace");
+        Console.WriteLine($"  again:   {Command} {verb} {PlanText.Options(small.Plan)}");
+        Console.WriteLine($"  in full: {Command} {verb} {PlanText.Options(small.Plan)} --trace");
         var lines = new Queue<string>();
         SimulationRun.Run(small.Plan, line =>
         {

@@ -41,7 +41,7 @@ internal sealed partial class FaultInjector
         // a disk that was hanging can still stop its node
         _cluster.OnCrash = node => _cluster.After(TimeSpan.FromSeconds(1), () => _cluster.Restart(node));
         _cluster.Heal();
-        _cluster.Faults = FaultMix.None;
+        _cluster.Faults = FaultMix.None with { BytesPerSecond = _plan.Mix.BytesPerSecond };
         foreach (var node in _cluster.All)
         {
             (node.Disk.HangsUntil, node.Disk.Slowness) = (TimeSpan.Zero, 1);

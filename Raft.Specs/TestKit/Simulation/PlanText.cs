@@ -16,7 +16,7 @@ internal static class PlanText
             options += $" --clients {plan.Clients}";
         if (plan.FaultTime != drawn.FaultTime)
             options += $" --for {plan.FaultTime.Ticks.ToString(CultureInfo.InvariantCulture)}";
-        if (plan.Kinds != drawn.Kinds)
+        if (plan.Kinds != drawn.Kinds || plan.User is not null)
             options += $" --only {Names(plan.Kinds)}";
         return options;
     }

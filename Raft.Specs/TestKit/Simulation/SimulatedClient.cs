@@ -94,7 +94,7 @@ internal sealed class SimulatedClient(int number, SimulatedCluster cluster, Rand
             case CommandAnswer.NotCommitted or CommandAnswer.Busy:
                 Again(() => Write(operation, sequence, floor));
                 break;
-            case CommandAnswer.NeedsUpgrade:
+            case CommandAnswer.NeedsUpgrade or CommandAnswer.StateFull:
                 Next();
                 break;
             case CommandAnswer.NoSession:
@@ -112,7 +112,8 @@ internal sealed class SimulatedClient(int number, SimulatedCluster cluster, Rand
     /// <summary>A refusal must be true even if the client does not wait for it any more.</summary>
     private void CheckRefusal(long attempt, ClientAnswer answer)
     {
-        if (answer is CommandAnswer.NotCommitted or CommandAnswer.Busy or CommandAnswer.NeedsUpgrade)
+        if (answer is CommandAnswer.NotCommitted or CommandAnswer.Busy or CommandAnswer.NeedsUpgrade
+            or CommandAnswer.StateFull)
             cluster.AnswerChecker.Refused(attempt);
     }
 

@@ -156,7 +156,7 @@ internal sealed partial class SimulatedCluster
             (new Received(from.Id, message, ledger.Bootstrap!.Incarnation)
             {
                 Epoch = from.IsOld ? null : ledger.Epoch,
-                Level = from.IsOld ? null : from.Machine.Level,
+                Level = from.IsOld ? null : from.Level,
             }, to.Disks);
         if (from.IsOld)
             Count(FaultKinds.OldFormat);

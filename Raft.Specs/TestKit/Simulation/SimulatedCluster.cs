@@ -47,6 +47,9 @@ internal sealed partial class SimulatedCluster
 
     public ConsensusSettings Settings { get; }
 
+    /// <summary>The members at the start.</summary>
+    public ClusterConfiguration First => _first;
+
     /// <summary>The random numbers for everything except faults.</summary>
     public Random Random { get; }
 
@@ -296,7 +299,9 @@ internal sealed partial class SimulatedCluster
         OnLine?.Invoke(Trace.Saved(Now, node, snapshot, installs));
     }
 
-    internal NodeSettings SettingsOf(NodeId node) => Adjusts?.Invoke(UsualSettings(node)) ?? UsualSettings(node);
+    internal NodeSettings SettingsOf(NodeId node) =>
+        (User as IMachineOnFiles)?.Adjust(_nodes[node], UsualSettings(node))
+        ?? Adjusts?.Invoke(UsualSettings(node)) ?? UsualSettings(node);
 
     private NodeSettings UsualSettings(NodeId node) => new()
     {

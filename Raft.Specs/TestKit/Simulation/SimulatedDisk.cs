@@ -30,6 +30,9 @@ internal sealed class SimulatedDisk : MemoryImages
     /// <summary>The archive of the log. It stays if the rest is wiped, as if an operator forgot its folder.</summary>
     public MemoryArchive Archive { get; } = new();
 
+    /// <summary>Deletes the files of a state machine that has some, or null.</summary>
+    public Action? LosesState { get; set; }
+
     /// <summary>No write becomes durable before this time.</summary>
     public TimeSpan HangsUntil { get; set; }
 
@@ -86,8 +89,8 @@ internal sealed class SimulatedDisk : MemoryImages
     }
 
     private bool FitsState(LedgerSnapshot snapshot) => snapshot.ChangesSince is not { } since || since == 0
-        || Registers.Position == since || Registers.Position == ClusterConfiguration.PositionOf(
-            snapshot.Snapshot.Configuration.Epoch, snapshot.Snapshot.Index);
+        || (LosesState is null && (Registers.Position == since || Registers.Position == ClusterConfiguration.PositionOf(
+            snapshot.Snapshot.Configuration.Epoch, snapshot.Snapshot.Index)));
 
     /// <summary>A node recovers from this disk.</summary>
     public void Recover(NodeDriver driver)
@@ -114,11 +117,13 @@ internal sealed class SimulatedDisk : MemoryImages
         Clear();
         (_deleted, _installed, Term, Vote, LastIndex, HasLostEvents) = (0, -1, 0, null, 0, false);
         Registers = new RegisterDisk();
+        LosesState?.Invoke();
     }
 
     public override string? SetAside()
     {
         Registers = new RegisterDisk();
+        LosesState?.Invoke();
         return base.SetAside();
     }
 

@@ -43,6 +43,9 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
 
     public RegisterMachine Machine { get; private set; } = new();
 
+    /// <summary>The feature level of the state machine. Only while the node runs.</summary>
+    public int Level => _driver!.Applier.MachineLevel;
+
     /// <summary>A hash of all applied entries.</summary>
     public ulong? StateHash => _driver?.Applier.Hashes.At(AppliedIndex).Hash;
 
@@ -69,15 +72,17 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>Starts the node. It recovers from its disk.</summary>
     public void Start(ClusterConfiguration first)
     {
+        var onFiles = cluster.User as IMachineOnFiles;
         Machine = new RegisterMachine(
-            cluster.User?.Create(), !cluster.MixesVersions ? null : IsOld ? 0 : RegisterMachine.NewLevel,
+            onFiles is null ? cluster.User?.Create() : null,
+            !cluster.MixesVersions ? null : IsOld ? 0 : RegisterMachine.NewLevel,
             cluster.RestsOnDisk && !IsOld ? Disk.Registers : null);
         var incarnation = Disk.Written == 0 ? cluster.Random.NextInt64(1, long.MaxValue) : 0;
         var settings = cluster.SettingsOf(id) with { InitialConfiguration = first };
         settings = IsOld ? settings with { CompareInterval = TimeSpan.Zero } : settings;
         var driver = new NodeDriver(
-            settings, this, Machine, Disk, new Random(cluster.Random.Next()), new StepObserver(this, cluster),
-            IsOld ? null : Disk.Archive);
+            settings, this, onFiles?.Start(this, Machine) ?? Machine, Disk, new Random(cluster.Random.Next()),
+            new StepObserver(this, cluster), IsOld ? null : Disk.Archive);
         (_driver, _isStarting) = (driver, true);
         Disk.Recover(driver);
         driver.Start(incarnation, _repairs);
@@ -106,6 +111,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
         if (Crashes++ % 2 == 0)
             Disk.LosePower();                   // of the whole machine
         _alarm++;
+        _driver!.Applier.Disk.Dispose();
         (_driver, _writing, IsPaused, _suspendedAt) = (null, null, false, null);
         _whilePaused.Clear();
         _repairs = new Repairs();

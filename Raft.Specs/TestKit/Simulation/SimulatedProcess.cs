@@ -109,7 +109,7 @@ internal sealed class SimulatedProcess : IClientEffects, ISimulatedClient
                     break;
                 case CommandAnswer.Failed when key == RegisterMachine.NoKey:
                 case CommandAnswer.NotCommitted or CommandAnswer.Busy or CommandAnswer.Refused
-                    or CommandAnswer.NeedsUpgrade:
+                    or CommandAnswer.NeedsUpgrade or CommandAnswer.StateFull:
                     _cluster.AnswerChecker.NotDone(id);
                     break;
                 case CommandAnswer.Unknown:

@@ -36,6 +36,9 @@ internal sealed record SimulationPlan
     /// </summary>
     public required bool IsBusy { get; init; }
 
+    /// <summary>Whether a minority stays down after the faults, until the others have committed a write.</summary>
+    public bool KeepsMinorityDown { get; init; }
+
     /// <summary>Whether the registers can rest on the disk.</summary>
     public bool RestsOnDisk { get; init; }
 
@@ -76,6 +79,7 @@ internal sealed record SimulationPlan
             SessionIdleLimit = TimeSpan.FromSeconds(1 + random.Next(20)),
             IsBusy = random.Next(3) == 0,
             RestsOnDisk = new Random(unchecked((seed * 97) + 11)).Next(2) == 0,
+            KeepsMinorityDown = new Random(unchecked((seed * 149) + 9)).Next(2) == 0,
             HasArchive = new Random(unchecked((seed * 173) + 7)).Next(3) == 0,
             ChangesLeases = new Random(unchecked((seed * 131) + 3)).Next(4) == 0,
         };

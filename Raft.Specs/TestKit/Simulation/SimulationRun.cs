@@ -82,6 +82,8 @@ internal sealed class SimulationRun
             Rest(_plan.FaultTime / 2);
         _cluster.Run(_cluster.Now < _plan.FaultTime ? _plan.FaultTime - _cluster.Now : TimeSpan.Zero);
         faultInjector.End();
+        if (_plan.KeepsMinorityDown)
+            CommitWithoutMinority(faultInjector);
         if (_plan.IsBusy)
             CatchUpUnderLoad(faultInjector);
         foreach (var client in _clients)
@@ -99,6 +101,27 @@ internal sealed class SimulationRun
         _cluster.Run(time);
         foreach (var client in _clients)
             client.Start();
+    }
+
+    /// <summary>
+    /// Termination with a bare majority: it commits a write, also if some of its nodes first need entries or a
+    /// snapshot, or if the node that would win an election is down.
+    /// </summary>
+    private void CommitWithoutMinority(FaultInjector faultInjector)
+    {
+        var (down, end) = (faultInjector.CrashMinority(), _cluster.Now + Recovery);
+        // A change of the members that was in progress can need the nodes that are down.
+        while (down.Count > 0 && !CommitsOne() && faultInjector.MustWorkWithout(down))
+        {
+            if (_cluster.Now >= end)
+                throw new CheckFailed(
+                    $"termination: no commit for {Recovery.TotalSeconds} s while only a minority is down "
+                    + $"({Names([.. down.Select(node => node.Id)])}): {DescribeProgress()}");
+            _cluster.Run(TimeSpan.FromMilliseconds(100));
+        }
+
+        foreach (var node in down.Where(node => !node.IsUp))
+            _cluster.Restart(node);
     }
 
     /// <summary>
@@ -138,15 +161,18 @@ internal sealed class SimulationRun
                 throw new CheckFailed(
                     $"termination: {Recovery.TotalSeconds} s after the last fault: {DescribeProgress()}");
             faultInjector.AddAgain();
-            var call = WriteOne();
-            _cluster.RunUntil(() => _cluster.Answers.ContainsKey(call), TimeSpan.FromSeconds(1));
-            served = _cluster.Answers.GetValueOrDefault(call) is CommandAnswer.Committed;
+            served = CommitsOne();
             _cluster.Run(TimeSpan.FromMilliseconds(400));
         }
     }
 
-    private long WriteOne() =>
-        _cluster.Leader is { } leader ? _cluster.Propose(leader, "settle") : 0;
+    /// <summary>Proposes a write to the leader, and waits for its answer, at most for a second.</summary>
+    private bool CommitsOne()
+    {
+        var call = _cluster.Leader is { } leader ? _cluster.Propose(leader, "settle") : 0;
+        _cluster.RunUntil(() => _cluster.Answers.ContainsKey(call), TimeSpan.FromSeconds(1));
+        return _cluster.Answers.GetValueOrDefault(call) is CommandAnswer.Committed;
+    }
 
     private bool IsSettled()
     {
