@@ -41,6 +41,15 @@ internal sealed class NodeOperations(RaftGroup group, Func<NodeId?> lastLeader) 
     public Task<string?> CatchUp(Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
         _client.CatchUp(freshness, timeout, cancel);
 
+    /// <summary>
+    /// Waits until the node has all users. A node that differs from the majority refuses the read that shows this, but
+    /// an administrator must be able to reset it. So there the commit index of its leader is enough.
+    /// </summary>
+    public async Task<string?> CatchUpUsers(TimeSpan timeout, CancellationToken cancel) =>
+        Divergence is { StopsServing: true } && await Status(cancel) is { Leader: not null } now && now.ApplyLag() == 0
+            ? null
+            : await CatchUp(timeout, cancel);
+
     public Task<(NodeId? Leader, long Term)> NextLeader(long term, TimeSpan timeout, CancellationToken cancel) =>
         group.Leadership.GetNextLeader(term, timeout, cancel);
 

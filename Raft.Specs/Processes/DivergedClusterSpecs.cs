@@ -6,11 +6,21 @@ namespace Raft.Specs.Processes;
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class DivergedClusterSpecs
 {
+    private const string Admin = "the-token-of-an-administrator";
+
+    private static readonly string[] WithToken = ["--set", $"raft.host.http.tokens.admin=[\"{Admin}\"]"];
+
     [Fact]
     public async Task All_nodes_report_it_and_one_command_repairs_it()
     {
-        await using var cluster = await ProcessCluster.Start(3);
+        await using var cluster = ProcessCluster.Prepare(3);
+        cluster.Show(Admin);
+        for (var node = 1; node <= cluster.Size; node++)
+            cluster.Start(node, WithToken);
         var odd = (await cluster.Leader() % 3) + 1;
+        // A node that starts accepts the token of a user only when it has caught up.
+        var user = (await Run(Admin, "user", "add", "ana")).Output.Trim();
+        Assert.Equal(0, (await Run(Admin, "user", "grant", "ana", "admin")).Code);
         using (await cluster.Put(odd, "balance", "9000")) { }
         var (_, skipped) = await cluster.Send(odd, HttpMethod.Put, "/v1/kv/balance", "1000");
         Assert.Equal("1000", await cluster.Get(odd, "balance"));
@@ -19,7 +29,7 @@ public sealed class DivergedClusterSpecs
             "recover", "--skip", $"{skipped.GetProperty("index")}", "--config", cluster.ConfigOf(odd), "--data",
             cluster.Data)).Code);
 
-        cluster.Start(odd);
+        cluster.Start(odd, WithToken);
 
         foreach (var node in cluster.Running)
         {
@@ -28,15 +38,20 @@ public sealed class DivergedClusterSpecs
             Assert.Equal(node == odd ? 503 : 200, (await cluster.Send(node, HttpMethod.Get, "/v1/kv/balance")).Status);
         }
 
-        Assert.Equal(1, (await Cli.Run("hash", "--nodes", cluster.Nodes)).Code);
-        Assert.Equal(1, (await Cli.Run("reset", "node-9", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(1, (await Run(Admin, "hash")).Code);
+        Assert.Equal(1, (await Run(Admin, "reset", "node-9")).Code);
+        await cluster.Until("the node knows its users", async () =>
+            (await Cli.Run("hash", "--nodes", $"{cluster.AddressOf(odd)}", "--token", user)).Code == 0);
 
-        var reset = await Cli.Run("reset", $"node-{odd}", "--nodes", cluster.Nodes, "--timeout", "60s");
+        var reset = await Run(user, "reset", $"node-{odd}");
 
         Assert.StartsWith($"node-{odd} has the state of node-", reset.Output + reset.Error, StringComparison.Ordinal);
         Assert.Equal("1000", await cluster.Get(odd, "balance"));
         await cluster.Until("no node has an alarm", async () =>
             (await Task.WhenAll(cluster.Running.Select(cluster.Status))).All(status => status is { Alarm: null }));
-        Assert.Equal(0, (await Cli.Run("hash", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(0, (await Run(Admin, "hash")).Code);
+
+        Task<Cli> Run(string token, params string[] words) =>
+            Cli.Run([.. words, "--nodes", cluster.Nodes, "--token", token, "--timeout", "60s"]);
     }
 }

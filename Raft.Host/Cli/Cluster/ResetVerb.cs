@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Net;
 using Raft.Host.Api;
 using Raft.Host.Client;
 
@@ -54,11 +55,13 @@ internal sealed class ResetVerb : ClientVerb
         for (var silence = Stopwatch.StartNew(); silence.Elapsed < timeout; await Task.Delay(StatusInterval, cancel))
         {
             var answer = await cluster.Ask(node, HttpMethod.Get, "/v1/status", cancel);
-            if (!answer.Ok || answer.Read(ApiJson.Bodies.StatusBody) is not { Leader: { } leader } status)
-                continue;
-            if (status.AppliedIndex >= index)
+            var status = answer.Ok ? answer.Read(ApiJson.Bodies.StatusBody) : null;
+            if (status is { Leader: { } leader } && status.AppliedIndex >= index)
                 return leader;
-            silence.Restart();
+            // Without its state a node has no users, and refuses their tokens.
+            if (status?.Leader is not null || (answer.Status == HttpStatusCode.ServiceUnavailable
+                && (await cluster.Ask(node, HttpMethod.Get, "/health/live", cancel)).Ok))
+                silence.Restart();
         }
 
         return null;
