@@ -62,6 +62,9 @@ public sealed record StatusBody(
     string? Alarm = null,
     string? Autopilot = null)
 {
+    /// <summary>Present, and true, while the node refuses keys because it differs from the majority.</summary>
+    public bool? Diverged { get; init; }
+
     /// <summary>The body for a node's status.</summary>
     /// <param name="status">The status.</param>
     /// <param name="autopilot">What autopilot does, or waits for; null while it is off.</param>
@@ -83,7 +86,10 @@ public sealed record StatusBody(
         [.. status.Peers.Select(peer =>
             new PeerBody(peer.Node.Value, peer.Address, peer.Role, peer.MatchIndex, peer.LastHeardMs))],
         status.Alarm(),
-        autopilot);
+        autopilot)
+    {
+        Diverged = status.Divergence is { StopsServing: true } ? true : null,
+    };
 }
 
 /// <summary>

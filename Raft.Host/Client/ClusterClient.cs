@@ -287,9 +287,7 @@ public sealed class ClusterClient : IDisposable
         }
     }
 
-    /// <summary>
-    /// The leader if there is one, otherwise a node that follows one, otherwise any node that answers.
-    /// </summary>
+    /// <summary>The leader, or else a sound node that follows one, or else any node that answers.</summary>
     private async Task<(NodeView? Node, bool NothingListens, HttpAnswer? Denied)> Choose(
         TimeSpan left, CancellationToken cancel)
     {
@@ -307,6 +305,7 @@ public sealed class ClusterClient : IDisposable
         await enough.CancelAsync();
         var best = seen.Where(view => view.Status is not null)
             .OrderByDescending(view => view.Status!.Role == "leader")
+            .ThenBy(view => view.Status!.Diverged == true)
             .ThenByDescending(view => view.Status!.Leader is not null)
             .ThenByDescending(view => view.Status!.Term)
             .FirstOrDefault();

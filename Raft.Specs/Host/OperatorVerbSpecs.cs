@@ -140,6 +140,20 @@ public sealed class OperatorVerbSpecs : HttpFixture
     }
 
     [Fact]
+    public async Task A_command_prefers_any_other_node_to_one_that_differs()
+    {
+        var sound = Status! with { Role = NodeRole.Follower };
+        var diverged = sound with { Term = 99, Divergence = new Divergence(7, [sound.Node], true, StopsServing: true) };
+        var odd = new FakeOperations(() => diverged);
+        await using var other = await OtherNode.Start(odd);
+        Status = sound;
+
+        await Cli.Run("transfer", "--nodes", $"{other.Address},{Nodes}");
+
+        Assert.Equal((0, 1), (odd.Orders.Count, Operations.Orders.Count));
+    }
+
+    [Fact]
     public async Task Nodes_that_have_diverged_are_exit_code_1()
     {
         await using var other = await OtherNode.Start(new FakeOperations(() => Status) { HashValue = 0xCD });
