@@ -6,6 +6,8 @@ namespace Raft.Actors.Driver;
 /// <summary>The end of a node whose state is damaged. <see cref="StateRepair"/> continues after its restart.</summary>
 internal sealed partial class NodeDriver
 {
+    private const string Replacing = "this node is replacing its state";
+
     public void DiscardState(string reason)
     {
         if (Role is null)
@@ -23,6 +25,22 @@ internal sealed partial class NodeDriver
         else
             DiscardState(damage.Message);
         return true;
+    }
+
+    /// <summary>The state machine may read its disk to find the feature level of a command.</summary>
+    private Signal? ServeUnlessDamaged(ClientCall call, ICaller caller)
+    {
+        var admitted = _requests.WaitingCount;
+        try
+        {
+            return _server.Serve(call, caller);
+        }
+        catch (InvalidDataException broken) when (DamagedFileException.In(broken) is { } damage)
+        {
+            if (_requests.WaitingCount == admitted)
+                _requests.Answer(caller, Requests.Refusal(call, Replacing));
+            return Discard(damage.Message);
+        }
     }
 
     /// <summary>
@@ -47,9 +65,8 @@ internal sealed partial class NodeDriver
             Answer(turn);
         }
 
-        const string Refusal = "this node is replacing its state";
-        _requests.Abandon(Refusal, Now);
-        Suspend(Refusal);
+        _requests.Abandon(Replacing, Now);
+        Suspend(Replacing);
         _effects.Restart();
         return null;
     }

@@ -224,7 +224,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     private void Serve(ClientCall call, ICaller caller)
     {
-        if (_server.Serve(call, caller) is { } signal)
+        if (ServeUnlessDamaged(call, caller) is { } signal)
             TakeTurn(signal);
         Arm();
     }

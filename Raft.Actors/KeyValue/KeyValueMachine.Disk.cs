@@ -87,6 +87,8 @@ public sealed partial class KeyValueMachine
         ReportRestore(index);
     }
 
+    void IDurableStateMachine.Shrink() => _store.Shrink();
+
     byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes)
     {
         IStoreView? view;

@@ -35,6 +35,11 @@ public interface IDurableStateMachine : IStateMachine, IDisposable
     /// <summary>Restores a whole image, with the <see cref="LastChange"/> of its snapshot.</summary>
     internal void Restore(Stream image, long index, long lastChange) => Restore(image, index);
 
+    /// <summary>Returns the unused space of the files. It is called like <see cref="Scrub"/>.</summary>
+    internal void Shrink()
+    {
+    }
+
     /// <summary>Only a machine whose <see cref="CaptureChanges"/> can return null needs this method.</summary>
     IMachineImage IStateMachine.Capture() => throw new NotSupportedException(
         "the state machine has no Capture: it needs the default snapshot plug-in, and CaptureChanges must not be null");

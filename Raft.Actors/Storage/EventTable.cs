@@ -124,8 +124,10 @@ internal sealed class EventTable : IDisposable
         if (highest <= to)
             Run("INSERT INTO journal_metadata (persistence_id, sequence_nr) VALUES (@0, @1)", persistenceId, highest);
         Commit();
-        _file.Shrink();
     }
+
+    /// <summary>Returns some unused space to the file system. Returns whether another step is due.</summary>
+    public bool Shrink() => _file.Shrink();
 
     public void Dispose()
     {

@@ -101,18 +101,26 @@ internal static class SqliteFile
     /// because other requests wait meanwhile. With fewer unused pages it does nothing, because new data soon needs
     /// them.
     /// </summary>
-    public static void Shrink(this SqliteConnection connection)
+    /// <returns>Whether another step is due.</returns>
+    public static bool Shrink(this SqliteConnection connection)
     {
-        var (unused, _) = connection.Pages();
-        if (unused == 0)
-            return;
+        var (unused, canShrink) = connection.Pages();
+        if (unused == 0 || !canShrink)
+            return false;
         using var command = connection.CreateCommand();
         command.CommandText = $"PRAGMA incremental_vacuum({Math.Min(unused, PagesPerStep)})";
-        using var pages = command.ExecuteReader();
-        while (pages.Read())
+        using (var pages = command.ExecuteReader())
         {
-            // It frees a page for each row.
+            while (pages.Read())
+            {
+                // It frees a page for each row.
+            }
         }
+
+        if (connection.Pages().Unused is > 0 and var left && left < unused)
+            return true;
+        connection.Run("PRAGMA wal_checkpoint(PASSIVE)");       // only this makes the file shorter
+        return false;
     }
 
     /// <summary>

@@ -54,9 +54,8 @@ public sealed class SqliteJournal : ActorBase
                     Self.Tell(StoreWaiting.Instance);
                 break;
             case StoreWaiting: Store(); break;
-            case DeleteMessagesTo delete:
-                delete.PersistentActor.Tell(Delete(delete), Self);
-                break;
+            case DeleteMessagesTo delete: Delete(delete, hasDeleted: false); break;
+            case ContinueShrink shrink: Delete(shrink.Request, hasDeleted: true); break;
             case ReplayMessages replay:
                 Store();                        // the actor may have stopped during its write, and starts again
                 _replays.Enqueue(replay);
@@ -211,17 +210,22 @@ public sealed class SqliteJournal : ActorBase
         }
     }
 
-    private object Delete(DeleteMessagesTo request)
+    /// <summary>Deletes events, and answers when their space is returned. Writes pass between the steps.</summary>
+    private void Delete(DeleteMessagesTo request, bool hasDeleted)
     {
         try
         {
-            Events.Delete(request.PersistenceId, request.ToSequenceNr);
-            return new DeleteMessagesSuccess(request.ToSequenceNr);
+            if (!hasDeleted)
+                Events.Delete(request.PersistenceId, request.ToSequenceNr);
+            if (Events.Shrink())
+                Self.Tell(new ContinueShrink(request));
+            else
+                request.PersistentActor.Tell(new DeleteMessagesSuccess(request.ToSequenceNr), Self);
         }
         catch (Exception failure)
         {
             Close();
-            return new DeleteMessagesFailure(failure, request.ToSequenceNr);
+            request.PersistentActor.Tell(new DeleteMessagesFailure(failure, request.ToSequenceNr), Self);
         }
     }
 
@@ -270,6 +274,8 @@ public sealed class SqliteJournal : ActorBase
     {
         public static readonly StoreWaiting Instance = new();
     }
+
+    private sealed record ContinueShrink(DeleteMessagesTo Request) : INoSerializationVerificationNeeded;
 
     // It arrives after the writes that are in the mailbox already.
     private sealed class ContinueReplay

@@ -225,7 +225,10 @@ public sealed partial class SqliteSnapshotStore : ActorBase
         command.With(persistenceId, from, to, notAfter.Ticks).ExecuteNonQuery();
         if (!Equals(latest, highest.ExecuteScalar()))
             Review(outdated: persistenceId);
-        OpenFile.Shrink();
+        while (OpenFile.Shrink())
+        {
+            // No client waits for this file.
+        }
     }
 
     private SqliteCommand Prepare(string sql, int parameters) => OpenFile.Prepare(Names.In(sql), parameters);

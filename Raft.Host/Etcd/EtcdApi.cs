@@ -40,13 +40,14 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
     /// <param name="cluster">The name of the cluster.</param>
     /// <param name="timeout">The time limit of a call without its own.</param>
     /// <param name="maxTimeout">The longest time limit.</param>
+    /// <param name="diskBytes">Returns the size of the node's files, or null if it has none.</param>
     public EtcdApi(
         StoreService service, UserAdministration users, NodeMonitor monitor, string cluster, TimeSpan timeout,
-        TimeSpan maxTimeout)
+        TimeSpan maxTimeout, Func<long>? diskBytes = null)
     {
         var calls = _calls = new EtcdCalls(cluster, monitor, service, timeout, maxTimeout);
         (_edge, _health) = (new CallEdge(calls), new HealthCalls(monitor));
-        var maintenance = new MaintenanceCalls(calls);
+        var maintenance = new MaintenanceCalls(calls, diskBytes);
         _bind = binder =>
         {
             KV.BindService(binder, new KeyValueCalls(calls));

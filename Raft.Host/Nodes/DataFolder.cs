@@ -56,6 +56,11 @@ public sealed class DataFolder : IDisposable
         }
     }
 
+    /// <summary>The size of all files in the folder.</summary>
+    internal long Bytes() => new DirectoryInfo(Path)
+        .EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true })
+        .Sum(file => file.Exists ? file.Length : 0);
+
     /// <summary>Throws if another process uses the folder. Changes nothing.</summary>
     /// <exception cref="UsageException">Another process uses it.</exception>
     public static void RefuseIfInUse(string path)

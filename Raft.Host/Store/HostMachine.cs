@@ -74,6 +74,8 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
 
     public long UncommittedBytes => ((IDurableStateMachine)keys).UncommittedBytes;
 
+    void IDurableStateMachine.Shrink() => ((IDurableStateMachine)keys).Shrink();
+
     byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes) =>
         ((IDurableStateMachine)keys).Scrub(from, maxBytes);
 

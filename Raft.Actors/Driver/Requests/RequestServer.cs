@@ -52,7 +52,7 @@ internal sealed class RequestServer(
     private bool IsServedByAnyNode(IClientRequest request) => request switch
     {
         ClientRead read => read.Consistency == ReadConsistency.Stale || Replica.Leader is not null,
-        GetStatus or TakeSnapshot or GetBackup or ReadLog or GetStateHash or ResetState => true,
+        GetStatus or TakeSnapshot or FreeSpace or GetBackup or ReadLog or GetStateHash or ResetState => true,
         _ => false,
     };
 
@@ -85,6 +85,7 @@ internal sealed class RequestServer(
                 return new ChangeMembers(Admit(call, caller), change);
             case TransferLeadership order: return new StartTransfer(Admit(call, caller), order.To);
             case TakeSnapshot: snapshots.TakeFor(caller, wantsImage: false); break;
+            case FreeSpace: snapshots.FreeFor(caller); break;
             case GetBackup: snapshots.TakeFor(caller, wantsImage: true); break;
             case ResetState reset: StateReset.Serve(reset, caller, node, thread); break;
             case GetStatus: caller.Answer(NodeReport.Status(node)); break;

@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
 
@@ -26,9 +27,17 @@ internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Actio
     /// <param name="since">The position to which the changes belong; null for a whole image.</param>
     public IMachineImage Capture(out long? since)
     {
-        var image = node.Applier.CaptureForSnapshot(out _changes);
-        since = _changes?.Since;
-        return image;
+        try
+        {
+            var image = node.Applier.CaptureForSnapshot(out _changes);
+            since = _changes?.Since;
+            return image;
+        }
+        catch (InvalidDataException broken) when (DamagedFileException.In(broken) is not null)
+        {
+            since = null;
+            return new Unreadable(broken);
+        }
     }
 
     /// <summary>The snapshot is not durable, so its changes belong to the next one.</summary>
@@ -64,5 +73,11 @@ internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Actio
             thread.Stop($"the state machine cannot change its state on the disk: {failure.Message}", failure);
 
         return null;
+    }
+
+    /// <summary>Damage at the capture has the same end as damage while the image is written.</summary>
+    private sealed class Unreadable(Exception damage) : IMachineImage
+    {
+        public void WriteTo(Stream target) => throw damage;
     }
 }

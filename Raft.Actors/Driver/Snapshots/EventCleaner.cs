@@ -8,6 +8,7 @@ internal sealed class EventCleaner(INodeEffects effects)
 {
     private const int EventsPerStep = 1000;
 
+    private Action? _then;
     private long _target;
     private bool _isDeleting;
 
@@ -15,8 +16,11 @@ internal sealed class EventCleaner(INodeEffects effects)
     public long DeletedUpTo { get; set; }
 
     /// <summary>Deletes all events up to a number.</summary>
-    public void DeleteUpTo(long position)
+    /// <param name="position">The number.</param>
+    /// <param name="then">Called when no events are left to delete, or null.</param>
+    public void DeleteUpTo(long position, Action? then = null)
     {
+        _then += then;
         _target = Math.Max(_target, position);
         if (!_isDeleting)
             Step();
@@ -25,7 +29,12 @@ internal sealed class EventCleaner(INodeEffects effects)
     private void Step()
     {
         if (DeletedUpTo >= _target)
+        {
+            (var then, _then) = (_then, null);
+            then?.Invoke();
             return;
+        }
+
         _isDeleting = true;
         DeletedUpTo = Math.Min(DeletedUpTo + EventsPerStep, _target);
         effects.DeleteEvents(DeletedUpTo, () =>

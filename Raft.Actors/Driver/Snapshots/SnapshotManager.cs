@@ -113,7 +113,7 @@ internal sealed partial class SnapshotManager
                 };
         }
 
-        _pace.Start();
+        _shrink.HasShrunk(_node.Applier.StateBytes);
         Archive.Resume(Latest?.Snapshot);
         return _installer.Resume(Latest?.Snapshot.Index ?? 0);
     }
@@ -125,6 +125,8 @@ internal sealed partial class SnapshotManager
     /// </summary>
     public void Applied(LogEntry entry)
     {
+        if (_shrink.HasShrunk(_node.Applier.StateBytes))
+            _freesAfter = entry.Index;
         if (_pace.IsDueAfter(entry, Latest))
             Take();
     }
@@ -189,6 +191,7 @@ internal sealed partial class SnapshotManager
         if (LacksEpoch && !_node.IsWriting && _node.Now >= _savingSince + RetryDelay)
             Take();
         TakeIfOwed();
+        FreeIfOwed();
     }
 
     /// <summary>
@@ -383,6 +386,7 @@ internal sealed partial class SnapshotManager
     {
         _changes.Discard();
         _callers.Report(failure);
+        Answer(_freeCallers, failure);
         if (failure is not UnrestorableStateException)
             _warnings.Warn(
                 $"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);

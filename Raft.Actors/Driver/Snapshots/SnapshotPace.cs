@@ -9,7 +9,6 @@ internal sealed class SnapshotPace(INodeState node)
     /// <summary>A node that lacks four times as many entries takes no snapshots.</summary>
     private const long NearEnd = 10_000;
 
-    private readonly ShrinkPace _shrink = new();
     private long _entries;
     private long _bytes;
     private long _bytesSinceCapture;
@@ -17,9 +16,6 @@ internal sealed class SnapshotPace(INodeState node)
     private EntryLog Log => node.Ledger.Log;
 
     private NodeSettings Settings => node.Settings;
-
-    /// <summary>The state is restored after a start.</summary>
-    public void Start() => _shrink.Start(node.Applier.StateBytes);
 
     /// <summary>Counts from here to the next snapshot.</summary>
     public void Begin() => (_entries, _bytes, _bytesSinceCapture) = (0, 0, 0);
@@ -41,15 +37,16 @@ internal sealed class SnapshotPace(INodeState node)
         _entries++;
         _bytes += entry.SizeBytes;
         _bytesSinceCapture += entry.SizeBytes;
-        var hasShrunk = _shrink.IsDueAfter(
-            entry.Index, node.Applier.ClockMs, node.Applier.StateBytes, latest?.Snapshot.Index ?? 0);
         // A small entry can bring a large value from the disk into memory, where it stays until the next snapshot.
-        if (!hasShrunk && _entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes
+        if (_entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes
             && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)
             return false;
         (_entries, _bytes) = (0, 0);
-        return IsNearEnd(entry.Index, latest) && !IsTransferWorthMore(latest);
+        return Allows(entry.Index, latest);
     }
+
+    /// <summary>Whether a snapshot up to an index would not disturb a node that catches up.</summary>
+    public bool Allows(long index, LedgerSnapshot? latest) => IsNearEnd(index, latest) && !IsTransferWorthMore(latest);
 
     /// <summary>
     /// The index after which entries stay in memory. Followers that are a little behind need them, and also followers

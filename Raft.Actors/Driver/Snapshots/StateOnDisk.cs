@@ -48,6 +48,9 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
     /// <summary>Opens a view of the state at the last commit.</summary>
     public IMachineView OpenView() => _durable!.OpenView();
 
+    /// <summary>Returns the unused space of the state's files. This method blocks.</summary>
+    public void Shrink() => Change(() => _durable?.Shrink());
+
     /// <summary>Verifies a part of the state: see <see cref="IDurableStateMachine.Scrub"/>. This blocks.</summary>
     public byte[]? Scrub(byte[] from, long maxBytes)
     {

@@ -24,4 +24,7 @@ internal interface IStoreDisk : IStoreView
 
     /// <summary>Writes changes atomically. They are durable when this method returns.</summary>
     void Commit(StoreChanges changes);
+
+    /// <summary>Returns all unused space to the file system.</summary>
+    void Shrink();
 }

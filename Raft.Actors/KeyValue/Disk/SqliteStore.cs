@@ -92,7 +92,15 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
         }
 
         _position = changes.Head.Position;
-        Shrink();
+        if (IsMostlyUnused())
+            Shrink();
+        else
+            _writer.Checkpoint();
+    }
+
+    public void Shrink()
+    {
+        _writer.Run("PRAGMA incremental_vacuum");
         _writer.Checkpoint();
     }
 
@@ -171,11 +179,7 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
         statement.Bind(parameter, record).Bind(parameter + 1, Crc32C.Of(record)).Execute();
     }
 
-    /// <summary>Returns unused pages to the file system if the file has more of them than used ones.</summary>
-    private void Shrink()
-    {
-        var unused = _writer.Number("PRAGMA freelist_count");
-        if (unused > LeastUnusedPages && unused > _writer.Number("PRAGMA page_count") / 2)
-            _writer.Run("PRAGMA incremental_vacuum");
-    }
+    /// <summary>Whether the file has more unused pages than used ones. New data soon needs fewer of them.</summary>
+    private bool IsMostlyUnused() => _writer.Number("PRAGMA freelist_count") is > LeastUnusedPages and var unused
+        && unused > _writer.Number("PRAGMA page_count") / 2;
 }

@@ -68,6 +68,9 @@ internal sealed partial class VersionedStore : IDisposable
     /// <summary>Opens a view of only the items of the last commit, or returns null if they are in memory.</summary>
     public IStoreView? OpenItems() => _items.Disk?.OpenView();
 
+    /// <summary>Returns the unused space of the disk. It is called like <see cref="Commit"/>.</summary>
+    public void Shrink() => _items.Disk?.Shrink();
+
     public void Dispose() => _items.Dispose();
 
     private static (long Index, StoreHistory? History) HistoryOf(IStoreView view, StoreHead head) =>

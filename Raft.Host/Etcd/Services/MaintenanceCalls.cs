@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store;
@@ -8,7 +9,7 @@ using Action = Raft.Host.Etcd.Protocol.AlarmRequest.Types.AlarmAction;
 namespace Raft.Host.Etcd;
 
 /// <summary>etcd's Maintenance service: the status of a node, alarms, and backups.</summary>
-internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.MaintenanceBase
+internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) : Maintenance.MaintenanceBase
 {
     /// <summary>
     /// The version of etcd whose API this is. Clients choose their calls by it: kube-apiserver needs 3.5.13 for
@@ -32,14 +33,14 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
         await calls.Service.SeeAnswered(EtcdCalls.CallerOf(context));
         var status = await StatusOf(context);
         // The files of etcd are never empty, and clients check that.
-        var size = Math.Max(1, status.StateBytes ?? 0);
+        var size = Math.Max(1, diskBytes?.Invoke() ?? status.StateBytes ?? 0);
         var response = new StatusResponse
         {
             Header = calls.Header(),
             Version = ApiVersion,
             StorageVersion = StorageVersion,
             DbSize = size,
-            DbSizeInUse = size,
+            DbSizeInUse = Math.Clamp(status.StateBytes ?? 0, 1, size),
             DbSizeQuota = status.MaxStateBytes ?? 0,
             Leader = status.Leader is { } leader ? EtcdCalls.NumberOf(leader.Value) : 0,
             RaftIndex = (ulong)status.CommitIndex,
@@ -79,9 +80,10 @@ internal sealed class MaintenanceCalls(EtcdCalls calls) : Maintenance.Maintenanc
 
     public override async Task<DefragmentResponse> Defragment(DefragmentRequest request, ServerCallContext context)
     {
-        // The store returns free space by itself.
-        calls.Admin(context);
-        return new DefragmentResponse { Header = calls.Header() };
+        var answer = await calls.Admin(context).Order(FreeSpace.Instance, MaxBackupTime, context.CancellationToken);
+        return answer is CommandAnswer.Committed
+            ? new DefragmentResponse { Header = calls.Header() }
+            : throw EtcdError.Of(answer);
     }
 
     public override async Task<HashResponse> Hash(HashRequest request, ServerCallContext context)

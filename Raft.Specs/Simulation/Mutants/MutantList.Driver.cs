@@ -157,8 +157,7 @@ internal static partial class MutantList
             "            parts.SaveMark(mark with { Position = long.MaxValue });\n",
             "            _ = mark;\n"),
         new("stands for election without what its disk lost", nameof(Replica),
-            "!IsStopping && !Installing && !LacksEntries && (Votes(",
-            "!Installing && (Votes("),
+            "!IsStopping && !Installing && !LacksEntries", "!Installing"),
 
         // ---- exactly once ----
         new("an answer that was given is given up at once", nameof(Sessions),

@@ -21,7 +21,7 @@ internal static partial class MutantList
             "later.After >= part.Last", "later.After >= 0"),
         new("uses the archive of another disk", nameof(ArchiveFiles), " && NameOf(part) == name ?", " ?"),
         new("uses an archive with a gap", nameof(ArchiveFiles), "(part.Last, part.Term) != end", "part.Last < 0"),
-        new("takes only one snapshot after deletes", nameof(ShrinkPace), "SnapshotsKept = 2", "SnapshotsKept = 1"),
+        new("takes a snapshot for each entry after deletes", nameof(ShrinkPace), "_largest = stateBytes;", ""),
         new("uses an image without its checksum", nameof(IImageStore),
             "checksum != header.Checksum", "header.SizeBytes < 0"),
         new("saves a leader's snapshot with events that are not durable", nameof(SnapshotManager),

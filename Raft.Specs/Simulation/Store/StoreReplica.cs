@@ -33,6 +33,8 @@ internal sealed class StoreReplica(
 
     long IDurableStateMachine.LastChange => _host.LastChange;
 
+    void IDurableStateMachine.Shrink() => _host.Shrink();
+
     byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes) => _host.Scrub(from, maxBytes);
 
     public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>

@@ -246,6 +246,8 @@ internal sealed partial class FaultInjector
             (node.FailingSaves, node.Disk.Registers.FailingCommits) = (random.Next(2), 1);
         if (random.Next(3) == 0)
             node.Ask(new ClientCall(0, GetBackup.Instance, 0), answer => (answer as BackupTaken)?.Image.Dispose());
+        else if (node.Crashes % 3 == 1)
+            node.Ask(new ClientCall(0, Actors.Driver.FreeSpace.Instance, 0), _ => { });
         else
             node.TakeImage();
     }
