@@ -11,6 +11,9 @@ namespace Raft.Actors.Driver;
 internal sealed class StateRepair(
     INodeState node, INodeThread thread, IImageStore images, SnapshotManager snapshots, MachineRestorer restorer)
 {
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
+    private TimeSpan _tryAt = TimeSpan.MinValue;
     private Repairs _repairs = new();
     private string _reason = "this node had damaged files";
     private bool _isMoving;
@@ -71,7 +74,7 @@ internal sealed class StateRepair(
         if (!IsPending || signal is not Received { Message: AppendEntries or InstallSnapshot } received
             || received.Message.Term < node.Ledger.Term || node.Ledger.IsOtherEpoch(received.Epoch))
             return false;
-        if (!_isMoving)
+        if (!_isMoving && node.Now >= _tryAt)
             MoveAside(received.From);
         return true;
     }
@@ -101,14 +104,23 @@ internal sealed class StateRepair(
                 thread.Warn(
                     $"The former state is in {place} until the next repair, and you can delete it. {leader} sends the "
                     + "new one", null);
-            snapshots.SaveEmpty(Then(() => thread.Background(restorer.OpenEmpty, Then(End))));
+            snapshots.SaveEmpty(Then(() => thread.Background(restorer.OpenEmpty, Opened)));
         }));
     }
 
-    private void End()
+    private Signal? Opened(Exception? failure)
     {
+        if (failure is not null)
+        {
+            thread.Stop(
+                $"{_reason}. A new state cannot be opened: {failure.Message}. Check the disk, and start the node again",
+                failure);
+            return null;
+        }
+
         _repairs.StateIsGone();
         (_isMoving, node.Applier.IsRestoring) = (false, false);
+        return null;
     }
 
     private Func<Exception?, Signal?> Then(Action next) => failure =>
@@ -116,9 +128,11 @@ internal sealed class StateRepair(
         if (failure is null)
             next();
         else
-            thread.Stop(
-                $"{_reason}. The state cannot be replaced: {failure.Message}. Check the disk, and start the node again",
-                failure);
+        {
+            (_isMoving, _tryAt) = (false, node.Now + RetryDelay);
+            thread.Warn("The former state cannot be put aside. The node tries again", failure);
+        }
+
         return null;
     };
 }

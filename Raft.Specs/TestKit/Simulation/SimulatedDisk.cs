@@ -122,7 +122,7 @@ internal sealed class SimulatedDisk : MemoryImages
 
     public override string? SetAside()
     {
-        Registers = new RegisterDisk();
+        Registers.Write(0, new Register[RegisterMachine.Keys]);       // the state machine has this object
         LosesState?.Invoke();
         return base.SetAside();
     }
