@@ -57,6 +57,7 @@ internal sealed partial class RegisterMachine : IDurableStateMachine
         for (var left = reader.ReadInt32(); left > 0; left--)
             registers[reader.ReadInt32()] = new Register(reader.ReadInt64(), reader.ReadInt64());
         Rest(index, registers);
+        disk!.Write(index, registers);          // also if they fit into the memory now: a view reads the disk
     }
 
     public void Dispose()
