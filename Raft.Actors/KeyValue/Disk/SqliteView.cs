@@ -147,7 +147,10 @@ internal class SqliteView : IStoreView
     private ReadOnlySpan<byte> Checked(Statement row)
     {
         var bytes = row.Blob(0);
-        return Crc32C.Of(bytes) == row.Number(1) ? bytes : throw _database.DamageOf("a record has a wrong checksum");
+        // Damage can make both columns null, and the checksum of no bytes is 0.
+        return !bytes.IsEmpty && Crc32C.Of(bytes) == row.Number(1)
+            ? bytes
+            : throw _database.DamageOf("a record has a wrong checksum");
     }
 
     private static ItemReader ReaderOf(ReadOnlySpan<byte> bytes, MemoryStream stream)
