@@ -32,7 +32,8 @@ public class SimulationSpecs
     {
         var batch = Batch.Value;
 
-        var kinds = Enum.GetValues<FaultKinds>().Where(k => int.PopCount((int)k) == 1 && k != FaultKinds.Delay);
+        var kinds = Enum.GetValues<FaultKinds>()
+            .Where(k => int.PopCount((int)k) == 1 && k is not (FaultKinds.Delay or FaultKinds.FlippedBit));
         Assert.All(kinds,
             kind => Assert.True(batch.Injected[int.TrailingZeroCount((int)kind)] > 0, $"{kind} never struck"));
         Assert.True(batch.Answered > 1000, $"only {batch.Answered} operations were answered");

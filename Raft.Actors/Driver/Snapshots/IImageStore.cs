@@ -16,7 +16,7 @@ internal interface IImageStore
     const long AfterFiles = FirstFile + 1000;
 
     /// <summary>The largest image that is in the record of its snapshot.</summary>
-    private const int SmallBytes = 256 << 10;
+    int SmallBytes => 256 << 10;
 
     /// <summary>The lowest number for a new image.</summary>
     long FirstNumber { get; }

@@ -52,7 +52,8 @@ internal sealed class SimulatedStore : IMachineOnFiles
         return plan with
         {
             User = () => new SimulatedStore(plan.Seed, coverage ?? new StoreCoverage()),
-            Kinds = (plan.Kinds | FaultKinds.Snapshots | FaultKinds.Crash) & ~FaultKinds.OldFormat,
+            Kinds = (plan.Kinds & ~FaultKinds.OldFormat) | FaultKinds.Snapshots
+                | (plan.Seed % 2 == 0 ? FaultKinds.Crash : FaultKinds.FlippedBit),
             Mix = plan.Mix with { BytesPerSecond = random.Next(2) == 0 ? 0 : 50_000 << random.Next(5) },
             Settings = plan.Settings with { SnapshotChunkBytes = plan.Settings.SnapshotChunkBytes * 8 },
         };
@@ -64,7 +65,10 @@ internal sealed class SimulatedStore : IMachineOnFiles
     {
         if (!_files.TryGetValue(node.Id, out var files))
             node.Disk.LosesState = (files = _files[node.Id] = new StoreFiles()).Clear;
+        if (files.IsDamaged && node.Disk.HasLostEvents)
+            Coverage.Count("a repair");
         var random = RandomOf(node);
+        node.Disk.SmallBytes = 1 + random.Next(2000);
         var keys = new KeyValueMachine(null, new HistoryLimits(random.Next(50), random.Next(5000)))
         {
             LimitsOf = SmallLimits,
@@ -72,6 +76,8 @@ internal sealed class SimulatedStore : IMachineOnFiles
         _replicas.Add(new StoreReplica(node, registers, keys, files, this));
         return _replicas[^1];
     }
+
+    public bool FlipBit(SimulatedNode node, Random random) => _files[node.Id].FlipBit(random);
 
     public NodeSettings Adjust(SimulatedNode node, NodeSettings settings)
     {
@@ -83,6 +89,7 @@ internal sealed class SimulatedStore : IMachineOnFiles
             SnapshotEveryEntries = 10 + random.Next(60),
             SnapshotEveryBytes = random.Next(2) == 0 ? 1500 + random.Next(6000) : long.MaxValue / 4,
             LeastWaitingBytes = 0,
+            ScrubInterval = TimeSpan.FromSeconds(random.Next(4)),
             RetainEntries = random.Next(20),
             TransferLogBytes = random.Next(20_000),
             ArchiveShare = random.Next(3) / 2.0,

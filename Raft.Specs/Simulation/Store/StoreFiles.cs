@@ -1,4 +1,5 @@
 using Raft.Specs.Pure.KeyValue;
+using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Simulation.Store;
 
@@ -10,6 +11,9 @@ internal sealed class StoreFiles
 {
     private readonly SortedDictionary<string, byte[]> _atCrash = new(StringComparer.Ordinal);
     private string? _folder;
+
+    /// <summary>Whether a bit may have flipped since the last files were lost.</summary>
+    public bool IsDamaged { get; private set; }
 
     /// <summary>Creates the folder of the next life.</summary>
     public string Open()
@@ -25,11 +29,7 @@ internal sealed class StoreFiles
     public void Crash(Action close)
     {
         foreach (var path in Paths())
-        {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            file.ReadExactly(_atCrash[Path.GetFileName(path)] = new byte[file.Length]);
-        }
-
+            _atCrash[Path.GetFileName(path)] = Read(path);
         close();
         if (_folder is not null)
             Directory.Delete(_folder, recursive: true);
@@ -39,8 +39,35 @@ internal sealed class StoreFiles
     /// <summary>Loses all files.</summary>
     public void Clear()
     {
+        IsDamaged = false;
         _atCrash.Clear();
         Paths().ForEach(File.Delete);
+    }
+
+    /// <summary>Flips a bit in one file. Returns false if there is none.</summary>
+    public bool FlipBit(Random random)
+    {
+        IsDamaged = true;
+        var paths = Paths();
+        if (paths.Count == 0)
+            return MemoryImages.FlipBit([.. _atCrash.Values.Select(file => file.AsMemory())], random);
+        var files = paths.ConvertAll(path => Read(path).AsMemory());
+        var isFlipped = MemoryImages.FlipBit([.. files], random);
+        foreach (var (path, bytes) in paths.Zip(files))
+        {
+            using var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+            file.Write(bytes.Span);
+        }
+
+        return isFlipped;
+    }
+
+    private static byte[] Read(string path)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        var bytes = new byte[file.Length];
+        file.ReadExactly(bytes);
+        return bytes;
     }
 
     // SQLite makes the index of its log again.

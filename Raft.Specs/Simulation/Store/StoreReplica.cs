@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Host.Store;
 using Raft.Host.Users;
 using Raft.Testing.Simulation;
@@ -78,13 +79,20 @@ internal sealed class StoreReplica(
     void IDurableStateMachine.Restore(Stream image, long index, long lastChange) =>
         Restore("a restored state", image, index, () => _host.Restore(image, index, lastChange));
 
-    /// <summary>Compares the present state with the reference.</summary>
+    /// <summary>Compares the present state with the reference. A read may fail, but must not be wrong.</summary>
     public void Check(string what)
     {
-        using var image = new Image(this, what, (registers.Capture(), _index), _host.Capture());
-        image.WriteTo(Stream.Null);
-        foreach (var query in SimulatedStore.Queries)
-            store.Answered(_index, query, _host.Query(query));
+        try
+        {
+            using var image = new Image(this, what, (registers.Capture(), _index), _host.Capture());
+            image.WriteTo(Stream.Null);
+            foreach (var query in SimulatedStore.Queries)
+                store.Answered(_index, query, _host.Query(query));
+        }
+        catch (InvalidDataException damage) when (files.IsDamaged && DamagedFileException.In(damage) is not null)
+        {
+            // The node has to find it by itself.
+        }
     }
 
     public void Dispose()

@@ -22,6 +22,7 @@ public sealed class StoreSimulationSpecs
         [
             "a whole snapshot", "a view of the disk", "a resumed state", "a restored state", "OverQuota", "Compacted",
             "TooManyKeys", "TooManyBytes", "TooManyOperations", "ResultTooLarge", "TooManyLeases", "LeaseTooLarge",
+            "a repair",
         ];
         Assert.Empty(expected.Except(coverage.Seen));
     }

@@ -32,7 +32,7 @@ internal sealed partial class FaultInjector
     /// Whether no lost disk needs a membership change. Until then the operator changes nothing else, because the
     /// remaining nodes may be just a majority.
     /// </summary>
-    private bool IsWhole() => (_nodeWithNewDisk is not { } wiped || HasRejoined(wiped))
+    private bool IsWhole() => _unreliable is null && (_nodeWithNewDisk is not { } wiped || HasRejoined(wiped))
         && (_damaged is not { } damaged || (damaged is { IsUp: true, Replica.LacksEntries: false }
             && damaged.Crashes > _damagedLife));
 

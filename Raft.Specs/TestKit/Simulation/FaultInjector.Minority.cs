@@ -28,8 +28,8 @@ internal sealed partial class FaultInjector
     public bool MustWorkWithout(IReadOnlyList<SimulatedNode> down)
     {
         var running = _cluster.All.Where(node => node.Role is not null).Except(down).ToList();
-        var whole = running.Where(node => !node.Replica.LacksEntries && (node != _nodeWithNewDisk || HasRejoined(node)))
-            .Select(node => node.Id).ToHashSet();
+        var whole = running.Where(node => node != _unreliable && !node.Replica.LacksEntries)
+            .Where(node => node != _nodeWithNewDisk || HasRejoined(node)).Select(node => node.Id).ToHashSet();
         var pending = running.Select(node => node.Replica)
             .Where(replica => replica.Ledger.ConfigurationIndex > replica.CommitIndex || replica.Leader == replica.Self)
             .Select(replica => replica.Ledger.Configuration);

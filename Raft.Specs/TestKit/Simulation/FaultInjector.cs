@@ -32,6 +32,7 @@ internal sealed partial class FaultInjector
         Repeat(FaultKinds.LostSnapshot, 3, LoseImage);
         Repeat(FaultKinds.ClockJump, 2, JumpClock);
         Repeat(FaultKinds.LostEvents, 2, random => LoseTail(random, tries: 50));
+        Repeat(FaultKinds.FlippedBit, 0.3, FlipBit);
     }
 
     /// <summary>Ends all faults.</summary>

@@ -28,5 +28,8 @@ internal enum FaultKinds
     LostSnapshot = 1 << 20,
     ClockJump = 1 << 21,
     OldFormat = 1 << 22,
-    All = (1 << 23) - 1,
+
+    /// <summary>A seed does not draw it, because it needs a state machine with files.</summary>
+    FlippedBit = 1 << 23,
+    All = (1 << 24) - 1,
 }

@@ -11,6 +11,9 @@ internal interface IMachineOnFiles : IUserMachine
     /// <param name="registers">Executes the first part of each command.</param>
     IStateMachine Start(SimulatedNode node, RegisterMachine registers);
 
+    /// <summary>Flips a bit in the files of a node, which runs or not. Returns false if it has none.</summary>
+    bool FlipBit(SimulatedNode node, Random random);
+
     /// <summary>The settings of a node in its present life.</summary>
     NodeSettings Adjust(SimulatedNode node, NodeSettings settings);
 }

@@ -23,6 +23,10 @@ internal sealed class MemoryArchive : IArchiveStore
 
     public void Delete(string name) => Files.Remove(name);
 
+    /// <summary>Flips a bit in one file. Returns false if there is none.</summary>
+    public bool FlipBit(Random random) =>
+        MemoryImages.FlipBit([.. Files.Values.Select(file => file.AsMemory())], random);
+
     /// <summary>The power fails. No file is synced, so the last one loses its end.</summary>
     public void LosePower()
     {

@@ -22,6 +22,8 @@ internal class MemoryImages : IImageStore
 
     public long FirstNumber => 1;
 
+    public int SmallBytes { get; set; } = 256 << 10;
+
     public string StateFolder { get; init; } = "state";
 
     public Stream Create(long image, SnapshotHeader? header)
@@ -75,6 +77,24 @@ internal class MemoryImages : IImageStore
     {
         foreach (var image in _images.Values.Where(image => image.Data.Length > 0))
             image.Data.GetBuffer()[image.Data.Length / 2] ^= 1;
+    }
+
+    /// <summary>Flips a bit in one image. Returns false if there is none.</summary>
+    public bool FlipBit(Random random) =>
+        FlipBit([.. _images.Values.Select(one => one.Data.GetBuffer().AsMemory(0, (int)one.Data.Length))], random);
+
+    /// <summary>Flips a bit in one of some files. Returns false if all are empty.</summary>
+    public static bool FlipBit(List<Memory<byte>> files, Random random)
+    {
+        files.RemoveAll(file => file.IsEmpty);
+        if (files.Count == 0)
+            return false;
+        var bytes = files[random.Next(files.Count)].Span;
+        // Most of a small database is unused space, so this prefers the next byte that is not 0.
+        var at = random.Next(bytes.Length);
+        at += Math.Max(0, bytes[at..].IndexOfAnyExcept((byte)0));
+        bytes[Math.Min(bytes.Length - 1, at + random.Next(40))] ^= (byte)(1 << random.Next(8));
+        return true;
     }
 
     /// <summary>Deletes everything, as a new disk does.</summary>

@@ -273,7 +273,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     {
         if (cause is CheckFailed broken)
             throw broken;
-        var isExpected = cause is null && reason.Contains("has not responded", StringComparison.Ordinal);
+        var isExpected = reason.Contains(
+            cause is null ? "has not responded" : "cannot be replaced: the disk is full", StringComparison.Ordinal);
         if (!isExpected && cluster.OnStop?.Invoke(reason) != true)
             throw new CheckFailed($"{id} stops: {reason}");
         Crash();

@@ -105,7 +105,7 @@ internal sealed record SimulationPlan
     {
         var share = new[] { 0.12, 0.25, 0.5, 0.8 }[random.Next(4)];
         var kinds = FaultKinds.None;
-        for (var bit = 1; bit < (int)FaultKinds.All; bit <<= 1)
+        for (var bit = 1; bit < (int)FaultKinds.FlippedBit; bit <<= 1)
         {
             if (random.NextDouble() < share)
                 kinds |= (FaultKinds)bit;
