@@ -180,6 +180,12 @@ internal sealed class ChaosCluster : IAsyncDisposable
     /// <summary>The size of a node's files.</summary>
     public long DataBytesOf(int node) => Folders.BytesIn(Path.Combine(Data, NameOf(node)));
 
+    /// <summary>The part of <see cref="DataBytesOf"/> that is the archive of the log.</summary>
+    public long ArchiveBytesOf(int node) =>
+        Path.Combine(Data, NameOf(node), "snapshots.db-log") is var archive && Directory.Exists(archive)
+            ? Folders.BytesIn(archive)
+            : 0;
+
     /// <summary>Writes the output of each node to its own file.</summary>
     public void WriteLogs(string folder)
     {

@@ -7,7 +7,7 @@ namespace Raft.Specs.Chaos;
 
 /// <summary>The sizes of the nodes' data at the end of a run, beside that of the state.</summary>
 /// <param name="StateBytes">The size of the state.</param>
-/// <param name="Folders">The size of each node's folder.</param>
+/// <param name="Folders">The size of each node's folder, without the archive of the log.</param>
 internal sealed record DataFolders(long StateBytes, IReadOnlyList<long> Folders)
 {
     // Two snapshots, and the log after the older one.
@@ -43,7 +43,9 @@ internal sealed record DataFolders(long StateBytes, IReadOnlyList<long> Folders)
     {
         for (var tries = 0; ; tries++)
         {
-            var seen = new DataFolders(await StateOf(cluster, http), [.. cluster.Nodes.Select(cluster.DataBytesOf)]);
+            var seen = new DataFolders(
+                await StateOf(cluster, http),
+                [.. cluster.Nodes.Select(node => cluster.DataBytesOf(node) - cluster.ArchiveBytesOf(node))]);
             if (seen.AreSmall || tries * 100 > ProcessCluster.MaxWait.TotalMilliseconds / 10)
                 return seen;
             await Task.Delay(100);

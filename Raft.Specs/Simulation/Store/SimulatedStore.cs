@@ -14,7 +14,7 @@ namespace Raft.Specs.Simulation.Store;
 /// in each life. One more copy stays in memory and never restarts: each result, each response to a query and each image
 /// of a node must be the same as its.
 /// </summary>
-internal sealed class SimulatedStore : IMachineOnFiles
+internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
 {
     /// <summary>The queries of the clients. The reference answers each of them after each command.</summary>
     public static readonly ReadOnlyMemory<byte>[] Queries =
@@ -141,8 +141,16 @@ internal sealed class SimulatedStore : IMachineOnFiles
         }
         finally
         {
-            _replicas.ForEach(replica => replica.Dispose());
+            Dispose();
         }
+    }
+
+    /// <summary>Closes and deletes all files.</summary>
+    public void Dispose()
+    {
+        _replicas.ForEach(replica => replica.Dispose());
+        _reference.Dispose();
+        _keys.Dispose();
     }
 
     /// <summary>Images lack the time of the last command, so a restored node tells an earlier one.</summary>
