@@ -89,7 +89,7 @@ internal static partial class MutantList
             "Utf8.IsValid(text.Span) ? text : Break<ReadOnlyMemory<byte>>()", "text"),
         new("reads any byte as a flag", nameof(CompactReader), "1 => true,", "1 or 2 => true,"),
         new("restores an image with more bytes after its end", nameof(KeyValueImageReader),
-            "return reader.IsAtEnd()", "return reader.IsAtEnd() || index >= 0"),
+            "return reader.IsAtEnd()", "return reader.IsAtEnd() || revision >= 0"),
         new("restores an image whose keys are not in order", nameof(KeyValueImageReader),
             ": TextOrder.Compare(last.Key, item.Key)) >= 0", ": -1) >= 0"),
         new("accepts an empty key", nameof(KeyValueLimits), "0 => \"The key is empty.\",", ""),
