@@ -5,8 +5,9 @@ using Raft.Actors.Security;
 namespace Raft.Actors.Node;
 
 /// <summary>
-/// The behaviours of a node: Figure 4 of the paper. Each lists the messages and timers to which its role reacts. The
-/// role of the same name in <c>Consensus/</c> decides, and the actor becomes the next role when that turn is durable.
+/// The behaviours of a node: Figure 4 of the paper. Each lists the messages and timers to which its role reacts, and
+/// no others reach it. The role of the same name in <c>Consensus/</c> decides, and the actor becomes the next role
+/// when that turn is durable.
 /// <code>
 ///                 election timeout,                       votes of
 ///                 lost leader, TimeoutNow                 a majority
@@ -24,7 +25,16 @@ internal sealed partial class RaftNode
     private Signal NextTimer => _driver.Role.Wake.Signal;
 
     /// <summary>Until the first events of a new node are durable, it has no role.</summary>
-    protected override void OnCommand(object message) => AnyRole(message);
+    protected override void OnCommand(object message)
+    {
+        switch (message)
+        {
+            case PeerEnvelope waiting: Receive(waiting); break;
+            case ClientCall waiting: Receive(waiting); break;
+            case Due: _driver.Wake(); break;                    // the deadline of the journal
+            default: AnyRole(message); break;
+        }
+    }
 
     private void Follower(object message)
     {
@@ -81,16 +91,15 @@ internal sealed partial class RaftNode
         switch (message)
         {
             case PeerEnvelope { Message: RequestVote } candidate: Receive(candidate); break;
-            // A message for another role still counts: with a higher term it makes any role a follower (§5.1), and
-            // during a write it waits for the role after that write.
-            case PeerEnvelope other: Receive(other); break;
+            case PeerEnvelope newer when newer.Message.Term > _driver.Ledger.Term: Receive(newer); break;   // §5.1
+            case PeerEnvelope forTheNextRole when _driver.IsWriting: Receive(forTheNextRole); break;
+            case PeerEnvelope: break;                           // it is late: the node has had another role
             case CampaignNow or StepDownNow or BootstrapGroup or PrepareStop: _driver.Receive((Signal)message); break;
             case FetchPart fetch: _answers.Fetch(Sender, fetch); break;
             case ReleaseAnswer release: _answers.Release(Sender, release); break;
             case CallBatch batch: Receive(batch); break;
-            case IClientRequest request: Receive(request as ClientCall ?? new ClientCall(0, request, 0)); break;
+            case IClientRequest plain and not ClientCall: Receive(new ClientCall(0, plain, 0)); break;
             case SendShared: _forwarded.Send(); break;
-            case Due: _driver.Wake(); break;
             case AnswersDue: ExpireAnswers(); break;
             case Finished finished: Finish(finished); break;
             case UnauthenticatedMessage rejected:
