@@ -165,7 +165,7 @@ internal sealed class InitVerb : Verb
                 }.ToJsonString());
                 return ExitCode.Done;
             }
-            output.WriteLine($"The new certificate of {node?.Name ?? "the authority"} expires on {end:yyyy-MM-dd}");
+            output.WriteLine($"The new certificate of {node?.Name ?? "the CA"} expires on {end:yyyy-MM-dd}");
             output.WriteLine();
             output.WriteLine(node is null
                 ? "Copy certificates/ca.pem to every machine and to the clients. The nodes use it within a second."

@@ -42,6 +42,19 @@ internal sealed class CourseStore(StoreService service, string protocol, TimeSpa
         },
         cancel);
 
+    /// <summary>Records a request that the node serves itself: a read of its log, or an order.</summary>
+    /// <param name="from">The client's address.</param>
+    /// <param name="request">The name of the request.</param>
+    /// <param name="isRead">Whether it only reads.</param>
+    public Task Record(IPAddress from, string request, bool isRead) => Serve(
+        from, request, caller =>
+        {
+            caller.Require(isRead ? Demand.ReadAll : Demand.Admin);
+            caller.Note?.Change = isRead ? null : request;
+            return Task.FromResult<KeyValueReply>(new KeyValueReply.Missing());
+        },
+        CancellationToken.None);
+
     private async Task<KeyValueReply> Serve(
         IPAddress from, string key, Func<Caller, Task<KeyValueReply>> serve, CancellationToken cancel)
     {

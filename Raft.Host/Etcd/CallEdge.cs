@@ -20,8 +20,9 @@ internal sealed class CallEdge(EtcdCalls calls)
         {
             try
             {
+                Check(request, call);
                 await Admit(method, call);
-                return await serve(Checked(request), call);
+                return await serve(request, call);
             }
             catch (Exception failure)
             {
@@ -33,19 +34,21 @@ internal sealed class CallEdge(EtcdCalls calls)
         IMethod method, ServerStreamingServerMethod<TRequest, TResponse> serve)
         where TRequest : class
         where TResponse : class => (request, responses, call) =>
-        Run(method, call, () => serve(Checked(request), new Responses<TResponse>(responses, call), call));
+        Run(method, call, request, () => serve(request, new Responses<TResponse>(responses, call), call));
 
     public DuplexStreamingServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
         IMethod method, DuplexStreamingServerMethod<TRequest, TResponse> serve)
         where TRequest : class
         where TResponse : class => (requests, responses, call) => Run(
-        method, call,
-        () => serve(new Requests<TRequest>(requests, this), new Responses<TResponse>(responses, call), call));
+        method, call, request: null,
+        () => serve(new Requests<TRequest>(requests, this, call), new Responses<TResponse>(responses, call), call));
 
-    private async Task Run(IMethod method, ServerCallContext call, Func<Task> serve)
+    private async Task Run(IMethod method, ServerCallContext call, object? request, Func<Task> serve)
     {
         try
         {
+            if (request is not null)
+                Check(request, call);
             await Admit(method, call);
             await serve();
         }
@@ -69,8 +72,15 @@ internal sealed class CallEdge(EtcdCalls calls)
             throw EtcdError.NoLeader;
     }
 
-    private T Checked<T>(T request) =>
-        ((IMessage)request!).CalculateSize() <= calls.Service.MaxCommandBytes ? request : throw EtcdError.TooLarge;
+    /// <summary>Counts a request before anything waits with it.</summary>
+    private void Check(object request, ServerCallContext call)
+    {
+        var size = ((IMessage)request).CalculateSize();
+        if (size > calls.Service.MaxCommandBytes)
+            throw EtcdError.TooLarge;
+        if (!CountedBody.Of(call).TryHold(size))
+            throw EtcdError.Busy;
+    }
 
     private static RpcException ErrorOf(Exception failure, ServerCallContext call)
     {
@@ -95,11 +105,22 @@ internal sealed class CallEdge(EtcdCalls calls)
         return error;
     }
 
-    private sealed class Requests<T>(IAsyncStreamReader<T> requests, CallEdge edge) : IAsyncStreamReader<T>
+    private sealed class Requests<T>(IAsyncStreamReader<T> requests, CallEdge edge, ServerCallContext call)
+        : IAsyncStreamReader<T>
     {
-        public T Current => edge.Checked(requests.Current);
+        private readonly CountedBody _body = CountedBody.Of(call);
 
-        public Task<bool> MoveNext(CancellationToken cancellationToken) => requests.MoveNext(cancellationToken);
+        public T Current => requests.Current;
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            if (call is not GatewayCall)        // that one has its only request until it ends
+                _body.TryHold(0);
+            if (!await requests.MoveNext(cancellationToken))
+                return false;
+            edge.Check(Current!, call);
+            return true;
+        }
     }
 
     /// <summary>A write also ends when the service ends the call: its client may never read.</summary>

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
 using Raft.Host.Store;
 
@@ -6,21 +7,32 @@ namespace Raft.Host.Etcd;
 
 /// <summary>
 /// The body of a call of etcd's API, which counts in the memory that the bodies of all requests share. A message is in
-/// the buffer until it is complete.
+/// the buffer until it is complete, and then counts with its size after parsing.
 /// </summary>
 /// <param name="body">The body.</param>
 /// <param name="share">Returns the call's part of the memory.</param>
-/// <param name="isStream">Whether the call may last for days, with many messages.</param>
-internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> share, bool isStream)
-    : PipeReader, IRequestBodyPipeFeature
+internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> share) : PipeReader, IRequestBodyPipeFeature
 {
-    /// <summary>Calls with less than this are not counted: most have some hundred bytes.</summary>
-    private const int LeastBytes = 16 * 1024;
-
     private MemoryBudget.Share? _share;
     private int _counted;
 
     public PipeReader Reader => this;
+
+    /// <summary>The body of a call.</summary>
+    public static CountedBody Of(ServerCallContext call) =>
+        (CountedBody)call.GetHttpContext().Features.Get<IRequestBodyPipeFeature>()!;
+
+    /// <summary>Counts a message. Returns false if the node cannot spare its memory now.</summary>
+    /// <param name="bytes">Its size, which can be a thousand times that on the wire; 0 if it is handled.</param>
+    public bool TryHold(int bytes)
+    {
+        // Most messages have some hundred bytes, and the limit of open requests covers them.
+        var counted = bytes <= MemoryBudget.FreeBytes ? 0 : bytes;
+        if (counted != _counted && !(_share ??= share()).Resize(counted))
+            return false;
+        _counted = counted;
+        return true;
+    }
 
     public override void AdvanceTo(SequencePosition consumed) => body.AdvanceTo(consumed);
 
@@ -49,17 +61,9 @@ internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> shar
 
     private ReadResult Count(ReadResult read)
     {
-        var length = (int)read.Buffer.Length;
-        var isMore = length > Math.Max(_counted, LeastBytes);
-        if (!isMore && !(isStream && _counted > length))
+        if (read.Buffer.Length <= _counted || TryHold((int)read.Buffer.Length))
             return read;
-        _share ??= share();
-        if (!_share.Resize(length))
-        {
-            body.AdvanceTo(read.Buffer.End);
-            throw EtcdError.Busy;
-        }
-        _counted = length;
-        return read;
+        body.AdvanceTo(read.Buffer.End);
+        throw EtcdError.Busy;
     }
 }

@@ -68,6 +68,8 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
             options.MaxReceiveMessageSize = MaxBodyBytes;
             options.MaxSendMessageSize = null;
         });
+        services.PostConfigure<GrpcServiceOptions>(options => options.CompressionProviders =
+            [.. options.CompressionProviders.Select(compression => new LimitedCompression(compression))]);
         services.AddSingleton(this).AddSingleton<IServiceMethodProvider<EtcdApi>>(this);
     }
 
@@ -117,9 +119,7 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
 
     public void CountBody(HttpContext context, MemoryBudget bodies)
     {
-        var path = context.Request.Path.Value.AsSpan();
-        var isStream = path.EndsWith("/Watch") || path.EndsWith("/LeaseKeepAlive");
-        context.Features.Set<IRequestBodyPipeFeature>(new CountedBody(context.Request.BodyReader, Share, isStream));
+        context.Features.Set<IRequestBodyPipeFeature>(new CountedBody(context.Request.BodyReader, Share));
 
         MemoryBudget.Share Share()
         {

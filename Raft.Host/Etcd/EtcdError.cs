@@ -97,7 +97,8 @@ internal static class EtcdError
         $"rpc error: code = {error.StatusCode} desc = {error.Status.Detail}";
 
     /// <summary>A request that cannot be read. The text is for people.</summary>
-    public static RpcException Malformed(string reason) => new(new Status(StatusCode.InvalidArgument, reason));
+    public static RpcException Malformed(string reason) =>
+        new(new Status(StatusCode.InvalidArgument, ErrorText.Short(reason)));
 
     /// <summary>The error for a request that the service refused.</summary>
     public static RpcException Of(RefusalException refusal) => refusal.Kind switch

@@ -36,13 +36,15 @@ internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, 
     private Method<TRequest, TResponse> Strict<TRequest, TResponse>(Method<TRequest, TResponse> method)
     {
         var type = ((IMessage)Activator.CreateInstance<TRequest>()!).Descriptor;
+        // A field that this version does not know would stay in memory as an object, as long as the call.
+        var parser = type.Parser.WithDiscardUnknownFields(true);
         var requests = Marshallers.Create(method.RequestMarshaller.ContextualSerializer, bytes =>
         {
             if (MessageFields.AreMore(bytes.PayloadAsReadOnlySequence(), type, edge.MaxFields))
                 throw EtcdError.TooLarge;
             try
             {
-                return method.RequestMarshaller.ContextualDeserializer(bytes);
+                return (TRequest)parser.ParseFrom(bytes.PayloadAsReadOnlySequence());
             }
             catch (InvalidProtocolBufferException invalid)
             {

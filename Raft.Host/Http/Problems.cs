@@ -129,6 +129,9 @@ internal static class Problems
         StatusCodes.Status429TooManyRequests,
         $"At most {most} requests a second are served to one address."));
 
+    public static Task TooManyOpenRequests(HttpContext context) => Write(context, Unavailable(
+        "Busy", "The node has too many open requests, or too many from this address. Try again.", "notCommitted"));
+
     /// <summary>The limit of connections is reached: this one closes after the answer.</summary>
     public static Task TooManyConnections(HttpContext context)
     {
@@ -213,6 +216,7 @@ internal static class Problems
 
     private static async Task Write(HttpContext context, ProblemBody problem)
     {
+        problem = problem with { Detail = ErrorText.Short(problem.Detail) };
         if (problem.Outcome is { } outcome)
             Callers.NoteOf(context)?.Outcome = outcome;
         if (Callers.IsGrpc(context))

@@ -62,6 +62,9 @@ public sealed record HttpLimits
     /// <summary>The most bytes of the responses that clients have not read yet; 0 for 1/8 of the memory.</summary>
     public long MaxResponseMemory { get; init; }
 
+    /// <summary>The most memory of the open calls of HTTP/2, without their bodies and responses.</summary>
+    internal long MaxCallMemory { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
+
     /// <summary>The most requests a second from one address.</summary>
     public int MaxRequestsPerSecond { get; init; } = 200_000;
 }

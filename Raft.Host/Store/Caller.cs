@@ -95,6 +95,9 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
                 : RefusalException.NoMemory;
     }
 
+    /// <summary>The same for an estimate, which may be above what one address can have.</summary>
+    public void ReserveUpTo(long bytes) => Reserve(Math.Min(bytes, service.Responses.MostOfOne));
+
     /// <summary>Waits until the memory for a response is free. Returns false after the time limit.</summary>
     public async ValueTask<bool> WaitForMemory(long bytes, TimeSpan timeout) =>
         TryReserve(bytes) || await Memory.WaitFor(bytes, timeout, Cancel);

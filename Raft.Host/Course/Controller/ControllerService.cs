@@ -80,10 +80,10 @@ internal sealed class ControllerService(IControlledNode node, ControllerSettings
             case ControllerRequest.Store:
                 return Drop(message.Request, "malformed");
             case ControllerRequest.Retrieve:
-                return ServeBounded(message, Retrieve);
+                return ServeBounded(message, () => Retrieve(from));
             default:
                 Order(message.Request);
-                return Answer(message, null);
+                return Recorded(from, message);
         }
     }
 
@@ -121,8 +121,15 @@ internal sealed class ControllerService(IControlledNode node, ControllerSettings
         return null;
     }
 
-    private async Task<byte[]?> Retrieve()
+    private async Task<byte[]?> Recorded(IPAddress from, ControllerMessage order)
     {
+        await node.Record(from, order.Request, isRead: false);
+        return await Answer(order, null);
+    }
+
+    private async Task<byte[]?> Retrieve(IPAddress from)
+    {
+        await node.Record(from, ControllerRequest.Retrieve, isRead: true);
         var found = await node.Committed(ControllerMessage.MaxAnswerBytes);
         // Meanwhile another node may be the leader. A suspended node sends no answer.
         if (_isSuspended)

@@ -27,6 +27,9 @@ internal interface IControlledNode
     /// </summary>
     Task<(IReadOnlyList<ControllerEntry> Entries, bool Omitted)?> Committed(int bytes);
 
+    /// <summary>Writes a line of the audit log for a read of the log, or for an order.</summary>
+    Task Record(IPAddress from, string request, bool isRead);
+
     /// <summary>Starts an election now.</summary>
     void Campaign();
 
@@ -83,6 +86,8 @@ internal sealed class ControlledNode(RaftGroup group, CourseStore store, TimeSpa
         }
         return (InOrder(found), first > 1);
     }
+
+    public Task Record(IPAddress from, string request, bool isRead) => store.Record(from, request, isRead);
 
     public void Campaign() => group.Campaign();
 

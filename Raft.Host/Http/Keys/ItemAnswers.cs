@@ -15,12 +15,11 @@ internal static class ItemAnswers
     /// <summary>An <see cref="ItemBody"/>.</summary>
     public static Task Item(HttpContext context, KeyValueItem item) => item.Value.Length <= JsonParts.PartBytes
         ? JsonAnswer.Item(context, item)
-        : LargeItem(context, item);
+        : JsonParts.Send(context, to => Write(to, Encoding.UTF8.GetBytes(item.Key), item.Value, item.Index, item.Term));
 
     /// <summary>A <see cref="ListBody"/>.</summary>
-    public static async Task List(HttpContext context, KeyPage page)
+    public static Task List(HttpContext context, KeyPage page) => JsonParts.Send(context, async to =>
     {
-        using var to = new JsonParts(context);
         to.Json.WriteStartObject();
         to.Json.WriteStartArray("items");
         foreach (var item in page.Items)
@@ -33,21 +32,11 @@ internal static class ItemAnswers
         if (page.Omitted > 0)
             to.Json.WriteNumber("omitted", page.Omitted);
         to.Json.WriteEndObject();
-        await to.End();
-    }
+    });
 
     /// <summary>A <see cref="TransactionAnswerBody"/>.</summary>
-    public static async Task Transaction(HttpContext context, KeyValueReply.Executed done)
-    {
-        using var to = new JsonParts(context);
-        to.Json.WriteStartObject();
-        to.Json.WriteBoolean("succeeded", done.Result.Succeeded);
-        to.Json.WriteNumber("index", done.Index);
-        to.Json.WriteNumber("term", done.Term);
-        await Write(to, done.Result.Results);
-        to.Json.WriteEndObject();
-        await to.End();
-    }
+    public static Task Transaction(HttpContext context, KeyValueReply.Executed done) =>
+        JsonParts.Send(context, to => Write(to, done));
 
     /// <summary>A <see cref="WatchBody"/> for a key.</summary>
     /// <param name="to">Gets it.</param>
@@ -70,11 +59,14 @@ internal static class ItemAnswers
         to.Json.WriteEndObject();
     }
 
-    private static async Task LargeItem(HttpContext context, KeyValueItem item)
+    private static async ValueTask Write(JsonParts to, KeyValueReply.Executed done)
     {
-        using var to = new JsonParts(context);
-        await Write(to, Encoding.UTF8.GetBytes(item.Key), item.Value, item.Index, item.Term);
-        await to.End();
+        to.Json.WriteStartObject();
+        to.Json.WriteBoolean("succeeded", done.Result.Succeeded);
+        to.Json.WriteNumber("index", done.Index);
+        to.Json.WriteNumber("term", done.Term);
+        await Write(to, done.Result.Results);
+        to.Json.WriteEndObject();
     }
 
     private static async Task Write(JsonParts to, IReadOnlyList<OperationResult> results)

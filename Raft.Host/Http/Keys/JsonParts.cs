@@ -20,12 +20,33 @@ internal sealed class JsonParts : IDisposable
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
     private readonly HttpContext _context;
+    private long? _counted;                     // the bytes so far, while it only finds out the length
 
     public JsonParts(HttpContext context) =>
         (_context, Json) = (context, new(_bytes, new() { Encoder = ApiJson.Bodies.Options.Encoder }));
 
     /// <summary>Writes all that is short.</summary>
     public Utf8JsonWriter Json { get; }
+
+    /// <summary>Sends a response that is one JSON text. A long one is written twice, first for its length.</summary>
+    public static async Task Send(HttpContext context, Func<JsonParts, ValueTask> write)
+    {
+        using var to = new JsonParts(context) { _counted = 0 };
+        await write(to);
+        to.Json.Flush();
+        var isLong = to._counted > 0;
+        context.Response.ContentType = JsonAnswer.ContentType;
+        context.Response.ContentLength = to._counted + to._bytes.WrittenCount;
+        to._counted = null;
+        if (isLong)
+        {
+            to._bytes.ResetWrittenCount();
+            to.Json.Reset();
+            await write(to);
+        }
+
+        await to.Send();
+    }
 
     public void Dispose() => Json.Dispose();
 
@@ -43,24 +64,18 @@ internal sealed class JsonParts : IDisposable
     public ValueTask Value(string name, ReadOnlyMemory<byte> value) =>
         Utf8.IsValid(value.Span) ? Write(name, value, isText: true) : Write(name + "Base64", value, isText: false);
 
-    /// <summary>Sends the rest of a response that is one JSON text. A short one gets its length.</summary>
-    public ValueTask End()
-    {
-        Json.Flush();
-        if (!_context.Response.HasStarted)
-            _context.Response.ContentLength = _bytes.WrittenCount;
-        return Send();
-    }
-
     /// <summary>Sends what is written.</summary>
     public async ValueTask Send()
     {
         Json.Flush();
-        var caller = Callers.Of(_context);
-        caller.ChargeAtLeast(_bytes.WrittenCount);
-        if (!_context.Response.HasStarted)
-            _context.Response.ContentType ??= JsonAnswer.ContentType;
-        await _context.Response.Body.WriteAsync(_bytes.WrittenMemory, caller.Cancel);
+        if (_counted is null)
+        {
+            var caller = Callers.Of(_context);
+            caller.ChargeAtLeast(_bytes.WrittenCount);
+            await _context.Response.Body.WriteAsync(_bytes.WrittenMemory, caller.Cancel);
+        }
+
+        _counted += _bytes.WrittenCount;
         _bytes.ResetWrittenCount();
     }
 

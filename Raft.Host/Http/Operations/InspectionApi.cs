@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
+using Raft.Host.Server;
 
 namespace Raft.Host.Http;
 
@@ -20,6 +21,9 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
     public const string FormatHeader = "X-Raft-Backup";
 
     private const int DefaultCount = 100;
+
+    // A byte of a command becomes a character, and then up to six bytes of JSON in a buffer that doubles.
+    private const int TextsOfAnEntry = 14;
 
     // The largest state, on a slow disk.
     private static readonly TimeSpan MaxBackupTime = TimeSpan.FromHours(1);
@@ -43,6 +47,7 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
         await Answer(context, async cancel =>
         {
             var page = await node.ReadLog(from, (int)count, timeout, cancel);
+            Callers.Of(context).ReserveUpTo(page.Entries.Sum(entry => (long)entry.Payload.Length) * TextsOfAnEntry);
             await JsonAnswer.Send(context, LogBody.Of(page), ApiJson.Bodies.LogBody);
         });
     }

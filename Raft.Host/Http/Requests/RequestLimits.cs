@@ -1,12 +1,18 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Raft.Host.Security;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
 /// <summary>Limits the requests of one client, and the size of their heads.</summary>
 internal sealed class RequestLimits(HttpLimits limits) : IDisposable
 {
+    // What the web server and gRPC need for an open call with a small message.
+    private const int CallBytes = 24 * 1024;
+
+    // A connection of HTTP/1 has one request, so the limit of connections covers those.
+    private readonly MemoryBudget _calls = new(limits.MaxCallMemory);
     private readonly RequestRate _rate = new(limits.MaxRequestsPerSecond);
 
     public void Dispose() => _rate.Dispose();
@@ -15,9 +21,16 @@ internal sealed class RequestLimits(HttpLimits limits) : IDisposable
     {
         if (!_rate.Allows(context.Connection.RemoteIpAddress))
             return Problems.TooManyRequests(context, limits.MaxRequestsPerSecond);
-        return HeadBytes(context) > limits.MaxHeaderBytes
-            ? Problems.HeadTooLarge(context, limits.MaxHeaderBytes)
-            : next(context);
+        var head = HeadBytes(context);
+        if (head > limits.MaxHeaderBytes)
+            return Problems.HeadTooLarge(context, limits.MaxHeaderBytes);
+        if (!HttpProtocol.IsHttp2(context.Request.Protocol))
+            return next(context);
+        var call = _calls.For(context.Connection.RemoteIpAddress);
+        if (!call.Resize(CallBytes + (head * sizeof(char))))
+            return Problems.TooManyOpenRequests(context);
+        context.Response.RegisterForDispose(call);
+        return next(context);
     }
 
     private static long HeadBytes(HttpContext context)

@@ -32,6 +32,16 @@ public sealed class ControllerServiceSpecs
     }
 
     [Fact]
+    public async Task A_read_of_the_log_and_an_order_are_recorded()
+    {
+        var node = new FakeNode("Node1");
+        foreach (var request in (string[])["LEADER_INFO", "RETRIEVE", "SHUTDOWN"])
+            await Ask(Service(node), Request(request));
+
+        Assert.Equal([("RETRIEVE", true), ("SHUTDOWN", false)], node.Recorded);
+    }
+
+    [Fact]
     public async Task A_node_without_a_leader_reports_that() => Assert.Equal(
         """{"sender_name": "Node2", "request": "LEADER_INFO", "term": 3, "key": "LEADER", "value": null}""",
         await Ask(Service(new FakeNode("Node2") { Leader = null }), Request("LEADER_INFO")));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Raft.Host.Course.Controller;
 
@@ -15,6 +16,8 @@ internal sealed class FakeNode(string name) : IControlledNode
     public long Term { get; set; } = 3;
 
     public string? Leader { get; set; } = "Node1";
+
+    public ConcurrentQueue<(string Request, bool IsRead)> Recorded { get; } = new();
 
     public bool CannotSay { get; set; }
 
@@ -39,6 +42,12 @@ internal sealed class FakeNode(string name) : IControlledNode
         lock (_turns)
             return Task.FromResult<(IReadOnlyList<ControllerEntry>, bool)?>(
                 CannotSay ? null : (_entries.ToList(), false));
+    }
+
+    public Task Record(IPAddress from, string request, bool isRead)
+    {
+        Recorded.Enqueue((request, isRead));
+        return Task.CompletedTask;
     }
 
     public void Campaign() => Note("stand");

@@ -69,6 +69,8 @@ public sealed class PooledMemorySpecs : ServiceFixture
             events -= part.AsSpan(0, count).Count('}');
         }
 
+        if (path.StartsWith("/v1/kv", StringComparison.Ordinal))
+            Assert.Equal(text.Length, response.Content.Headers.ContentLength);
         return text.ToString();
     }
 

@@ -1,0 +1,36 @@
+using System.IO.Compression;
+using Grpc.Net.Compression;
+
+namespace Raft.Host.Etcd;
+
+/// <summary>A compression of gRPC whose messages have a limit also when they are inflated.</summary>
+/// <param name="inner">The compression.</param>
+internal sealed class LimitedCompression(ICompressionProvider inner) : ICompressionProvider
+{
+    public string EncodingName => inner.EncodingName;
+
+    public Stream CreateCompressionStream(Stream stream, CompressionLevel? compressionLevel) =>
+        inner.CreateCompressionStream(stream, compressionLevel);
+
+    public Stream CreateDecompressionStream(Stream stream)
+    {
+        using var inflated = inner.CreateDecompressionStream(stream);
+        var (message, part) = (new MemoryStream(), new byte[16 * 1024]);
+        try
+        {
+            while (inflated.Read(part) is > 0 and var count)
+            {
+                if (message.Length + count > EtcdApi.MaxBodyBytes)
+                    throw EtcdError.TooLarge;
+                message.Write(part, 0, count);
+            }
+        }
+        catch (InvalidDataException)
+        {
+            throw EtcdError.Malformed($"The message is not compressed with {EncodingName}.");
+        }
+
+        message.Position = 0;
+        return message;
+    }
+}
