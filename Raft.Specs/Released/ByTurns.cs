@@ -36,7 +36,13 @@ internal sealed record ByTurns(Release? Release, double Least, int Starts, int T
                 await rate(old);
                 await rate(present);
                 for (var turn = 0; turn < Turns; turn++)
-                    rates.Add((name, await rate(old), await rate(present)));
+                {
+                    // What a cluster still does after its turn must not always hit the same other one.
+                    var isOldFirst = (start + turn) % 2 == 0;
+                    var first = await rate(isOldFirst ? old : present);
+                    var second = await rate(isOldFirst ? present : old);
+                    rates.Add(isOldFirst ? (name, first, second) : (name, second, first));
+                }
             }
         }
 
