@@ -161,7 +161,8 @@ internal abstract record Decision
         public override bool IsFault => true;
 
         protected override string Text => $"{Follower} lost entries: it acknowledged all up to {Acknowledged} and does "
-            + $"not have entry {Refused}. This leader sends them again. Check the disk of {Follower}";
+            + $"not have entry {Refused}. This leader sends them again. Check the disk of {Follower}, unless "
+            + "you have reset it";
     }
 
     /// <summary>The disk lost entries, and some voters do not answer whether they have them.</summary>

@@ -28,6 +28,22 @@ public sealed class MemberFileSpecs : IDisposable
     }
 
     [Fact]
+    public void No_flipped_bit_makes_another_address()
+    {
+        new MemberFile(File, new NodeId("n1"), new NoPeers())
+            .UpdateMembers(Members("n1 10.0.0.1:9001", "n2 10.0.0.2:9001", "n3 10.0.0.3:9001"));
+        var sound = System.IO.File.ReadAllBytes(File);
+        for (var bit = 0; bit < sound.Length * 8; bit++)
+        {
+            byte[] damaged = [.. sound];
+            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
+            System.IO.File.WriteAllBytes(File, damaged);
+
+            Assert.Empty(MemberFile.Read(File).Except(["10.0.0.2:9001", "10.0.0.3:9001"]));
+        }
+    }
+
+    [Fact]
     public void A_node_without_a_group_keeps_its_known_addresses()
     {
         System.IO.File.WriteAllText(File, "10.0.0.2:9001\n");

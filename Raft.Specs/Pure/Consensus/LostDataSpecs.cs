@@ -96,7 +96,7 @@ public sealed class LostDataSpecs
         Assert.Equal(1, Assert.Single(turn.Sent<AppendEntries>(Third).Entries).Index);
         Assert.Equal(
             "n3 lost entries: it acknowledged all up to 1 and does not have entry 1. "
-            + "This leader sends them again. Check the disk of n3",
+            + "This leader sends them again. Check the disk of n3, unless you have reset it",
             Assert.Single(turn.Decisions).ToString());
 
         // answers from before the discovery of the loss do not count any more; later answers do
