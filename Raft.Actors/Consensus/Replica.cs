@@ -101,7 +101,7 @@ internal sealed class Replica
 
     /// <summary>
     /// Whether a candidate without this node's last entries has requested its vote since the last leader. Perhaps only
-    /// this node can win then, so it may lead with priority 0 too. Later it transfers leadership.
+    /// this node can win then, so it may lead with priority 0 or a state that differs. Later it transfers leadership.
     /// </summary>
     internal bool HasNewerLog { get; set; }
 
@@ -155,7 +155,8 @@ internal sealed class Replica
     /// thesis).
     /// </summary>
     public bool MayLead =>
-        !Diverged.Contains(Self) && !IsStopping && !Installing && !LacksEntries && (Votes(Ledger.Configuration)
+        (!Diverged.Contains(Self) || HasNewerLog) && !IsStopping && !Installing && !LacksEntries
+        && (Votes(Ledger.Configuration)
             || (Ledger.ConfigurationIndex > CommitIndex
                 && Votes(Ledger.ConfigurationAt(Ledger.ConfigurationIndex - 1))));
 

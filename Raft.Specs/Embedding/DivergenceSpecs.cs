@@ -73,6 +73,28 @@ public sealed class DivergenceSpecs
         Assert.NotSame(odd, cluster.WaitForLeader());           // with the vote of the odd one
     }
 
+    [Fact]
+    public void A_store_that_differs_passes_on_the_entries_that_only_it_has()
+    {
+        using var cluster = Start(() => new KeyValueMachine());
+        var (leader, odd) = (cluster.WaitForLeader(), Follower(cluster));
+        var sound = cluster.Nodes.Single(node => node != leader && node != odd);
+        cluster.Advance(Limit);
+        _machines[odd.Name].Apply(new CommandContext(1, 1), KeyValues.Put("balance", "9000"));
+        cluster.Advance(Limit);
+        cluster.Isolate(sound);
+        Assert.IsType<CommandAnswer.Committed>(
+            cluster.Wait(leader.Group().Client.Execute(KeyValues.Put("last", "1"), Limit)));
+
+        cluster.Crash(leader);
+        cluster.Heal();
+        cluster.Advance(Limit);
+
+        Assert.Same(sound, cluster.WaitForLeader());
+        var read = sound.Group().Client.Read(KeyValues.Get("last").Query, ReadConsistency.Linearizable, Limit);
+        Assert.Equal("1", KeyValues.ValueOf(Assert.IsType<ReadAnswer.Value>(cluster.Wait(read))));
+    }
+
     [Theory]
     [InlineData(3, true)]
     [InlineData(2, false)]

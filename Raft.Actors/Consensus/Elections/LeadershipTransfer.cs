@@ -57,13 +57,14 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
         if (IsInProgress
             || !replica.Offers.MayOffer(turn.Now) || !Configuration.Members.TryGetValue(replica.Self, out var me))
             return;
+        var differs = replica.Diverged.Contains(replica.Self);      // it leads only to pass on its last entries
         foreach (var (peer, progress) in peers)
         {
-            if (!MayLead(peer, peers) || Configuration.Members[peer].Priority <= me.Priority
+            if (!MayLead(peer, peers) || (Configuration.Members[peer].Priority <= me.Priority && !differs)
                 || progress.State != ProgressState.Replicate || !pace.IsAnswered(progress, turn.Now))
                 continue;
             replica.Offers.Offered(peer, turn.Now);
-            Begin(peer, progress, 0, "its priority is higher", turn);
+            Begin(peer, progress, 0, differs ? "its state differs from the majority" : "its priority is higher", turn);
             return;
         }
     }
