@@ -38,7 +38,10 @@ public sealed partial class SqliteSnapshotStore
         Review();
     }
 
-    /// <summary>Deletes the copies of snapshots that are gone, and records whether the others are complete.</summary>
+    /// <summary>
+    /// Deletes an outdated copy, and records whether the others are complete. A copy without a row stays: the database
+    /// may be lost, which only the node's journal can show.
+    /// </summary>
     /// <param name="outdated">The owner of a copy that is not the latest snapshot any more, or null.</param>
     private void Review(string? outdated = null)
     {
@@ -48,9 +51,9 @@ public sealed partial class SqliteSnapshotStore
         var isShared = Texts("SELECT name FROM sqlite_master WHERE type = 'table'").Count > 1;
         try
         {
-            foreach (var gone in copies.Owners.Except(owners.Where(owner => owner != outdated)))
-                copies.Delete(gone);
-            copies.AreComplete = !isShared && owners.Count > 0 && !owners.Except(copies.Owners).Any();
+            if (outdated is not null)
+                copies.Delete(outdated);
+            copies.AreComplete = !isShared && owners.Count > 0 && owners.ToHashSet().SetEquals(copies.Owners);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

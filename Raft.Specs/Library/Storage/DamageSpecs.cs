@@ -120,6 +120,27 @@ public sealed class DamageSpecs : IAsyncLifetime
         Assert.Equal(Needle, await _node.Get("x"));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(long.MaxValue)]
+    public async Task A_missing_file_of_the_snapshots_is_repaired_from_the_second_copy(long deletedEvents)
+    {
+        await WriteAndStop(snapshot: true);
+        _node.Rows($"""
+            INSERT OR REPLACE INTO journal_metadata SELECT persistence_id, MAX(sequence_nr) FROM event_journal;
+            DELETE FROM event_journal WHERE sequence_nr <= {deletedEvents}
+            """);
+        foreach (var ending in (string[])["", "-wal", "-shm"])
+            File.Delete(_node.Snapshots + ending);
+
+        for (var start = 0; start < 2; start++)
+        {
+            _node.Start();
+            Assert.Equal(Needle, await _node.Get("x"));
+            await _node.Stop();
+        }
+    }
+
     [Fact]
     public async Task A_damaged_snapshot_without_its_second_copy_is_reported()
     {
