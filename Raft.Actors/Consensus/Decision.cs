@@ -174,7 +174,7 @@ internal abstract record Decision
 
         protected override string Text => $"Starts no election: the disk lost entry {LastIndex}, and "
             + $"{string.Join(", ", Silent)} may have it. Start these nodes. If their data is lost, stop all nodes and "
-            + "continue with the node that has the longest log: raft recover";
+            + "continue with the node that has sound files and the longest log: raft recover";
     }
 
     /// <summary>The disks of all voters lost the same entries, so the cluster continues without them.</summary>

@@ -65,8 +65,14 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>The members whose states differ, as far as this node knows; otherwise null.</summary>
     public Divergence? Divergence { get; init; }
 
-    /// <summary>The problems that an operator must solve, as sentences, or null.</summary>
-    public string? Alarm() => Divergence is null ? SizeAlarm() : $"{Divergence} {SizeAlarm()}".TrimEnd();
+    /// <summary>Whether the node has given up a damaged state, and waits for that of a leader.</summary>
+    public bool AwaitsRepair { get; init; }
+
+    /// <summary>The problems that an operator must know of, as sentences, or null.</summary>
+    public string? Alarm() => AwaitsRepair
+        ? "The node has given up its state, and waits until a leader sends it again. Do not remove the node: its "
+            + "journal can have acknowledged writes. If there is no leader, start the voters that are down."
+        : Divergence is null ? SizeAlarm() : $"{Divergence} {SizeAlarm()}".TrimEnd();
 
     /// <summary>The alarm about a full state, or null.</summary>
     internal string? SizeAlarm() => StateBytes >= MaxStateBytes

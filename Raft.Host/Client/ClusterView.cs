@@ -28,7 +28,7 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         ? []
         :
         [
-            .. Nodes.Where(node => node.Status is { LastIndex: 0 }).Select(node => node.Status!.Node)
+            .. Nodes.Where(node => node.Status is { LastIndex: 0, Alarm: null }).Select(node => node.Status!.Node)
                 .Where(name => latest.Peers.Any(peer => peer.Node == name && peer.Role != "learner")),
         ];
 

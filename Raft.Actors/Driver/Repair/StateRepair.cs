@@ -25,7 +25,8 @@ internal sealed class StateRepair(
     /// <summary>The reason to stop a node that no other one can repair.</summary>
     public static string WithoutCopy(string reason) =>
         $"{reason}. No other voter has a sound copy of the state. Check the disk, and keep the data folder. Then "
-        + "restore a backup (raft restore), or continue with a node whose files are sound (raft recover)";
+        + "restore a backup (raft restore), or continue with a node whose files are sound (raft recover). Both can "
+        + "lose acknowledged writes: compare the ends of all logs first (raft log --config)";
 
     /// <summary>The node starts.</summary>
     public void Start(Repairs repairs) => (_repairs, _reason) = (repairs, repairs.Reason ?? _reason);
@@ -102,8 +103,8 @@ internal sealed class StateRepair(
         {
             if (place is not null)
                 thread.Warn(
-                    $"The former state is in {place} until the next repair, and you can delete it. {leader} sends the "
-                    + "new one", null);
+                    $"The former state is in {place} until the next repair. Keep it until {leader} has sent the new "
+                    + "one", null);
             snapshots.SaveEmpty(Then(() => thread.Background(restorer.OpenEmpty, Opened)));
         }));
     }

@@ -24,6 +24,7 @@ internal static class NodeReport
             AnnouncedCommit = Math.Max(replica.CommitIndex, replica.AnnouncedCommit),
             StateBytes = node.Applier.StateBytes is > 0 and var bytes ? bytes : null,
             MaxStateBytes = node.Settings.MaxStateBytes,
+            AwaitsRepair = replica.Lost.LacksState,
             Divergence = node.Comparison.Divergence,
             Configuration = configuration,
             Peers = [.. configuration.Members.Values.Where(m => m.Node != node.Settings.Node).Select(Peer)],

@@ -24,6 +24,7 @@ internal static class StatusCodec
         to.NumberOrNull(12, status.AnnouncedCommit);
         to.NumberOrNull(13, status.StateBytes);
         to.NumberOrNull(14, status.MaxStateBytes);
+        to.Number(15, status.AwaitsRepair ? 1 : 0);
         HashCodec.Write(to, status.Divergence);
     }
 
@@ -34,6 +35,7 @@ internal static class StatusCodec
         long term = 0, commitIndex = 0, appliedIndex = 0, lastIndex = 0, snapshotIndex = 0;
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
+        var awaitsRepair = false;
         List<PeerStatus> peers = [];
         var configuration = ClusterConfiguration.Empty;
         while (from.Next())
@@ -54,6 +56,7 @@ internal static class StatusCodec
                 case 12: announcedCommit = from.Number(); break;
                 case 13: stateBytes = from.Number(); break;
                 case 14: maxStateBytes = from.Number(); break;
+                case 15: awaitsRepair = from.Flag(); break;
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
                 default: from.Skip(); break;
             }
@@ -74,6 +77,7 @@ internal static class StatusCodec
             StateBytes = stateBytes,
             MaxStateBytes = maxStateBytes,
             Divergence = divergence,
+            AwaitsRepair = awaitsRepair,
             Configuration = configuration,
             Peers = peers,
         };

@@ -56,6 +56,8 @@ public sealed class Readiness(int maxApplyLag)
             return NoStatus;
         if (now.Divergence is { StopsServing: true } diverged)
             return diverged.ToString();
+        if (now.AwaitsRepair)
+            return now.Alarm();
         if (now.Leader is null)
             return "No leader is known.";
         if (now is { AppliedIndex: 0, AnnouncedCommit: > 0 })

@@ -276,6 +276,7 @@ internal sealed class Samples(int seed)
         AnnouncedCommit = Coin() ? Number() : null,
         StateBytes = Coin() ? Number() : null,
         MaxStateBytes = Coin() ? Number() : null,
+        AwaitsRepair = Coin(),
         Divergence = Coin() ? new Divergence(Number(), [Node(), Node()], Coin(), Coin()) : null,
         Configuration = Configuration(),
         Peers = [.. Enumerable.Range(0, _random.Next(5)).Select(_ => new PeerStatus(

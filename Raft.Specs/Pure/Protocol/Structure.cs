@@ -20,6 +20,7 @@ internal static class Structure
         nameof(NodeStatus.AnnouncedCommit), nameof(ClientCall.TraceParent), nameof(EntriesAppended.AfterTerm),
         nameof(LedgerSnapshot.ImageNumber), nameof(LedgerSnapshot.PreviousImage),
         nameof(LedgerSnapshot.PreviousPosition), nameof(EntriesAppended.Committed), nameof(PeerEnvelope.Epoch),
+        nameof(NodeStatus.AwaitsRepair),
         nameof(ClientRead.MinIndex), nameof(NodeStatus.StateBytes), nameof(NodeStatus.MaxStateBytes),
         nameof(ChangeMembership.ExpectedConfigurationIndex), nameof(ChangeMembership.ChangedNode),
         nameof(ClusterConfiguration.Demoted), nameof(AppendEntries.PauseMs),
