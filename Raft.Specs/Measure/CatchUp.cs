@@ -20,6 +20,9 @@ internal sealed record CatchUp(int Entries, int ValueBytes)
     /// </summary>
     public bool IsLevel { get; init; }
 
+    // It measures the transfer of a snapshot, which the archive of the log could replace.
+    private const string WithoutArchive = "raft.snapshot.archive-share = 0";
+
     /// <summary>Settings of the section <c>raft</c> for each node, in HOCON. They replace the defaults.</summary>
     public string Settings { get; init; } = "";
 
@@ -31,7 +34,7 @@ internal sealed record CatchUp(int Entries, int ValueBytes)
         await using var cluster = ProcessCluster.Prepare(3);
         for (var node = 1; node <= 3; node++)
         {
-            await File.AppendAllTextAsync(cluster.ConfigOf(node), $"\nraft {{ {Settings} }}\n");
+            await File.AppendAllTextAsync(cluster.ConfigOf(node), $"\n{WithoutArchive}\nraft {{ {Settings} }}\n");
             cluster.Start(node);
         }
 

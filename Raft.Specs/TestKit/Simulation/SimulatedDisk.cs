@@ -82,6 +82,7 @@ internal sealed class SimulatedDisk : MemoryImages
     public bool LoseSnapshot()
     {
         if (_snapshots.Count < 2 || _snapshots.Keys[^2] < _deleted || _snapshots.Keys[^1] == _installed
+            || _snapshots.Values[^2].Snapshot.Index == 0        // the empty one of a repair fits no state on the disk
             || !FitsState(_snapshots.Values[^2]))
             return false;
         _snapshots.RemoveAt(_snapshots.Count - 1);
