@@ -10,7 +10,6 @@ namespace Raft.Actors.Store.Disk;
 /// </summary>
 internal static class CheckedFiles
 {
-    private const string Name = "raft-checked";
     private const int Version = 3;              // of SQLite's two structures, which end with tables of functions
     private const int SystemFunctions = 16, FileFunctions = 18;
     private const int MainFile = 0x100, LogFile = 0x80000;      // SQLITE_OPEN_MAIN_DB, SQLITE_OPEN_WAL
@@ -58,7 +57,7 @@ internal static class CheckedFiles
         _opening = checksums;
         try
         {
-            return raw.sqlite3_open_v2(file, out handle, flags, Native.Value is null ? null : Name);
+            return raw.sqlite3_open_v2(file, out handle, flags, Native.Value?.Name);
         }
         finally
         {
@@ -79,8 +78,10 @@ internal static class CheckedFiles
         // Three numbers, then the next system, the name, the system's own data, and the functions.
         var next = ((3 * sizeof(int)) + nint.Size - 1) / nint.Size;
         var own = CopyOf(usual, next + 3 + SystemFunctions);
-        Marshal.WriteIntPtr(own, (next + 1) * nint.Size, Marshal.StringToCoTaskMemUTF8(Name));
-        var found = new Library(usual, Swap(own, next + 3, OnOpen), Call<FindCall>(databaseOf));
+        // A process can load this assembly several times. With one name, the last copy would get the files of all.
+        var name = $"raft-checked-{own:x}";
+        Marshal.WriteIntPtr(own, (next + 1) * nint.Size, Marshal.StringToCoTaskMemUTF8(name));
+        var found = new Library(name, usual, Swap(own, next + 3, OnOpen), Call<FindCall>(databaseOf));
         return Call<RegisterCall>(register)(own, 0) == raw.SQLITE_OK ? found : null;
     }
 
@@ -184,7 +185,7 @@ internal static class CheckedFiles
         return before;
     }
 
-    private sealed record Library(nint Usual, OpenCall Open, FindCall DatabaseOf);
+    private sealed record Library(string Name, nint Usual, OpenCall Open, FindCall DatabaseOf);
 
     private sealed record OpenFile(Methods Usual, DatabaseChecksums Database, PageChecksums Pages);
 

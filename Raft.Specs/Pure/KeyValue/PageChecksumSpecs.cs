@@ -1,3 +1,4 @@
+using System.Runtime.Loader;
 using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
@@ -22,6 +23,7 @@ public sealed class PageChecksumSpecs : IDisposable
     public void A_page_of_the_index_that_has_lost_a_key_is_damage_and_not_a_missing_key(bool isReopened)
     {
         var store = SqliteStore.Open(Place, 0, isNew: true);
+        OpenWithAnotherCopyOfTheLibrary();
         StoredItem[] items = [Item("a"), Item("b"), Item("c")];
         store.Commit(new StoreChanges(0, new StoreHead(1, 1, 0, 0, LeaseImage.Empty, KeyCounts.Of(items)), [], items));
         if (isReopened)
@@ -43,6 +45,15 @@ public sealed class PageChecksumSpecs : IDisposable
         using var view = store.OpenView();      // it has no page in its memory
         var failure = Assert.Throws<InvalidDataException>(() => view.Find("c"u8));
         Assert.NotNull(DamagedFileException.In(failure));
+    }
+
+    /// <summary>A host of plug-ins loads an assembly several times, and they share one SQLite.</summary>
+    private void OpenWithAnotherCopyOfTheLibrary()
+    {
+        var copy = new AssemblyLoadContext("another").LoadFromAssemblyPath(typeof(Database).Assembly.Location);
+        var checksums = Activator.CreateInstance(copy.GetType(typeof(DatabaseChecksums).FullName!)!);
+        using var other = (IDisposable)Activator.CreateInstance(
+            copy.GetType(typeof(Database).FullName!)!, Path.Combine(_folder, "other.db"), 0L, checksums)!;
     }
 
     private static StoredItem Item(string key) => StoredItem.Copy(Encoding.UTF8.GetBytes(key), "1"u8, 1, 1, 1, 1, 0);
