@@ -118,7 +118,7 @@ public sealed class StateOnDiskSpecs
 
         Assert.False(Node.IsUp);
         Assert.Contains(found, reason);
-        Assert.EndsWith("(raft recover)", reason);
+        Assert.Contains("(raft recover). Both can lose acknowledged writes", reason);
     }
 
     [Fact]
