@@ -71,6 +71,7 @@ internal sealed class CloneVerb : Verb
             ("--for", "TICKS", "How long faults occur, in virtual time, in ticks of 100 ns"),
             ("--only", "KIND,…", "Only these kinds of faults"),
             ("--without", "KIND,…", "All but these kinds of faults"),
+            ("--store", null, "With the state machine of the program, on real files"),
             ("--trace", null, "Print every event of one seed"),
             ("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it"),
             ("--mutants", null, "Break the source in known ways, and show which faults are found"),

@@ -25,7 +25,7 @@ internal sealed class MutantRunner
     private static readonly string[] SimulatedSources =
     [
         "Raft.Actors/Consensus/", "Raft.Actors/Driver/", "Raft.Actors/Protocol/",
-        "Raft.Actors/Machines/IStateMachine.cs", "Raft.Actors/Machines/IDurableStateMachine.cs",
+        "Raft.Actors/Machines/",
         "Raft.Specs/TestKit/Simulation/",
     ];
 
