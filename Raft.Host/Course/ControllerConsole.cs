@@ -14,7 +14,7 @@ internal sealed class ControllerConsole(NodeLog log, EntryKeyCase keyCase) : Cou
     [
         $"Current Term is: {node.Term}",
         $"Current Entries are: {Entries(node, after: 0)}",
-        $"Current State is: {node.Role.ToString().ToLowerInvariant()}",
+        $"Current State is: {RoleOf(node).ToString().ToLowerInvariant()}",
     ];
 
     protected override IEnumerable<string> Turned(NodePicture before, NodePicture now)
@@ -31,6 +31,9 @@ internal sealed class ControllerConsole(NodeLog log, EntryKeyCase keyCase) : Cou
             yield return $"Log entries are: {Entries(now, after: 0)}";
         }
     }
+
+    /// <summary>The course has no pre-vote: a node is a follower until its election begins.</summary>
+    private static NodeRole RoleOf(NodePicture node) => node.IsPreVote ? NodeRole.Follower : node.Role;
 
     private string Entries(NodePicture node, long after)
     {

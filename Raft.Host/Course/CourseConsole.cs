@@ -40,6 +40,8 @@ internal abstract class CourseConsole(NodeLog log) : INodeObserver, IAsyncDispos
         {
             // Each call waits up to its own time limit.
         }
+        if (_turns.Reader.TryPeek(out var first))
+            before = first;                     // on a slow machine the state is already later than the first turns
         foreach (var line in Recovered(before))
             log.Plain(line);
         await foreach (var now in _turns.Reader.ReadAllAsync(_ending.Token))
