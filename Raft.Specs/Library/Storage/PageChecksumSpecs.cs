@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Actors.Store.Disk;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Library.Storage;
 
 /// <summary>Damage to the file of a store after it was opened and verified.</summary>
 public sealed class PageChecksumSpecs : IDisposable
