@@ -31,7 +31,7 @@ internal static class KeyRates
         ("1 writer", cluster => Rate(cluster, Writes with { Clients = 1 })));
 
     /// <summary>Returns whether the hashes and their comparison cost at most 5 % of the write rate.</summary>
-    public static Task<bool> RunHashing() => new ByTurns(null, Least: 0.95, Starts: 3, Turns: 5)
+    public static Task<bool> RunHashing() => new ByTurns(null, Least: 0.95, Starts: 6, Turns: 6)
     {
         Setting = "raft.compare-interval=0s",
         Fill = cluster => Rate(cluster, Writes with { Duration = null, Count = Writes.Keys }),
