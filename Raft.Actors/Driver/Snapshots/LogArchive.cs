@@ -98,7 +98,9 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
             if (Log.Parts.Contains(part))       // otherwise a snapshot has deleted it
             {
                 Log.Parts = [.. Log.Parts.Where(later => later.After >= part.Last)];
-                warnings.Warn("The archive of the log cannot be read. The follower gets a snapshot instead", failure);
+                warnings.Warn(
+                    $"The archive of the log cannot be read at entries {part.After + 1} to {part.Last}. The follower "
+                    + "gets a snapshot instead. Check the disk", failure);
             }
 
             return null;
