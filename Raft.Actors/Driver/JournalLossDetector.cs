@@ -5,7 +5,8 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// Detects that the journal lost its last events, for example because its database takes a damaged record for the end
 /// of its log. A high-water mark in the snapshot store has the journal's last event. No write waits for the mark, so it
-/// does not detect the loss of events that were written just before a crash.
+/// does not detect the loss of events that were written just before a crash. The mark also keeps the verdict of
+/// <see cref="StateComparison"/> over a restart.
 /// </summary>
 internal sealed class JournalLossDetector(INodeState node, INodeThread thread, IImageStore images)
 {
@@ -18,9 +19,12 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     /// <summary>The time to save the mark, or <see cref="TimeSpan.MaxValue"/> if it is up to date.</summary>
     public TimeSpan DueAt => _isSaving || node.IsWriting || IsUpToDate ? TimeSpan.MaxValue : _next;
 
+    /// <summary><see cref="HighWaterMark.DivergedAt"/> of the mark that <see cref="FindLoss"/> has read.</summary>
+    public long DivergedAt { get; private set; }
+
     /// <summary>While the log lacks lost entries, the mark must not change.</summary>
-    private bool IsUpToDate =>
-        node.Role is not { } role || role.Replica.LacksEntries || _latest?.Position == node.Position;
+    private bool IsUpToDate => node.Role is not { } role || role.Replica.LacksEntries
+        || (_latest?.Position == node.Position && _latest.DivergedAt == node.Comparison.StoppedAt);
 
     /// <summary>
     /// Reads the mark, and returns it if the journal has fewer events. The mark then stays the same over restarts until
@@ -30,7 +34,10 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     {
         var ledger = node.Ledger;
         if (images.LoadMark() is not { } mark || mark.Incarnation != ledger.Bootstrap!.Incarnation
-            || (ledger.Epoch is { } epoch && epoch != mark.ClusterEpoch) || mark.Position <= node.Position)
+            || (ledger.Epoch is { } epoch && epoch != mark.ClusterEpoch))
+            return null;
+        DivergedAt = mark.DivergedAt;
+        if (mark.Position <= node.Position)
             return null;
         if (mark.Position != long.MaxValue)
             images.SaveMark(mark with { Position = long.MaxValue });
@@ -67,7 +74,10 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         var ledger = node.Ledger;
         var mark = new HighWaterMark(
             ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
-            ledger.Log.LastTerm, ledger.Log.LastIndex);
+            ledger.Log.LastTerm, ledger.Log.LastIndex)
+        {
+            DivergedAt = node.Comparison.StoppedAt,
+        };
         (_isSaving, _next) = (true, now + node.Settings.MarkInterval);
         thread.Background(() => images.SaveMark(mark), failure =>
         {

@@ -144,7 +144,11 @@ internal sealed record LostState(long Term, long Index, long Committed, ClusterC
 /// <param name="LastLogIndex">The index of the log's last entry.</param>
 internal sealed record HighWaterMark(
     long Incarnation, long ClusterEpoch, long Position, long Term, NodeId? VotedFor, long LastLogTerm,
-    long LastLogIndex);
+    long LastLogIndex)
+{
+    /// <summary>The index at which the node stopped serving because it differs from the majority, or 0.</summary>
+    public long DivergedAt { get; init; }
+}
 
 /// <summary>A part of an image that is too large for one record.</summary>
 /// <param name="Header">The header of an image that a leader sent; null for an image that this node wrote.</param>

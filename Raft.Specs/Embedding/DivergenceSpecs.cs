@@ -73,6 +73,34 @@ public sealed class DivergenceSpecs
         Assert.NotSame(odd, cluster.WaitForLeader());           // with the vote of the odd one
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void After_a_restart_a_store_that_differed_serves_only_if_a_majority_agrees(bool isInSnapshot)
+    {
+        using var cluster = Start(() => new KeyValueMachine());
+        var (leader, odd) = (cluster.WaitForLeader(), Follower(cluster));
+        _machines[odd.Name].Apply(new CommandContext(1, 1), KeyValues.Put("balance", "9000"));
+        cluster.Advance(Limit);
+        if (isInSnapshot)
+            cluster.Wait(odd.Group().Client.Order(TakeSnapshot.Instance, Limit));
+        cluster.Crash(leader);
+        cluster.Crash(odd);
+
+        cluster.Isolate(odd);
+        cluster.Restart(odd);
+        Assert.Contains("differs from the majority", Assert.IsType<ReadAnswer.Unavailable>(Balance()).Reason);
+        cluster.Heal();
+        cluster.Advance(Limit);
+
+        Assert.Equal(isInSnapshot, Status(cluster, odd).Divergence is { StopsServing: true });
+        Assert.Equal(isInSnapshot, Balance() is ReadAnswer.Unavailable);
+        Assert.NotSame(odd, cluster.WaitForLeader());
+
+        ReadAnswer Balance() =>
+            cluster.Wait(odd.Group().Client.Read(KeyValues.Get("balance").Query, ReadConsistency.Stale, Limit));
+    }
+
     [Fact]
     public void A_store_that_differs_passes_on_the_entries_that_only_it_has()
     {

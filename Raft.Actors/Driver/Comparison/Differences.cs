@@ -68,6 +68,15 @@ internal sealed class Differences
             Stopped.Contains(self));
     }
 
+    /// <summary>Whether a majority of the voters has the same hash as a node, at an index or later.</summary>
+    public bool HasMajorityFor(NodeId node, long from, ClusterConfiguration configuration) =>
+        _members.TryGetValue(node, out var member) && member.Checkpoints.Values.Any(own =>
+        {
+            var hashes = HashesAt(own.Index, member.Report.Level, inState: own.State is not null);
+            return own.Index >= from && (own.State ?? own.Results) is { } hash
+                && Quorum.Count(configuration, voter => hashes.Contains((voter, hash))) == VoteResult.Won;
+        });
+
     private void Compare(long index, int level, bool inState, ClusterConfiguration configuration)
     {
         var hashes = HashesAt(index, level, inState);

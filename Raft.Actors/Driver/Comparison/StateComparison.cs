@@ -18,6 +18,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     private HashReport? _own;
     private bool _owesReport = true;
     private bool _hasNews;
+    private long _stoppedBeforeAt;              // the verdict from before the restart, until a majority agrees
 
     /// <summary>The difference that this node knows of, or null.</summary>
     public Divergence? Divergence { get; private set; }
@@ -27,6 +28,9 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         ? $"the state of {Self} differs from the majority at index {found.Index}: use another node"
         : null;
 
+    /// <summary>The index of the difference for which this node does not serve, or 0.</summary>
+    public long StoppedAt => Divergence is { StopsServing: true } found ? found.Index : 0;
+
     private NodeId Self => node.Settings.Node;
 
     private TimeSpan Interval => node.Settings.CompareInterval;
@@ -35,6 +39,25 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
 
     // Another thread changes the hashes while it restores a snapshot.
     private bool IsPossible => Interval > TimeSpan.Zero && !node.Applier.IsRestoring;
+
+    private bool StopsIfOutvoted => node.Settings.OnDivergence switch
+    {
+        DivergenceAction.Auto => node.Machine is IHashedState { IsBuiltIn: true },
+        var action => action == DivergenceAction.Stop,
+    };
+
+    /// <summary>
+    /// The node starts, and had stopped serving before. It does not serve or lead until a majority agrees with it.
+    /// </summary>
+    /// <param name="index">The index of that difference, or 0 if there was none.</param>
+    public void Remember(long index)
+    {
+        if (index == 0 || Interval <= TimeSpan.Zero || !StopsIfOutvoted
+            || Quorum.Count(Members, voter => voter == Self) == VoteResult.Won)
+            return;
+        _stoppedBeforeAt = index;
+        node.Role.Replica.Diverged = Announce(Verdict());
+    }
 
     /// <summary>Adds the reports to a message if they are due.</summary>
     public PeerMessage WithReports(NodeId to, PeerMessage message)
@@ -78,14 +101,24 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             return null;
         _hasNews = false;
         _differences.KeepOnly(Members);
-        var found = _differences.SeenBy(Self);
-        if (found == Divergence)
-            return null;
+        if (_stoppedBeforeAt > 0 && _differences.HasMajorityFor(Self, _stoppedBeforeAt, Members))
+            _stoppedBeforeAt = 0;
+        var found = Verdict();
+        return found == Divergence ? null : new StatesCompared(Announce(found));
+    }
+
+    private Divergence? Verdict() => _differences.SeenBy(Self) is var seen && _stoppedBeforeAt == 0
+        ? seen
+        : new Divergence(_stoppedBeforeAt, [Self], HasMajority: true, StopsServing: true);
+
+    /// <summary>Reports a new verdict, and returns the members that must not lead.</summary>
+    private NodeId[] Announce(Divergence? found)
+    {
         Divergence = found;
         _sentAt.Clear();
         _owesReport = true;
         observer.Compared(found);
-        return new StatesCompared([.. _differences.Stopped]);
+        return [.. StoppedAt > 0 ? _differences.Stopped.Union([Self]) : _differences.Stopped];
     }
 
     private bool IsDue(NodeId to)
@@ -130,12 +163,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         var (life, latest) = (_life.Value.Number, Latest(hashes));
         if (_own?.Life == life && latest.SequenceEqual(_own.Checkpoints))
             return _own;
-        var stops = node.Settings.OnDivergence switch
-        {
-            DivergenceAction.Auto => node.Machine is IHashedState { IsBuiltIn: true },
-            var action => action == DivergenceAction.Stop,
-        };
-        _own = new HashReport(Self, life, node.Applier.MachineLevel, stops, latest);
+        _own = new HashReport(Self, life, node.Applier.MachineLevel, StopsIfOutvoted, latest);
         _differences.Add(_own, Members);
         return _own;
     }

@@ -191,11 +191,12 @@ internal static class EventCodec
             to.Node(5, votedFor);
         to.Number(6, mark.LastLogTerm);
         to.Number(7, mark.LastLogIndex);
+        to.Number(8, mark.DivergedAt);
     }
 
     private static HighWaterMark ReadHighWaterMark(WireReader from)
     {
-        long incarnation = 0, epoch = 0, position = 0, term = 0, lastLogTerm = 0, lastLogIndex = 0;
+        long incarnation = 0, epoch = 0, position = 0, term = 0, lastLogTerm = 0, lastLogIndex = 0, divergedAt = 0;
         NodeId? votedFor = null;
         while (from.Next())
         {
@@ -208,11 +209,15 @@ internal static class EventCodec
                 case 5: votedFor = from.Node(); break;
                 case 6: lastLogTerm = from.Number(); break;
                 case 7: lastLogIndex = from.Number(); break;
+                case 8: divergedAt = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new HighWaterMark(incarnation, epoch, position, term, votedFor, lastLogTerm, lastLogIndex);
+        return new HighWaterMark(incarnation, epoch, position, term, votedFor, lastLogTerm, lastLogIndex)
+        {
+            DivergedAt = divergedAt,
+        };
     }
 
     private static void Write(WireWriter to, ImagePart part)

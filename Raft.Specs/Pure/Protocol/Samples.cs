@@ -73,7 +73,10 @@ internal sealed class Samples(int seed)
         [typeof(ImagePart)] = s => new ImagePart(
             s.Coin() ? s.Header() : null, s.Number(), (uint)s.Number(), s.Bytes()),
         [typeof(HighWaterMark)] = s => new HighWaterMark(
-            s.Number(), s.Number(), s.Number(), s.Number(), s.NodeOrNull(), s.Number(), s.Number()),
+            s.Number(), s.Number(), s.Number(), s.Number(), s.NodeOrNull(), s.Number(), s.Number())
+        {
+            DivergedAt = s.Coin() ? s.Number() : 0,
+        },
         [typeof(CallBatch)] = s => new CallBatch([s.Draw<ClientCall>(), s.Draw<ClientCall>()]),
         [typeof(ReturnBatch)] = s => new ReturnBatch([s.Draw<ClientReturn>(), s.Draw<ClientReturn>()]),
         [typeof(ClientCommand)] = s => new ClientCommand(s.Bytes())

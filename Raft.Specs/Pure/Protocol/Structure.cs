@@ -29,7 +29,7 @@ internal static class Structure
         nameof(PeerEnvelope.Level), nameof(ClientCall.Version), nameof(ClientReturn.ReadsBatches),
         nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes), nameof(SnapshotHeader.LastChange),
         nameof(AppendEntries.Hashes), nameof(NodeStatus.Divergence), nameof(StateHash.State),
-        nameof(VoteReply.LacksState), nameof(LedgerSnapshot.Lost),
+        nameof(VoteReply.LacksState), nameof(LedgerSnapshot.Lost), nameof(HighWaterMark.DivergedAt),
     ];
 
     /// <summary>The newer parts of a type.</summary>
