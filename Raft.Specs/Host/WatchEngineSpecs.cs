@@ -222,7 +222,7 @@ public sealed class WatchEngineSpecs : IDisposable
 
     private KeyValueMachine NewMachine() => new(null, _history)
     {
-        Advanced = (revision, isRestored) => (isRestored ? _engine.Jump : (Action<long>)_engine.Advance)(revision),
+        Advanced = (revision, isRestored) => _engine.Follow(revision, isRestored),
     };
 
     /// <summary>Installs a snapshot, perhaps of a node that has applied more.</summary>

@@ -93,10 +93,20 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         ReleaseAll(watch);
     }
 
-    /// <summary>The store has applied a command, and is at this revision. Wakes the watches of its changes.</summary>
-    public void Advance(long revision)
+    /// <summary>The store is at this revision. Wakes the watches of its changes.</summary>
+    /// <param name="revision">The revision.</param>
+    /// <param name="isRestored">Whether a snapshot has replaced the store. If not, it has applied a command.</param>
+    public void Follow(long revision, bool isRestored)
     {
         WakeParked();
+        if (isRestored)
+            Jump(revision);
+        else
+            Advance(revision);
+    }
+
+    private void Advance(long revision)
+    {
         while (Revision < revision && !_index.IsEmpty)
         {
             var page = history(Revision, 1);
@@ -114,10 +124,9 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         Revision = Math.Max(Revision, revision);
     }
 
-    /// <summary>A snapshot has replaced the store. Its history has the changes up to this revision, or none.</summary>
-    public void Jump(long revision)
+    /// <summary>The history of the store has the changes up to this revision, or none.</summary>
+    private void Jump(long revision)
     {
-        WakeParked();
         if (revision <= Revision)
             return;
         foreach (var watch in _index.All.Where(watch => !watch.IsBehind && watch.After < revision))

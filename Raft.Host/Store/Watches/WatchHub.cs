@@ -93,10 +93,7 @@ internal sealed class WatchHub : IDisposable
     {
         lock (Engine)
         {
-            if (isRestored)
-                Engine.Jump(revision);
-            else
-                Engine.Advance(revision);
+            Engine.Follow(revision, isRestored);
             Volatile.Write(ref _revision, Engine.Revision);
             _advanced?.SetResult();
             _advanced = null;

@@ -3,6 +3,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Host.Store;
+using Raft.Host.Store.Watches;
 using Raft.Host.Users;
 using Raft.Specs.Pure.KeyValue;
 using Raft.Testing.Simulation;
@@ -40,10 +41,14 @@ internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
         (_seed, _historyFrom, Coverage) = (seed, new Random(seed).Next(200), coverage);
         _reference = new HostMachine(_keys, new UserView(TimeProvider.System));
         _states[0] = Describe(default);
+        Watchers = new SimulatedWatchers(seed, coverage);
     }
 
     /// <summary>Counts what has happened.</summary>
     public StoreCoverage Coverage { get; }
+
+    /// <summary>The clients that watch the nodes.</summary>
+    public SimulatedWatchers Watchers { get; }
 
     /// <summary>Changes the plan of a seed, so that it runs this state machine on slow links.</summary>
     public static SimulationPlan In(SimulationPlan plan, StoreCoverage? coverage = null)
@@ -69,11 +74,11 @@ internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
             Coverage.Count("a repair");
         var random = RandomOf(node);
         node.Disk.SmallBytes = 1 + random.Next(2000);
-        var keys = new KeyValueMachine(null, new HistoryLimits(random.Next(50), random.Next(5000)))
-        {
-            LimitsOf = SmallLimits,
-        };
-        _replicas.Add(new StoreReplica(node, registers, keys, files, this));
+        var history = new HistoryLimits(random.Next(50), random.Next(5000));
+        KeyValueMachine keys = null!;
+        var watches = new WatchEngine((after, most) => keys.ReadChanges(after, most), 100, history.Bytes);
+        keys = new KeyValueMachine(null, history) { LimitsOf = SmallLimits, Advanced = watches.Follow };
+        _replicas.Add(new StoreReplica(node, registers, keys, watches, files, this));
         return _replicas[^1];
     }
 
@@ -117,6 +122,7 @@ internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
         if (at.Index > _states.Keys[^1])
         {
             _states[at.Index] = Describe(_reference.Apply(at, command));
+            Watchers.Record(_keys, at.Index);
             Coverage.Count(command, result);
         }
 
@@ -136,7 +142,7 @@ internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
         try
         {
             foreach (var replica in _replicas.Where(replica => failure is null && replica.IsOpen))
-                replica.Check("the last state");
+                replica.CheckLast();
             return null;
         }
         finally

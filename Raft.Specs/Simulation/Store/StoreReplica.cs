@@ -1,6 +1,7 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Store;
+using Raft.Host.Store.Watches;
 using Raft.Host.Users;
 using Raft.Testing.Simulation;
 
@@ -11,8 +12,8 @@ namespace Raft.Specs.Simulation.Store;
 /// snapshot has all registers.
 /// </summary>
 internal sealed class StoreReplica(
-    SimulatedNode node, RegisterMachine registers, KeyValueMachine keys, StoreFiles files, SimulatedStore store)
-    : IDurableStateMachine, IHashedState
+    SimulatedNode node, RegisterMachine registers, KeyValueMachine keys, WatchEngine watches, StoreFiles files,
+    SimulatedStore store) : IDurableStateMachine, IHashedState
 {
     private readonly IDurableStateMachine _host = new HostMachine(keys, new UserView(TimeProvider.System));
     private readonly HashSet<Image> _open = [];
@@ -53,6 +54,7 @@ internal sealed class StoreReplica(
         var result = _host.Apply(context, own);
         _index = context.Index;
         store.Applied(node.Id, context, own, result);
+        store.Watchers.Step(watches);
         return (byte[])[.. first.Span, .. result.Span];
     }
 
@@ -79,8 +81,15 @@ internal sealed class StoreReplica(
     void IDurableStateMachine.Restore(Stream image, long index, long lastChange) =>
         Restore("a restored state", image, index, () => _host.Restore(image, index, lastChange));
 
+    /// <summary>Checks the state and the watches at the end of a run.</summary>
+    public void CheckLast()
+    {
+        Check("the last state");
+        store.Watchers.Finish(watches, keys.Revision);
+    }
+
     /// <summary>Compares the present state with the reference. A read may fail, but must not be wrong.</summary>
-    public void Check(string what)
+    private void Check(string what)
     {
         try
         {
@@ -100,6 +109,7 @@ internal sealed class StoreReplica(
         if (!IsOpen)
             return;
         IsOpen = false;
+        store.Watchers.Disconnect(watches);
         files.Crash(() =>
         {
             foreach (var image in _open.ToList())
@@ -117,6 +127,7 @@ internal sealed class StoreReplica(
         restoreHost();
         (_index, _committed) = (index, (registers.Capture(), index));
         Check(what);
+        store.Watchers.Step(watches);
     }
 
     private void Compare(string what, long index, byte[] image)

@@ -22,7 +22,8 @@ public sealed class StoreSimulationSpecs
         [
             "a whole snapshot", "a view of the disk", "a resumed state", "a restored state", "OverQuota", "Compacted",
             "TooManyKeys", "TooManyBytes", "TooManyOperations", "ResultTooLarge", "TooManyLeases", "LeaseTooLarge",
-            "a repair",
+            "a repair", "a watch on a node that is behind", "a compacted watch", "events from the history",
+            "events that were held",
         ];
         Assert.Empty(expected.Except(coverage.Seen));
     }
