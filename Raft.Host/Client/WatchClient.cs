@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.ServerSentEvents;
 using System.Text.Json;
@@ -22,6 +23,8 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
+    // The keys that were yielded of the revision at _from. After a broken connection a node sends all of it again.
+    private readonly HashSet<string> _partial = new(StringComparer.Ordinal);
     private Uri? _failed;
     private long? _from;
 
@@ -90,13 +93,29 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
         for (var leaderless = 0; await Next(events, timeout, cancel);)
         {
             var body = events.Current.Data;
-            if (body.Event is not ("lost" or "item") && (body.Event != "start" || _from is null))
-                _from = body.Index + 1;
-            yield return body;
+            if (Advance(body, events.Current.EventId))
+                yield return body;
             leaderless = body is { Event: "progress", Leader: null } ? leaderless + 1 : 0;
             if (leaderless >= MostLeaderless && await HasLeaderElsewhere(answer.RequestMessage!.RequestUri!, cancel))
                 yield break;
         }
+    }
+
+    /// <summary>Records the position after an event. Returns false for a change that was yielded before.</summary>
+    /// <param name="body">The event.</param>
+    /// <param name="id">The position up to which all changes have arrived; null within a list.</param>
+    private bool Advance(WatchBody body, string? id)
+    {
+        var isChange = body.Event == "change";
+        var isNew = !isChange || body.Index != _from || !_partial.Contains(body.Key!);
+        if (!long.TryParse(id, CultureInfo.InvariantCulture, out var upTo))
+            return isNew;
+        if (upTo + 1 != _from)
+            _partial.Clear();
+        _from = upTo + 1;
+        if (isChange && body.Index == _from)
+            _partial.Add(body.Key!);
+        return isNew;
     }
 
     private static async Task<bool> Next(

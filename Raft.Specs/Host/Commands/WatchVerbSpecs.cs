@@ -1,3 +1,6 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Raft.Host.Client;
 using Raft.Host.Live;
 
@@ -71,6 +74,32 @@ public sealed class WatchVerbSpecs
         // Either of the two may be asked first, but no change is missing or repeated.
         var result = await watch.WaitAsync(MaxWait);
         Assert.Equal((0, "1\tset\ta\t1\n2\tset\tb\t2\n3\tset\tc\t3\n"), (result.Code, result.Output));
+    }
+
+    [Fact]
+    public async Task A_connection_that_breaks_within_a_transaction_loses_and_repeats_no_change()
+    {
+        await using var node = await FakeNode.Start();
+        using var http = new HttpClient { BaseAddress = node.Address };
+        var status = await http.GetStringAsync(new Uri("/v1/status", UriKind.Relative));
+        (int Id, int Index, string Key)[] all = [(4, 5, "a"), (4, 5, "b"), (5, 5, "c"), (6, 6, "a")];
+        var connections = 0;
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        await using var breaking = builder.Build();
+        // Each connection ends one event later than the one before.
+        breaking.Run(context => context.Response.WriteAsync(
+            context.Request.Path == "/v1/watch" ? Events(int.Parse(context.Request.Query["from"]!, null)) : status));
+        await breaking.StartAsync();
+
+        var result = await Cli.Run("watch", "--from", "5", "--count", "4", "--nodes", breaking.Urls.Single())
+            .WaitAsync(MaxWait);
+
+        Assert.Equal((0, "5\tdelete\ta\n5\tdelete\tb\n5\tdelete\tc\n6\tdelete\ta\n"), (result.Code, result.Output));
+
+        string Events(int from) => string.Concat(all.Where(one => one.Index >= from).Take(++connections).Select(one =>
+            $"id: {one.Id}\nevent: change\ndata: "
+            + $"{{\"event\":\"change\",\"index\":{one.Index},\"key\":\"{one.Key}\",\"deleted\":true}}\n\n"));
     }
 
     [Fact]
