@@ -124,7 +124,7 @@ internal readonly struct StoreCommands(VersionedStore store, Moment at, StoreLim
     {
         if (store.Leases.Find(id) is not { } lease)
             return 0;
-        store.Leases.Renew(lease, at);
+        store.Leases.Renew(lease, at.ClockMs);
         return lease.TimeToLiveMs;
     }
 

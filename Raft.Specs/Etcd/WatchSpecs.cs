@@ -54,6 +54,21 @@ public class WatchSpecs
 
     /// <summary>A node keeps changes for its own watchers, also from before the replicated history.</summary>
     [Fact]
+    public async Task A_watch_continues_in_the_gap_before_a_compaction_because_it_has_missed_nothing()
+    {
+        await using var node = await Start();
+        var seen = await node.Put("a", "1");
+        await node.Leases.LeaseGrantAsync(new LeaseGrantRequest { TTL = 60 });
+        var next = await node.Put("a", "2");
+        await node.Keys.CompactAsync(new CompactionRequest { Revision = next });
+
+        using var watch = await node.Watch(new WatchCreateRequest { Key = Bytes("a"), StartRevision = seen + 1 });
+
+        await Next(watch.ResponseStream);
+        Assert.Equal(next, Assert.Single((await Next(watch.ResponseStream)).Events).Kv.ModRevision);
+    }
+
+    [Fact]
     public async Task A_compaction_also_ends_the_history_that_a_node_keeps_for_itself()
     {
         await using var node = await Start();

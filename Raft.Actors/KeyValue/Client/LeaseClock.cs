@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Store;
 
 namespace Raft.Actors.Client;
 
@@ -10,6 +11,10 @@ internal sealed class LeaseClock
 {
     // Two clocks differ by much less than a second after this time.
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
+
+    // The next leader continues the clock from the last entry. So a quiet cluster writes an entry after a tenth of the
+    // time that the first lease has left, within these bounds.
+    private const long MinQuietMs = LeaseTable.GraceMs, MaxQuietMs = 60_000;
 
     private long _term;
     private long _aheadMs;
@@ -25,7 +30,8 @@ internal sealed class LeaseClock
             return false;
         if (next.Term != term)
             return true;
-        return next.EndMs <= Estimate(next.ClockMs, term, now);
+        var quietMs = Math.Clamp((next.EndMs - next.ClockMs) / 10, MinQuietMs, MaxQuietMs);
+        return Math.Min(next.EndMs, next.ClockMs + quietMs) <= Estimate(next.ClockMs, term, now);
     }
 
     /// <summary>The time that a lease has left; null if the estimate needs a new entry first.</summary>

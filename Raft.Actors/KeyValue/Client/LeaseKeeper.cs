@@ -5,8 +5,8 @@ namespace Raft.Actors.Client;
 
 /// <summary>
 /// Ends the leases of a key-value store in time, on the leader. Leases end by the cluster's clock, which only moves
-/// with entries. So an idle cluster needs an entry when a lease is over, and a new term needs one that begins its
-/// clock.
+/// with entries. So an idle cluster needs an entry when a lease is over, and some before that for the clock of the next
+/// leader. A new term needs one that begins its grace period.
 /// </summary>
 internal sealed class LeaseKeeper(RaftClient client, Leadership leadership)
 {

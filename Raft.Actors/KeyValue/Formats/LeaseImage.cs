@@ -2,7 +2,7 @@ namespace Raft.Actors.Store;
 
 /// <summary>The leases in an image.</summary>
 /// <param name="Term">The term of the last command.</param>
-/// <param name="TermSinceMs">The cluster's time of the first command in this term.</param>
+/// <param name="TermSinceMs">No lease counts its TTL from an earlier time of the cluster's clock.</param>
 /// <param name="Leases">The leases, in any order.</param>
 internal sealed record LeaseImage(long Term, long TermSinceMs, IReadOnlyList<StoredLease> Leases)
 {

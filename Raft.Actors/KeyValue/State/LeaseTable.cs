@@ -2,12 +2,15 @@ namespace Raft.Actors.Store;
 
 /// <summary>
 /// The leases of the store, by the cluster's clock. The clock stands still without a leader, and a holder cannot renew
-/// its lease then. So each term gives all leases their full time again.
+/// its lease then. So each term begins with a grace period, in which no lease expires.
 /// </summary>
 internal sealed class LeaseTable
 {
     /// <summary>The bounds of a time to live, in milliseconds.</summary>
     public const long MinTimeToLiveMs = 1_000, MaxTimeToLiveMs = 9_000_000_000_000;
+
+    /// <summary>After a change of leader each lease has this time left, or its whole TTL if that is less.</summary>
+    public const long GraceMs = 5_000;
 
     // An entry has room for this many leases with ids of its own.
     private const int IdsPerEntry = 128;
@@ -22,7 +25,7 @@ internal sealed class LeaseTable
     /// <summary>The ids of all leases, in order.</summary>
     public IReadOnlyList<long> Ids => [.. _leases.Keys.Order()];
 
-    /// <summary>The term of the last command, and the cluster's time of the first command in it.</summary>
+    /// <summary>The term of the last command, and when a term last gave all leases their whole TTL again.</summary>
     public (long Term, long SinceMs) Term { get; private set; }
 
     /// <summary>The cluster's time of the last command, or an earlier time after a restore.</summary>
@@ -41,13 +44,22 @@ internal sealed class LeaseTable
     public long EndMs(StoredLease lease) => Math.Max(lease.RenewedMs, Term.SinceMs) + lease.TimeToLiveMs;
 
     /// <summary>Records the term and the time of a command.</summary>
-    public void Enter(Moment at)
+    public void Enter(Moment at, StoreLimits limits)
     {
         ClockMs = at.ClockMs;
         if (at.Term == Term.Term)
             return;
-        Term = (at.Term, at.ClockMs);
-        _ends = new SortedSet<(long, long)>(_leases.Values.Select(lease => (EndMs(lease), lease.Id)));
+        if (!limits.HasLeaseGrace)
+        {
+            Term = (at.Term, at.ClockMs);
+            _ends = new SortedSet<(long, long)>(_leases.Values.Select(lease => (EndMs(lease), lease.Id)));
+            return;
+        }
+
+        Term = (at.Term, Term.SinceMs);
+        // The grace period is stored as an earlier renewal, so an image needs no more fields.
+        foreach (var lease in EndedAt(at.ClockMs + GraceMs).ToList())
+            Renew(lease, at.ClockMs - Math.Max(0, lease.TimeToLiveMs - GraceMs));
     }
 
     /// <summary>The first id that a command tries for a new lease.</summary>
@@ -69,12 +81,12 @@ internal sealed class LeaseTable
         return Add(new StoredLease(id, timeToLiveMs, at.ClockMs, isOwn));
     }
 
-    /// <summary>Gives a lease its whole time to live again.</summary>
-    public void Renew(StoredLease lease, Moment at)
+    /// <summary>Gives a lease its whole time to live again, from a time of the cluster's clock on.</summary>
+    public void Renew(StoredLease lease, long clockMs)
     {
         _ends.Remove((EndMs(lease), lease.Id));
         _sum -= lease.Hash;
-        lease.RenewedMs = at.ClockMs;
+        lease.RenewedMs = clockMs;
         _sum += lease.Hash;
         _ends.Add((EndMs(lease), lease.Id));
     }

@@ -88,7 +88,8 @@ internal sealed partial class VersionedStore
     /// <param name="maxBytes">About how many bytes of their old and new items.</param>
     public ChangePage ReadChanges(long index, int most, long maxBytes)
     {
-        if (index < Oldest - 1)
+        // Revisions have gaps, so a position before a compaction may have missed nothing.
+        if (index < _completeAfter)
             return new ChangePage([], index, Oldest);
         var first = _changes.FirstAfter(index);
         var end = first;

@@ -27,6 +27,7 @@ internal sealed partial class VersionedStore
     private int _replicated;                // the last changes of _changes are part of the replicated state
     private (long Old, long New) _replicatedBytes;
     private long _revision;
+    private long _completeAfter;            // _changes has all changes after this position, also before Oldest
     private StoreLimits _limits = StoreLimits.Of(0);
     private long _committed;                // the position of the last commit, or 0
 
@@ -44,6 +45,7 @@ internal sealed partial class VersionedStore
     public VersionedStore(HistoryLimits local, PresentItems items, long index, StoreHistory? history)
     {
         (_local, _items, _revision, Oldest) = (local, items, index, index + 1);
+        _completeAfter = history is null ? index : history.Compacted - 1;
         if (history is null)
             return;
         (HasHistory, Compacted, Ordered, Oldest) = (true, history.Compacted, history.Compacted, history.Compacted);
@@ -93,7 +95,7 @@ internal sealed partial class VersionedStore
     public void Begin(Moment at, StoreLimits limits)
     {
         _limits = limits;
-        _leases.Enter(at);
+        _leases.Enter(at, limits);
         // A revision that is larger than the history makes room before the next command needs as much.
         if (limits.HasBudget && BytesFor(limits) > limits.HistoryBytes && _changes[^_replicated].At.Index == _revision)
             DropHistory();
@@ -106,7 +108,7 @@ internal sealed partial class VersionedStore
         if (!isOtherEpoch)
             return;
         _changes.Clear();
-        Oldest = at.Index;
+        (Oldest, _completeAfter) = (at.Index, at.Index - 1);
     }
 
     /// <summary>Stores an item in the place of another one, or deletes that.</summary>
@@ -171,7 +173,10 @@ internal sealed partial class VersionedStore
 
         while (_changes.Count > _replicated && _changes[0].At.Index is var index && index != _revision
             && (index < Oldest || _changes.Count > _local.Changes || _changes.Bytes > _local.Bytes))
-            Oldest = Math.Max(Oldest, _changes.RemoveOldest().At.Index + 1);
+        {
+            _completeAfter = Math.Max(_completeAfter, _changes.RemoveOldest().At.Index);
+            Oldest = Math.Max(Oldest, _completeAfter + 1);
+        }
     }
 
     /// <summary>Captures the state. The copy does not change, and must be disposed.</summary>
@@ -183,6 +188,7 @@ internal sealed partial class VersionedStore
     {
         _changes.Clear();
         (_replicated, _replicatedBytes, Compacted, Oldest) = (0, default, _revision + 1, _revision + 1);
+        _completeAfter = _revision;
     }
 
     private void WriteItem(ItemChange change, IStoreQuotas? quotas)

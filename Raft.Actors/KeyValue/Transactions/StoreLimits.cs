@@ -50,7 +50,10 @@ internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long 
     private static readonly StoreLimits AtLevel3 = new(64 << 20, true, MaxChangedBytes, HasBudget: false);
 
     /// <summary>The limits from <see cref="SinceLevel"/> on.</summary>
-    public static StoreLimits Present { get; } = AtLevel3 with { HasBudget = true };
+    public static StoreLimits Present { get; } = AtLevel3 with { HasBudget = true, HasLeaseGrace = true };
+
+    /// <summary>Whether a new term gives leases <see cref="LeaseTable.GraceMs"/>, and not their whole TTL.</summary>
+    public bool HasLeaseGrace { get; init; }
 
     /// <summary>See <see cref="MaxVisitedKeys"/>. In the simulation this and the next ones are smaller.</summary>
     public long VisitedKeys { get; init; } = MaxVisitedKeys;

@@ -21,6 +21,39 @@ public sealed class LeaseClockSpecs
         Assert.Equal(5000, Assert.IsType<KeyValueAnswer.Leased>(answer).LeftMs);
     }
 
+    [Theory]
+    [InlineData(3, 60_000, 10_000, 60_000)]
+    [InlineData(4, 60_000, 10_000, 50_000)]
+    [InlineData(4, 60_000, 59_000, 5_000)]
+    [InlineData(4, 60_000, 61_000, 5_000)]
+    [InlineData(4, 2_000, 1_500, 2_000)]
+    public void A_new_term_gives_a_grace_period_from_level_4_on_and_the_whole_TTL_before(
+        int level, long timeToLiveMs, long termAtMs, long leftMs)
+    {
+        using KeyValueMachine first = new(), restored = new();
+        var other = KeyValueCodec.Encode(new KeyValueCommand.Renew([8]));
+        first.Apply(new(1, 1, 0) { Level = level }, KeyValueCodec.Encode(new KeyValueCommand.Grant(7, timeToLiveMs)));
+
+        first.Apply(new(2, 2, termAtMs) { Level = level }, other);
+
+        restored.Restore(new MemoryStream(DurableStore.BytesOf(first.Capture())), 2);
+        Assert.All([first, restored], machine => Assert.Equal(
+            termAtMs + leftMs,
+            Assert.IsType<KeyValueAnswer.NextEnd>(
+                KeyValueCodec.DecodeAnswer(machine.Query(KeyValueCodec.Encode(new KeyValueQuery.NextEnd())))).EndMs));
+    }
+
+    [Theory]
+    [InlineData(20_000, 5_000)]
+    [InlineData(300_000, 30_000)]
+    [InlineData(86_400_000, 60_000)]
+    public void A_quiet_cluster_records_its_clock_so_that_the_next_leader_continues_it(long endMs, long quietMs)
+    {
+        Assert.False(IsDue(endMs, clockMs: 0, atMs: 0));
+        Assert.False(IsDue(endMs, clockMs: 0, atMs: quietMs - 1));
+        Assert.True(IsDue(endMs, clockMs: 0, atMs: quietMs));
+    }
+
     [Fact]
     public void A_lease_is_over_when_its_time_has_passed_since_a_command_that_was_seen()
     {

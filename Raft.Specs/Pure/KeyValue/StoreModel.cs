@@ -13,7 +13,7 @@ internal sealed class StoreModel
 
     private readonly SortedDictionary<long, (long ClockMs, SortedDictionary<string, Item> Items)> _past = [];
     private SortedDictionary<long, Held> _leases = [];
-    private (long Term, long SinceMs) _term;
+    private long _term;
 
     public SortedDictionary<string, Item> Now { get; private set; } = new(StringComparer.Ordinal);
 
@@ -26,10 +26,15 @@ internal sealed class StoreModel
     public static string Text(ReadOnlyMemory<byte> bytes) => Encoding.Latin1.GetString(bytes.Span);
 
     /// <summary>A command begins.</summary>
-    public void Begin(Moment at)
+    public void Begin(Moment at, int level = StoreLimits.SinceLevel)
     {
-        if (at.Term != _term.Term)
-            _term = (at.Term, at.ClockMs);
+        foreach (var (id, lease) in at.Term == _term ? [] : _leases.ToList())
+        {
+            var leastMs = level < StoreLimits.SinceLevel ? lease.TimeToLiveMs : Math.Min(lease.TimeToLiveMs, 5000);
+            _leases[id] = lease with { EndMs = Math.Max(lease.EndMs, at.ClockMs + leastMs) };
+        }
+
+        _term = at.Term;
         if (Revision != 0 && at.Index >> 40 == Revision >> 40)
             return;
         _past.Clear();
@@ -81,13 +86,13 @@ internal sealed class StoreModel
     }
 
     public bool Grant(long id, long timeToLiveMs, Moment at, bool isOwn = false) =>
-        _leases.TryAdd(id, new Held(timeToLiveMs, at.ClockMs, isOwn));
+        _leases.TryAdd(id, new Held(timeToLiveMs, at.ClockMs + timeToLiveMs, isOwn));
 
     public long Renew(long id, Moment at)
     {
         if (!_leases.TryGetValue(id, out var lease))
             return 0;
-        _leases[id] = lease with { RenewedMs = at.ClockMs };
+        _leases[id] = lease with { EndMs = at.ClockMs + lease.TimeToLiveMs };
         return lease.TimeToLiveMs;
     }
 
@@ -103,8 +108,7 @@ internal sealed class StoreModel
         return ended.Count > 0;
     }
 
-    public bool IsOver(long id, Moment at) =>
-        _leases[id] is var lease && Math.Max(lease.RenewedMs, _term.SinceMs) + lease.TimeToLiveMs <= at.ClockMs;
+    public bool IsOver(long id, Moment at) => _leases[id].EndMs <= at.ClockMs;
 
     /// <summary>Runs a transaction, or returns null if it is impossible.</summary>
     public (bool Succeeded, string Results)? Run(Transaction transaction, Moment at)
@@ -273,5 +277,5 @@ internal sealed class StoreModel
     public sealed record Item(
         string Key, string Value, long Created, long Modified, long Term, long Version, long Lease);
 
-    private readonly record struct Held(long TimeToLiveMs, long RenewedMs, bool IsOwn);
+    private readonly record struct Held(long TimeToLiveMs, long EndMs, bool IsOwn);
 }

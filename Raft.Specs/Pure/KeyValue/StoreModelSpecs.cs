@@ -70,7 +70,7 @@ public sealed class StoreModelSpecs : IDisposable
             _at.ClockMs + (Chance(40) ? 400_000 : _random.Next(900)));
         // The history begins with the first command that is not one of the first version.
         var command = _model.Revision == 0 ? new KeyValueCommand.EndLeases() : _requests.Command();
-        _model.Begin(_at);
+        _model.Begin(_at, _level);
         var expected = Expected(command);
         _model.End(_at);
         var context = new CommandContext(_at.Index, _at.Term, _at.ClockMs) { Level = _level };

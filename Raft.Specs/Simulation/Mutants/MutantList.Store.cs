@@ -26,6 +26,8 @@ internal static partial class MutantList
             "if (HasHistory && !isOtherEpoch)", "if (HasHistory)"),
         new("a new leader ends leases before their full time", nameof(LeaseTable),
             "Math.Max(lease.RenewedMs, Term.SinceMs)", "lease.RenewedMs"),
+        new("a new leader gives leases no grace period", nameof(LeaseTable),
+            "EndedAt(at.ClockMs + GraceMs)", "EndedAt(-1)"),
         new("the end of a lease deletes a key that has left it", nameof(LeasedItems), "old.Remove(before);", ""),
         new("the lease of one key stays when the key is gone", nameof(VersionedStore),
             "_leases.Remove(left.Id);", "_leases.Remove(0);"),
