@@ -26,6 +26,20 @@ public class KeySpecs
     }
 
     [Fact]
+    public async Task A_read_before_the_first_change_of_a_transaction_has_the_revision_before_it()
+    {
+        await using var node = await Start();
+        var before = await node.Put("a", "1");
+        var read = new RequestOp { RequestRange = new RangeRequest { Key = Bytes("a") } };
+        var put = new RequestOp { RequestPut = new PutRequest { Key = Bytes("a") } };
+
+        var done = await node.Keys.TxnAsync(new TxnRequest { Success = { read, put, read } });
+
+        Assert.Equal(before, done.Responses[0].ResponseRange.Header.Revision);
+        Assert.Equal(done.Header.Revision, done.Responses[2].ResponseRange.Header.Revision);
+    }
+
+    [Fact]
     public async Task The_revision_of_an_empty_store_is_not_zero()
     {
         await using var node = await Start();

@@ -120,25 +120,33 @@ internal static class StoreMapping
     /// <summary>The answers to the operations of the branch that was taken.</summary>
     public static TxnResponse Response(bool succeeded, IReadOnlyList<OperationResult> results, ResponseHeader header)
     {
-        var response = new TxnResponse { Header = header, Succeeded = succeeded };
-        // The answers within a transaction have a header with the revision only.
-        var inner = new ResponseHeader { Revision = header.Revision };
-        response.Responses.Add(results.Select(one => one switch
+        // The answers within a transaction have a header with the revision only. Before its first change that is the
+        // position before the transaction: a watch after it gets the changes that those reads have not seen.
+        var after = new ResponseHeader { Revision = header.Revision };
+        var inner = results.Any(Changes) ? new ResponseHeader { Revision = Math.Max(1, header.Revision - 1) } : after;
+        return Branch(succeeded, results, header);
+
+        TxnResponse Branch(bool holds, IReadOnlyList<OperationResult> all, ResponseHeader own) =>
+            new() { Header = own, Succeeded = holds, Responses = { all.Select(One) } };
+
+        ResponseOp One(OperationResult one)
         {
-            OperationResult.Read read => new ResponseOp
+            inner = one is not OperationResult.Nested && Changes(one) ? after : inner;
+            return one switch
             {
-                ResponseRange = Range(read.Range, inner),
-            },
-            OperationResult.Put put => new ResponseOp { ResponsePut = Put(put, inner) },
-            OperationResult.Delete delete => new ResponseOp { ResponseDeleteRange = Delete(delete, inner) },
-            OperationResult.Nested nested => new ResponseOp
-            {
-                ResponseTxn = Response(nested.Succeeded, nested.Results, inner),
-            },
-            _ => throw new InvalidOperationException($"unexpected result: {one.GetType().Name}"),
-        }));
-        return response;
+                OperationResult.Read read => new ResponseOp { ResponseRange = Range(read.Range, inner) },
+                OperationResult.Put put => new ResponseOp { ResponsePut = Put(put, inner) },
+                OperationResult.Delete delete => new ResponseOp { ResponseDeleteRange = Delete(delete, inner) },
+                OperationResult.Nested nested =>
+                    new ResponseOp { ResponseTxn = Branch(nested.Succeeded, nested.Results, after) },
+                _ => throw new InvalidOperationException($"unexpected result: {one.GetType().Name}"),
+            };
+        }
     }
+
+    private static bool Changes(OperationResult result) =>
+        result is OperationResult.Put or OperationResult.Delete { Count: > 0 }
+        || (result is OperationResult.Nested nested && nested.Results.Any(Changes));
 
     public static RangeResponse Range(RangeResult result, ResponseHeader header) =>
         new() { Header = header, Count = result.Count, More = result.More, Kvs = { result.Items.Select(Pair) } };
