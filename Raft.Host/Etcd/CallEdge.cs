@@ -10,6 +10,8 @@ namespace Raft.Host.Etcd;
 /// </summary>
 internal sealed class CallEdge(EtcdCalls calls)
 {
+    private readonly LeaderCheck _leader = new(calls);
+
     /// <summary>The most fields of a request. A request with more is refused before it is parsed.</summary>
     public long MaxFields => calls.Service.MaxRequestFields;
 
@@ -50,7 +52,9 @@ internal sealed class CallEdge(EtcdCalls calls)
             if (request is not null)
                 Check(request, call);
             await Admit(method, call);
-            await serve();
+            await (EtcdCalls.NeedsLeader(call) && method.ServiceName != EtcdApi.HealthService
+                ? _leader.During(call, serve)
+                : serve());
         }
         catch (Exception failure)
         {
@@ -63,24 +67,19 @@ internal sealed class CallEdge(EtcdCalls calls)
     {
         if (method.Name is not ("Authenticate" or "AuthStatus") && method.ServiceName != EtcdApi.HealthService)
             EtcdCalls.CallerOf(call).Require(Demand.Token);
-        return EtcdCalls.NeedsLeader(call) ? CheckLeader(call) : Task.CompletedTask;
+        return EtcdCalls.NeedsLeader(call) ? _leader.Before(method, call) : Task.CompletedTask;
     }
 
-    private async Task CheckLeader(ServerCallContext call)
+    /// <summary>Counts requests of this size before anything waits with them.</summary>
+    public void Hold(int size, ServerCallContext call)
     {
-        if (!await calls.HasLeader(call))
-            throw EtcdError.NoLeader;
-    }
-
-    /// <summary>Counts a request before anything waits with it.</summary>
-    private void Check(object request, ServerCallContext call)
-    {
-        var size = ((IMessage)request).CalculateSize();
         if (size > calls.Service.MaxCommandBytes)
             throw EtcdError.TooLarge;
         if (!CountedBody.Of(call).TryHold(size))
             throw EtcdError.Busy;
     }
+
+    private void Check(object request, ServerCallContext call) => Hold(((IMessage)request).CalculateSize(), call);
 
     private static RpcException ErrorOf(Exception failure, ServerCallContext call)
     {
@@ -114,8 +113,9 @@ internal sealed class CallEdge(EtcdCalls calls)
 
         public async Task<bool> MoveNext(CancellationToken cancellationToken)
         {
-            if (call is not GatewayCall)        // that one has its only request until it ends
-                _body.TryHold(0);
+            if (call is GatewayCall)            // its whole body counts until it ends
+                return await requests.MoveNext(cancellationToken);
+            _body.TryHold(0);
             if (!await requests.MoveNext(cancellationToken))
                 return false;
             edge.Check(Current!, call);

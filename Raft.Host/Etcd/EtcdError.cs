@@ -109,6 +109,7 @@ internal static class EtcdError
         // Not "no leader": Go's client gives up a watch after that text, and tries again after this one.
         Refusal.Starting => Of(StatusCode.Unavailable, "the node has not caught up since its start"),
         Refusal.Diverged => Of(StatusCode.Unavailable, "the state of this node differs from the majority"),
+        Refusal.Removed => Of(StatusCode.Unavailable, "the node was removed from the cluster"),
         Refusal.Stopped => Stopped,
         Refusal.ByStore => Of(refusal.Reply!),
         _ => Busy,

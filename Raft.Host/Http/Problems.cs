@@ -78,7 +78,7 @@ internal static class Problems
         Refusal.NoToken or Refusal.InvalidToken => Unauthorized(context, refusal.Message),
         Refusal.Forbidden => Forbidden(context, refusal.Message),
         Refusal.NoMemory => Of(context, new KeyValueReply.Busy(refusal.Message)),
-        Refusal.Starting or Refusal.Diverged => NoAnswer(context, refusal.Message),
+        Refusal.Starting or Refusal.Diverged or Refusal.Removed => NoAnswer(context, refusal.Message),
         _ => NotReady(context, refusal.Message),
     };
 

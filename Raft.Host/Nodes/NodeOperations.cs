@@ -2,20 +2,25 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Http;
+using Raft.Host.Live;
 
 namespace Raft.Host.Nodes;
 
 /// <summary>The operations of the node of a group.</summary>
 /// <param name="group">The node's group.</param>
-/// <param name="lastLeader">Returns the last leader.</param>
-internal sealed class NodeOperations(RaftGroup group, Func<NodeId?> lastLeader) : INodeOperations
+/// <param name="monitor">Knows its leader.</param>
+internal sealed class NodeOperations(RaftGroup group, NodeMonitor monitor) : INodeOperations
 {
     // A status is one message to an actor; a node that takes longer than this has a problem.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
     private readonly RaftClient _client = group.Client;
 
-    public NodeId? LastLeader => lastLeader();
+    public NodeId? LastLeader => monitor.LastLeader;
+
+    public bool IsCutOff => monitor.IsCutOff;
+
+    public bool IsRemoved => monitor.IsRemoved;
 
     public string? Autopilot => group.Autopilot;
 

@@ -61,7 +61,7 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
         var access = Access = Granted ?? service.Identities.Find(token) ?? throw service.Identities.RefusalOf(token);
         if (demand.Denial(access) is { } denial)
             throw new RefusalException(Refusal.Forbidden, denial);
-        return demand.IsForStore && service.Diverged() is { } refusal ? throw refusal : access;
+        return demand.IsForStore && service.NotServing() is { } refusal ? throw refusal : access;
     }
 
     /// <summary>

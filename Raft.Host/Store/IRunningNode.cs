@@ -9,6 +9,12 @@ public interface IRunningNode
     /// <summary>The last leader that the node followed, also if it has stopped since; null if there was none.</summary>
     NodeId? LastLeader { get; }
 
+    /// <summary>Whether the node has had no leader for longer than an election takes.</summary>
+    bool IsCutOff => false;
+
+    /// <summary>Whether the node was removed from the cluster, and so gets no more changes.</summary>
+    bool IsRemoved => false;
+
     /// <summary>What autopilot does with the members, or waits for; null while it is off.</summary>
     string? Autopilot => null;
 

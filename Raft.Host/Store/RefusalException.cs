@@ -20,6 +20,9 @@ internal enum Refusal
     /// <summary>The state of the node differs from the majority. Another node may serve the request.</summary>
     Diverged,
 
+    /// <summary>The node was removed from the cluster. Another node may serve the request.</summary>
+    Removed,
+
     /// <summary>Unread responses use all the memory for responses.</summary>
     NoMemory,
 

@@ -38,7 +38,7 @@ internal sealed partial class StoreService : IDisposable
     {
         (_store, _node, _watches) = (store as IServedStore ?? new PlainStore(store), node, watches);
         Identities = identities;
-        OpenCalls = new OpenCalls(identities, Diverged, watches.Closed);
+        OpenCalls = new OpenCalls(identities, NotServing, watches.Closed);
         Audit = audit is null ? null : new AuditTrail(audit);
     }
 
@@ -60,6 +60,9 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>The revision of this node's store.</summary>
     public long Revision => _watches.Revision;
 
+    /// <summary>Whether the node has had no leader for longer than an election takes.</summary>
+    public bool IsCutOff => _node.IsCutOff;
+
     public void Dispose()
     {
         OpenCalls.Dispose();
@@ -74,9 +77,11 @@ internal sealed partial class StoreService : IDisposable
         return _node;
     }
 
-    /// <summary>The refusal of all requests for the store while it differs from the majority; otherwise null.</summary>
-    public RefusalException? Diverged() =>
-        _node.Divergence is { StopsServing: true } found ? new(Refusal.Diverged, found.ToString()) : null;
+    /// <summary>The refusal of all requests for the store while the node differs or is removed; or null.</summary>
+    public RefusalException? NotServing() =>
+        _node.Divergence is { StopsServing: true } found ? new(Refusal.Diverged, found.ToString())
+        : _node.IsRemoved ? new(Refusal.Removed, "The node was removed from the cluster. Use another node.")
+        : null;
 
     /// <summary>
     /// The hash of this node's keys at a revision, and that revision; 0 means the present one. A node that differs from

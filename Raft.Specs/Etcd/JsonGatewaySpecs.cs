@@ -70,6 +70,38 @@ public class JsonGatewaySpecs
         Assert.Contains("\"events\"", await lines.ReadLineAsync(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("{\"ID\":1} {\"ID\":2}\n{\"ID\":3}\n", 1, HttpStatusCode.OK, 3)]
+    [InlineData("{}", 128, HttpStatusCode.OK, 128)]
+    [InlineData("{}", 129, HttpStatusCode.BadRequest, 0)]
+    [InlineData("{\"ID\":1} {\"ID\":", 1, HttpStatusCode.BadRequest, 0)]
+    public async Task The_body_of_a_stream_may_have_several_requests(
+        string requests, int times, HttpStatusCode expected, int results)
+    {
+        await using var node = await EtcdNode.Start();
+
+        var (status, body) = await Post(node, "lease/keepalive", string.Concat(Enumerable.Repeat(requests, times)));
+
+        Assert.Equal((expected, results), (status, body.Split("\"result\"").Length - 1));
+    }
+
+    [Fact]
+    public async Task An_observer_of_an_election_gets_a_stream_of_results()
+    {
+        await using var node = await EtcdNode.Start();
+        await Post(node, "election/campaign", """{"name":"YQ==","value":"QW5h"}""");
+        using var client = new HttpClient { BaseAddress = node.Node.Address };
+        using var request = new HttpRequestMessage(HttpMethod.Post, "v3/election/observe")
+        {
+            Content = new StringContent("""{"name":"YQ=="}""", Encoding.UTF8, "application/json"),
+        };
+
+        using var answer = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+
+        using var lines = new StreamReader(await answer.Content.ReadAsStreamAsync());
+        Assert.Contains("\"QW5h\"", await lines.ReadLineAsync(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_result_of_any_size_is_one_chunk()
     {

@@ -32,6 +32,10 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
 
     public NodeId? LastLeader { get; set; }
 
+    public bool IsCutOff { get; set; }
+
+    public bool IsRemoved { get; set; }
+
     public string? Autopilot { get; set; }
 
     public GroupMembers Members => new(

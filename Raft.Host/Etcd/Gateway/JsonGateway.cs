@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
@@ -23,15 +24,18 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
 
     private const string Json = "application/json";
 
+    // The requests of a stream stay in memory until it ends, and small ones count in no budget.
+    private const int MaxRequests = 128;
+
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
     public override void AddMethod<TRequest, TResponse>(
         Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
     {
         var serve = edge.Around(method, handler!);
-        Map<TRequest>(method, async (request, call, context) =>
+        Map<TRequest>(method, async (requests, call, context) =>
         {
-            var response = (IMessage)await serve(request, call);
+            var response = (IMessage)await serve(requests[0], call);
             context.Response.ContentType = Json;
             await ProtobufJson.Write(context.Response.Body, response, context.RequestAborted);
         });
@@ -41,19 +45,22 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
     {
         var serve = edge.Around(method, handler!);
-        Map<TRequest>(method, (request, call, context) => serve(request, new Results<TResponse>(context), call));
+        Map<TRequest>(method, (requests, call, context) => serve(requests[0], new Results<TResponse>(context), call));
     }
 
-    /// <summary>The client sends its only request as the body.</summary>
+    /// <summary>The body has all requests of the client, one after the other.</summary>
     public override void AddMethod<TRequest, TResponse>(
         Method<TRequest, TResponse> method, DuplexStreamingServerMethod<TRequest, TResponse>? handler)
     {
         var serve = edge.Around(method, handler!);
-        Map<TRequest>(method, (request, call, context) =>
-            serve(new OneRequest<TRequest>(request), new Results<TResponse>(context), call));
+        Map<TRequest>(method, (requests, call, context) =>
+        {
+            edge.Hold(requests.Sum(request => ((IMessage)request).CalculateSize()), call);
+            return serve(new Requests<TRequest>(requests), new Results<TResponse>(context), call);
+        });
     }
 
-    private void Map<TRequest>(IMethod method, Func<TRequest, ServerCallContext, HttpContext, Task> serve)
+    private void Map<TRequest>(IMethod method, Func<List<TRequest>, ServerCallContext, HttpContext, Task> serve)
     {
         foreach (var path in GatewayPaths.Of(method))
         {
@@ -61,7 +68,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
             {
                 try
                 {
-                    await serve(await Read<TRequest>(context), new GatewayCall(context, path), context);
+                    await serve(await Read<TRequest>(method, context), new GatewayCall(context, path), context);
                 }
                 catch (RpcException refused)
                 {
@@ -71,7 +78,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         }
     }
 
-    private async Task<TRequest> Read<TRequest>(HttpContext context)
+    private async Task<List<TRequest>> Read<TRequest>(IMethod method, HttpContext context)
     {
         if (context.Request.ContentLength > EtcdApi.MaxBodyBytes)
             throw EtcdError.TooLarge;
@@ -88,17 +95,36 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         body.AdvanceTo(read.Buffer.End);
         if (RequestSize.HasMoreFields(bytes, edge.MaxFields))
             throw EtcdError.TooLarge;
-        var text = Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF');
+        var json = bytes.AsSpan(bytes.AsSpan().StartsWith("\uFEFF"u8) ? "\uFEFF"u8.Length : 0);
         var empty = Activator.CreateInstance<TRequest>();
         try
         {
-            return text.Length == 0 ? empty : (TRequest)Parser.Parse(text, ((IMessage)empty!).Descriptor);
+            var texts = method.Type == MethodType.DuplexStreaming ? Split(json) : [Encoding.UTF8.GetString(json)];
+            return texts is [] or [""]
+                ? [empty]
+                : texts.ConvertAll(text => (TRequest)Parser.Parse(text, ((IMessage)empty!).Descriptor));
         }
-        catch (Exception invalid) when (invalid is not OutOfMemoryException)
+        catch (Exception invalid) when (invalid is not (OutOfMemoryException or RpcException))
         {
             // Whatever the parser throws, the text is its cause.
             throw EtcdError.Malformed(invalid.Message);
         }
+    }
+
+    private static List<string> Split(ReadOnlySpan<byte> json)
+    {
+        var texts = new List<string>();
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { AllowMultipleValues = true });
+        while (reader.Read())
+        {
+            if (texts.Count == MaxRequests)
+                throw EtcdError.TooLarge;
+            var start = (int)reader.TokenStartIndex;
+            reader.Skip();
+            texts.Add(Encoding.UTF8.GetString(json[start..(int)reader.BytesConsumed]));
+        }
+
+        return texts;
     }
 
     private static Task WriteError(HttpContext context, Status status)
@@ -130,19 +156,14 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         _ => StatusCodes.Status500InternalServerError,
     };
 
-    /// <summary>The one request of a client that cannot send a stream.</summary>
-    private sealed class OneRequest<T>(T request) : IAsyncStreamReader<T>
+    /// <summary>The requests in the body of a client that cannot send a stream.</summary>
+    private sealed class Requests<T>(List<T> requests) : IAsyncStreamReader<T>
     {
-        private bool _isRead;
+        private int _at = -1;
 
-        public T Current => request;
+        public T Current => requests[_at];
 
-        public Task<bool> MoveNext(CancellationToken cancellationToken)
-        {
-            var isFirst = !_isRead;
-            _isRead = true;
-            return Task.FromResult(isFirst);
-        }
+        public Task<bool> MoveNext(CancellationToken cancellationToken) => Task.FromResult(++_at < requests.Count);
     }
 
     /// <summary>Writes each response of a stream as a line.</summary>

@@ -31,23 +31,18 @@ internal sealed class WatchStream(
     // In answers that are about no watch, or about one that was refused.
     private const long NoWatch = -1;
 
-    // An election must not end a watch: kube-apiserver would list all keys again.
-    private const int MaxChecksWithoutLeader = 3;
-
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
 
     private readonly Dictionary<long, (Watcher Watch, bool WantsProgress, bool MayFragment)> _watches = [];
-    private readonly bool _needsLeader = EtcdCalls.NeedsLeader(context);
-    private readonly Stopwatch _sinceProgress = Stopwatch.StartNew(), _sinceLeaderCheck = Stopwatch.StartNew();
-    private int _checksWithoutLeader, _wantProgress;
+    private readonly Stopwatch _sinceProgress = Stopwatch.StartNew();
+    private int _wantProgress;
     private long _progressRequests, _nextId;
 
     // A stream whose keys do not change has nothing to do.
-    private TimeSpan MaxWait =>
-        _needsLeader || _progressRequests > 0 || _wantProgress > 0 ? CheckInterval : Timeout.InfiniteTimeSpan;
+    private TimeSpan MaxWait => _progressRequests > 0 || _wantProgress > 0 ? CheckInterval : Timeout.InfiniteTimeSpan;
 
     /// <summary>Serves the stream until its client disconnects, also after its last request.</summary>
     public async Task Run(RequestPump<WatchRequest> requests)
@@ -58,7 +53,6 @@ internal sealed class WatchStream(
                 await Answer(request);
             var hasSent = await SendNext();
             await SendProgress();
-            await CheckLeader();
             if (!hasSent && requests.Next is not { IsCompleted: true })
                 await session.Wait(MaxWait, requests.Next);
         }
@@ -106,7 +100,8 @@ internal sealed class WatchStream(
             var after = request.StartRevision > 0 ? request.StartRevision - 1 : (long?)null;
             watch = await calls.Service.Watch(session, id, filter, after, calls.Timeout(context));
         }
-        catch (RefusalException refused) when (refused.Kind is not (Refusal.Starting or Refusal.Diverged))
+        catch (RefusalException refused)
+            when (refused.Kind is not (Refusal.Starting or Refusal.Diverged or Refusal.Removed))
         {
             await Refuse(EtcdError.TextOf(EtcdError.Of(refused)));
             return;
@@ -188,15 +183,5 @@ internal sealed class WatchStream(
             if (session.Progress(watch) is { } upTo)
                 await responses.WriteAsync(new WatchResponse { Header = calls.Header(upTo), WatchId = watch.Id });
         }
-    }
-
-    private async Task CheckLeader()
-    {
-        if (!_needsLeader || _sinceLeaderCheck.Elapsed < CheckInterval)
-            return;
-        _sinceLeaderCheck.Restart();
-        _checksWithoutLeader = await calls.HasLeader(context) ? 0 : _checksWithoutLeader + 1;
-        if (_checksWithoutLeader >= MaxChecksWithoutLeader)
-            throw EtcdError.NoLeader;
     }
 }
