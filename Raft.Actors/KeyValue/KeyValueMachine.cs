@@ -115,6 +115,9 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
     /// <summary>The limits at a feature level. They must be the same on all nodes.</summary>
     internal Func<int, StoreLimits> LimitsOf { get; init; } = StoreLimits.Of;
 
+    /// <summary>The number of leases. Any thread may read it.</summary>
+    internal int LeaseCount => _store.Leases.Count;
+
     /// <summary>Whether the store has had a transaction or a lease. Any thread may read it.</summary>
     internal bool HasHistory => _store.HasHistory;
 

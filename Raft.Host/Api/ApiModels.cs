@@ -1,9 +1,11 @@
+using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Host.Store;
 
 namespace Raft.Host.Api;
 
@@ -65,6 +67,33 @@ public sealed record StatusBody(
     /// <summary>Present, and true, while the node refuses keys because it differs from the majority.</summary>
     public bool? Diverged { get; init; }
 
+    /// <summary>The version of the program. Versions before 0.2.0 have none of the fields from here on.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The highest feature level that this node knows.</summary>
+    public int? FeatureLevel { get; init; }
+
+    /// <summary>The feature level of the log. A node needs a version that knows it.</summary>
+    public int? ClusterFeatureLevel { get; init; }
+
+    /// <summary>The number of keys. It and the next two are only for clients that may read all keys.</summary>
+    public long? Keys { get; init; }
+
+    /// <summary>The number of leases.</summary>
+    public int? Leases { get; init; }
+
+    /// <summary>The number of watches on this node.</summary>
+    public int? Watchers { get; init; }
+
+    /// <summary>The size of the state in bytes.</summary>
+    public long? SizeBytes { get; init; }
+
+    /// <summary>The size in bytes from which writes are refused: <c>raft.max-state-size</c>.</summary>
+    public long? QuotaBytes { get; init; }
+
+    /// <summary>The alarms that this node knows. <see cref="Alarm"/> explains them.</summary>
+    public IReadOnlyList<AlarmBody>? Alarms { get; init; }
+
     /// <summary>The body for a node's status.</summary>
     /// <param name="status">The status.</param>
     /// <param name="autopilot">What autopilot does, or waits for; null while it is off.</param>
@@ -89,7 +118,33 @@ public sealed record StatusBody(
         autopilot)
     {
         Diverged = status.Divergence is { StopsServing: true } ? true : null,
+        Version = OwnVersion,
+        FeatureLevel = HostMachine.KnownLevel,
+        ClusterFeatureLevel = status.Configuration.Level,
+        SizeBytes = status.StateBytes,
+        QuotaBytes = status.MaxStateBytes,
+        Alarms = AlarmBody.Of(status),
     };
+
+    // After the + comes the commit.
+    private static string OwnVersion { get; } = typeof(StatusBody).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
+}
+
+/// <summary>An alarm, with its name in etcd. It ends with its cause.</summary>
+/// <param name="Type"><c>NOSPACE</c> for a full state, or <c>CORRUPT</c> for one that differs or is damaged.</param>
+/// <param name="Node">The member that has it.</param>
+public sealed record AlarmBody(string Type, string Node)
+{
+    internal const string NoSpace = "NOSPACE", Corrupt = "CORRUPT";
+
+    /// <summary>The alarms in the status of a node.</summary>
+    internal static IReadOnlyList<AlarmBody> Of(NodeStatus status) =>
+    [
+        .. status.SizeAlarm() is null ? [] : new[] { new AlarmBody(NoSpace, status.Node.Value) },
+        .. (status.Divergence?.Nodes ?? []).Union(status.AwaitsRepair ? [status.Node] : [])
+            .Select(node => new AlarmBody(Corrupt, node.Value)),
+    ];
 }
 
 /// <summary>

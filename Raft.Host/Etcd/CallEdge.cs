@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
 using Raft.Host.Store;
@@ -18,32 +19,59 @@ internal sealed class CallEdge(EtcdCalls calls)
     public UnaryServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
         IMethod method, UnaryServerMethod<TRequest, TResponse> serve)
         where TRequest : class
-        where TResponse : class => async (request, call) =>
+        where TResponse : class
+    {
+        var metrics = new CallMetrics(method);
+        return async (request, call) =>
         {
+            var begun = Stopwatch.GetTimestamp();
             try
             {
                 Check(request, call);
                 await Admit(method, call);
-                return await serve(request, call);
+                var response = await serve(request, call);
+                metrics.Ended(call, StatusCode.OK, begun);
+                return response;
             }
             catch (Exception failure)
             {
-                throw ErrorOf(failure, call);
+                var error = ErrorOf(failure, call);
+                metrics.Ended(call, error.StatusCode, begun);
+                throw error;
             }
         };
+    }
 
     public ServerStreamingServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
         IMethod method, ServerStreamingServerMethod<TRequest, TResponse> serve)
         where TRequest : class
         where TResponse : class => (request, responses, call) =>
-        Run(method, call, request, () => serve(request, new Responses<TResponse>(responses, call), call));
+        Count(method, call, request, () => serve(request, new Responses<TResponse>(responses, call), call));
 
     public DuplexStreamingServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
         IMethod method, DuplexStreamingServerMethod<TRequest, TResponse> serve)
         where TRequest : class
-        where TResponse : class => (requests, responses, call) => Run(
+        where TResponse : class => (requests, responses, call) => Count(
         method, call, request: null,
         () => serve(new Requests<TRequest>(requests, this, call), new Responses<TResponse>(responses, call), call));
+
+    private async Task Count(IMethod method, ServerCallContext call, object? request, Func<Task> serve)
+    {
+        var (begun, code) = (Stopwatch.GetTimestamp(), StatusCode.OK);
+        try
+        {
+            await Run(method, call, request, serve);
+        }
+        catch (RpcException error)
+        {
+            code = error.StatusCode;
+            throw;
+        }
+        finally
+        {
+            new CallMetrics(method).Ended(call, code, begun);
+        }
+    }
 
     private async Task Run(IMethod method, ServerCallContext call, object? request, Func<Task> serve)
     {

@@ -27,9 +27,11 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
 
     private const string Bearer = "Bearer ";
 
+    // The gateway of etcd 3.3. Some clients still use it by default.
+    private const string EarlierPrefix = "/v3beta";
+
     private static readonly string[] GrpcPaths = ["/etcdserverpb.", "/v3lockpb.", "/v3electionpb.", "/grpc.health.v1."];
 
-    private readonly EtcdCalls _calls;
     private readonly CallEdge _edge;
     private readonly HealthCalls _health;
     private readonly Action<ServiceBinderBase> _bind;
@@ -45,8 +47,8 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
         StoreService service, UserAdministration users, NodeMonitor monitor, string cluster, TimeSpan timeout,
         TimeSpan maxTimeout, Func<long>? diskBytes = null)
     {
-        var calls = _calls = new EtcdCalls(cluster, monitor, service, timeout, maxTimeout);
-        (_edge, _health) = (new CallEdge(calls), new HealthCalls(monitor));
+        var calls = new EtcdCalls(cluster, monitor, service, timeout, maxTimeout);
+        (_edge, _health) = (new CallEdge(calls), new HealthCalls(monitor, service));
         var maintenance = new MaintenanceCalls(calls, diskBytes);
         _bind = binder =>
         {
@@ -84,26 +86,22 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
     {
         routes.MapGrpcService<EtcdApi>();
         _bind(new JsonGateway(routes, _edge));
-        // Patroni and scripts ask for these two.
+        // Patroni and scripts ask for it.
         routes.MapGet("/version", context => context.Response.WriteAsync(
             "{\"etcdserver\":\"" + MaintenanceCalls.ApiVersion
                 + "\",\"etcdcluster\":\"" + MaintenanceCalls.StorageVersion + "\"}"));
-        routes.MapGet("/health", async context =>
-        {
-            var isHealthy = await _calls.Service.Status(context.RequestAborted)
-                is { Leader: not null, Divergence: not { StopsServing: true } };
-            if (!isHealthy)
-                context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsync($$"""{"health":"{{(isHealthy ? "true" : "false")}}"}""");
-        });
     }
 
     public bool Has(RouteEndpoint route) => route.Metadata.GetMetadata<GrpcMethodMetadata>() is not null
         || route.DisplayName?.StartsWith("gRPC - ", StringComparison.Ordinal) == true
         || route.RoutePattern.RawText!.StartsWith(JsonGateway.Prefix + "/", StringComparison.Ordinal);
 
-    public bool Has(HttpRequest request) =>
-        IsGrpc(request.Path) || request.Path.StartsWithSegments(JsonGateway.Prefix);
+    public bool Take(HttpRequest request)
+    {
+        if (request.Path.StartsWithSegments(EarlierPrefix, out var rest))
+            request.Path = new PathString(JsonGateway.Prefix).Add(rest);
+        return IsGrpc(request.Path) || request.Path.StartsWithSegments(JsonGateway.Prefix);
+    }
 
     // Browsers speak HTTP/2 only with a certificate for the name of the page.
     public bool IsGrpc(HttpRequest request) => IsGrpc(request.Path) && HttpProtocol.IsHttp2(request.Protocol)

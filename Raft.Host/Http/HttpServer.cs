@@ -43,6 +43,9 @@ public sealed record HttpSettings(
     /// <summary>The memory for responses that clients have not read yet; null for a part of the heap.</summary>
     internal MemoryBudget? Responses { get; init; }
 
+    /// <summary>Where the node also serves health checks and metrics, without TLS and tokens; or null.</summary>
+    internal IPEndPoint? Probes { get; init; }
+
     /// <summary>When the node reports that it is ready.</summary>
     public Readiness Readiness { get; init; } = new(int.MaxValue);
 }
@@ -55,10 +58,11 @@ public sealed class HttpServer : IAsyncDisposable
     private const long MaxDiscardedBytes = 16L << 20;
 
     private readonly WebApplication _app;
+    private readonly WebApplication? _probes;
     private readonly IOtherApi? _other;
 
-    private HttpServer(WebApplication app, IOtherApi? other, StoreService service) =>
-        (_app, _other, Service) = (app, other, service);
+    private HttpServer(WebApplication app, WebApplication? probes, IOtherApi? other, StoreService service) =>
+        (_app, _probes, _other, Service) = (app, probes, other, service);
 
     /// <summary>Where it listens.</summary>
     public Uri Address => Listener.AddressOf(_app);
@@ -137,13 +141,26 @@ public sealed class HttpServer : IAsyncDisposable
         other?.Map(app);
         new MembersApi(operations, requests).Map(app);
         new InspectionApi(operations, requests).Map(app);
-        new StatusApi(operations, settings.Readiness, identities, monitor?.Network).Map(app);
-        var metrics = new MetricsText("Raft.", MetricsText.Runtime);
-        app.Lifetime.ApplicationStopped.Register(metrics.Dispose);
-        metrics.Map(app);
+        var probes = await Observe(app, settings, operations, monitor, identities);
         RejectedRequests.Watch(app);
         await app.StartAsync();
-        return new HttpServer(app, other, service);
+        return new HttpServer(app, probes, other, service);
+    }
+
+    /// <summary>Adds the status, the health checks and the metrics. Returns their second port, or null.</summary>
+    private static async Task<WebApplication?> Observe(
+        WebApplication app, HttpSettings settings, INodeOperations operations, NodeMonitor? monitor,
+        Identities identities)
+    {
+        var status = new StatusApi(operations, monitor);
+        var (probes, metrics) = (new ProbesApi(operations, settings.Readiness, identities), new MetricsApi(status));
+        app.Lifetime.ApplicationStopped.Register(metrics.Dispose);
+        status.Map(app);
+        probes.Map(app);
+        metrics.Map(app);
+        return settings.Probes is { } address
+            ? await ProbeServer.Start(address, settings, () => monitor?.Nodes.Pages.Values ?? [], probes, metrics)
+            : null;
     }
 
     /// <summary>The steps that each request passes before anything looks at its client.</summary>
@@ -153,7 +170,7 @@ public sealed class HttpServer : IAsyncDisposable
         app.Lifetime.ApplicationStopped.Register(limits.Dispose);
         app.Use((context, next) =>
         {
-            if (other?.Has(context.Request) == true)
+            if (other?.Take(context.Request) == true)
                 context.Features.Set(other);
             return next(context);
         });
@@ -170,11 +187,16 @@ public sealed class HttpServer : IAsyncDisposable
     public async Task Stop(TimeSpan grace)
     {
         using var timeout = new CancellationTokenSource(grace);
-        await _app.StopAsync(timeout.Token);
+        await Task.WhenAll(_app.StopAsync(timeout.Token), _probes?.StopAsync(timeout.Token) ?? Task.CompletedTask);
     }
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _app.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _app.DisposeAsync();
+        if (_probes is not null)
+            await _probes.DisposeAsync();
+    }
 
     private static void Open(WebApplication app, NodeMonitor monitor, DashboardApi dashboard, RequestReader requests)
     {

@@ -60,6 +60,7 @@ public sealed record HostSettings(
         {
             Limits = Limits(read),
             Names = Names(config),
+            Probes = ProbesOf(read),
             Readiness = new Readiness(read.Count("raft.host.max-apply-lag", 0, 1_000_000_000)),
         };
         if (http.RequestTimeout > http.MaxRequestTimeout)
@@ -72,6 +73,9 @@ public sealed record HostSettings(
         if (remoting.Port == http.Port)
             throw new RaftConfigException(
                 "raft.host.http.port", $"{http.Port}", $"is also the port of raft.members.{node}; use another one");
+        if (http.Probes?.Port is { } probes && (probes == http.Port || probes == remoting.Port))
+            throw new RaftConfigException(
+                "raft.host.probes.port", $"{probes}", "is also the port for clients or for peers; use another one");
         var group = config.GetString("raft.group");
         if (!NodeId.IsValid(group))
             throw new RaftConfigException("raft.group", group, $"must be {MemberRules.NameRule}");
@@ -99,6 +103,12 @@ public sealed record HostSettings(
             Audit = AuditOf(config, read, Path.GetFullPath(folder)),
             Log = Nodes.LogSettings.Create(config),
         };
+    }
+
+    private static IPEndPoint? ProbesOf(SettingsReader read)
+    {
+        var (host, port) = (read.Address("raft.host.probes.host"), read.Count("raft.host.probes.port", 0, 65535));
+        return port == 0 ? null : new IPEndPoint(host, port);
     }
 
     private static AuditSettings? AuditOf(Config config, SettingsReader read, string data)

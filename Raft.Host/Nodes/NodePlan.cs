@@ -163,6 +163,8 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
         Ports.Check(
             remoting.Equals(Host.Remoting) ? $"raft.members.{Host.Node}" : "akka.remote.dot-netty.tcp.port",
             $"{remoting.Host}:{remoting.Port}", remoting.Host, remoting.Port);
+        if (http.Probes is { } probes)
+            Ports.Check("raft.host.probes.port", $"{probes.Port}", probes.Address.ToString(), probes.Port);
         Course?.CheckPorts();
     }
 }

@@ -60,7 +60,7 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
             return Task.CompletedTask;
         }
         context.Response.OnCompleted(connection.Ended);
-        return connection.IsServed || context.Request.Path.StartsWithSegments("/health")
+        return connection.IsServed || ProbePaths.Has(context.Request.Path)
             ? next(context)
             : refuse(context);
     }

@@ -19,9 +19,9 @@ internal interface IOtherApi
 
     /// <summary>
     /// Whether a request is for it. Only the path may decide: a client chooses its headers, and the paths of the HTTP
-    /// API must never skip their check.
+    /// API must never skip their check. A path of an earlier version becomes the present one.
     /// </summary>
-    bool Has(HttpRequest request);
+    bool Take(HttpRequest request);
 
     /// <summary>Whether one of its requests is a call of gRPC, which no page of a browser can send.</summary>
     bool IsGrpc(HttpRequest request);

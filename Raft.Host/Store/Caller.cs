@@ -64,6 +64,9 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
         return demand.IsForStore && service.NotServing() is { } refusal ? throw refusal : access;
     }
 
+    /// <summary>Whether the rights at the last check are enough for a part of the response.</summary>
+    public bool Allows(Demand demand) => Access is { } access && demand.Denial(access) is null;
+
     /// <summary>
     /// Makes this a call that may stay open for days. It ends when the node stops, and when the client loses what it
     /// holds: see <see cref="Cancel"/> and <see cref="Ending"/>.

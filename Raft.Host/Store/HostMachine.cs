@@ -3,6 +3,7 @@ using System.Text.Json;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
+using Raft.Actors.Store;
 using Raft.Host.Users;
 
 namespace Raft.Host.Store;
@@ -16,6 +17,9 @@ namespace Raft.Host.Store;
 /// <param name="view">Gets the users for requests.</param>
 internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine, IHashedState
 {
+    /// <summary>The highest feature level that the keys, the users and the locks know.</summary>
+    public const int KnownLevel = StoreLimits.SinceLevel;
+
     private const byte Mark = UserJson.Mark;
     private const byte LocksMark = (byte)'L';
     private const int HeadBytes = 1 + sizeof(int);
@@ -69,8 +73,7 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>
         ContainerFrame.IsForLock(query) ? _locks.Query(query) : keys.Query(query);
 
-    public int Level => new[] { UserCommand.LevelOfRoles, ((IStateMachine)keys).Level, ((IStateMachine)_locks).Level }
-        .Max();
+    public int Level => KnownLevel;
 
     public long UncommittedBytes => ((IDurableStateMachine)keys).UncommittedBytes;
 

@@ -46,14 +46,25 @@ public sealed class ServerSpecs
     }
 
     /// <summary>The HTTP client of .NET corrects the authority, so these are the bytes of a call.</summary>
-    [Fact]
-    public async Task A_call_may_have_the_URL_of_the_node_as_its_authority()
+    [Theory]
+    [InlineData("http", "http://127.0.0.1:8001")]
+    [InlineData("http", "#initially=[127.0.0.1:2379;127.0.0.2:2379]")]
+    [InlineData("http", "/run/etcd.sock")]
+    [InlineData("http", "a:1,b:2")]
+    [InlineData("http", "::1:2379")]
+    [InlineData("http", "a:")]
+    [InlineData("http", "[::1]:2379")]
+    [InlineData("https", "etcd.default.svc:2379")]
+    public async Task A_call_may_have_any_authority_and_the_scheme_of_a_proxy(string scheme, string host)
     {
-        const byte headers = 1, end = 5, getMethod = 0x82, httpScheme = 0x86, path = 0x04, authority = 0x01, ok = 0x88;
+        const byte headers = 1, end = 5, postMethod = 0x83, path = 0x04, authority = 0x01, ok = 0x88;
         await using var node = await Start();
-        var url = Encoding.ASCII.GetBytes(node.Node.Address.ToString().TrimEnd('/'));
         byte[] fields =
-            [getMethod, httpScheme, path, 8, .. "/version"u8, authority, (byte)url.Length, .. url];
+        [
+            postMethod, (byte)(scheme == "http" ? 0x86 : 0x87), path, 28, .. "/grpc.health.v1.Health/Check"u8,
+            authority, (byte)host.Length, .. Encoding.ASCII.GetBytes(host),
+            0x0F, 0x10, 16, .. "application/grpc"u8,        // content-type
+        ];
         using var client = new TcpClient();
         await client.ConnectAsync(node.Node.Address.Host, node.Node.Address.Port);
         var stream = client.GetStream();

@@ -44,7 +44,8 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public static async Task<FakeNode> Start(
         string name = "node-1", WatchSettings? watch = null, int port = 0, AccessTokens? tokens = null,
-        HttpLimits? limits = null, AuditLog? audit = null, MemoryBudget? responses = null)
+        HttpLimits? limits = null, AuditLog? audit = null, MemoryBudget? responses = null,
+        Func<HttpSettings, HttpSettings>? change = null)
     {
         var node = new FakeNode(name, watch ?? WatchSettings.Default);
         var settings = new HttpSettings(
@@ -54,6 +55,7 @@ internal sealed class FakeNode : IAsyncDisposable
             Limits = limits ?? new HttpLimits(),
             Responses = responses,
         };
+        settings = change?.Invoke(settings) ?? settings;
         node._server = await HttpServer.Start(
             settings, node.Store, node.Operations, node._window, node.Users.Administration, audit,
             service => new EtcdApi(

@@ -38,6 +38,30 @@ tests:
               summary: "Only a bare majority of the nodes is up: one more failure stops all writes"
               action: "Start the nodes that are down, or replace them with raft remove and raft add."
 
+  - name: The state grows until it is full
+    interval: 1m
+    input_series:
+      - { series: 'raft_state_size_bytes{group="kv",node="node-1"}', values: "700x2 900x2 1000x2" }
+      - { series: 'raft_state_quota_bytes{node="node-1"}', values: "1000x8" }
+      - { series: 'raft_state_full{group="kv",node="node-1"}', values: "0x5 1x2" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: RaftStateAlmostFull }
+      - { eval_time: 5m, alertname: RaftStateFull }
+      - eval_time: 5m
+        alertname: RaftStateAlmostFull
+        exp_alerts:
+          - exp_labels: { severity: warning, group: kv }
+            exp_annotations:
+              summary: "The state of kv uses 90% of its quota"
+              action: "Delete keys, or raise raft.max-state-size on all nodes."
+      - eval_time: 7m
+        alertname: RaftStateFull
+        exp_alerts:
+          - exp_labels: { severity: critical, group: kv }
+            exp_annotations:
+              summary: "The state of kv is full: writes are refused"
+              action: "Delete keys, or raise raft.max-state-size on all nodes."
+
   - name: One node differs from the others after a minute
     interval: 5s
     input_series:

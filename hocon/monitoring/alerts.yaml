@@ -28,6 +28,22 @@ groups:
           summary: "The nodes of {{ $labels.group }} have different states"
           action: "Run raft status and raft hash. Find out which state is right, and run raft reset for each other node."
 
+      - alert: RaftStateFull
+        expr: max by (group) (raft_state_full) > 0
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: "The state of {{ $labels.group }} is full: writes are refused"
+          action: "Delete keys, or raise raft.max-state-size on all nodes."
+
+      - alert: RaftStateAlmostFull
+        expr: max by (group) (raft_state_size_bytes / ignoring (group) group_left raft_state_quota_bytes) > 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The state of {{ $labels.group }} uses {{ $value | humanizePercentage }} of its quota"
+          action: "Delete keys, or raise raft.max-state-size on all nodes."
+
       - alert: RaftNodeDown
         expr: up{job="raft"} == 0
         for: 1m

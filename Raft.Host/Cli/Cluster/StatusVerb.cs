@@ -11,13 +11,13 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft status</c>: the status of every node.</summary>
 internal sealed class StatusVerb : ClientVerb
 {
-    private const int WideEnough = 100;
+    private const int WideEnough = 110;
 
     public StatusVerb()
         : base(
             "status",
-            "Show every member: role, term, leader, position in the log. The nodes of --nodes name the other members. "
-                + "Exit code 1 without a leader, and a line with the reason.",
+            "Show every member: role, term, leader, position in the log, version. The nodes of --nodes name the other "
+                + "members. Exit code 1 without a leader, and a line with the reason.",
             "raft status",
             "raft status --json",
             "until raft status; do sleep 1; done   # wait for a leader")
@@ -69,7 +69,7 @@ internal sealed class StatusVerb : ClientVerb
         // A narrow window has room for whole addresses only without lines.
         var isWide = Terminal.Out.Profile.Width >= WideEnough;
         var table = new Table().Border(isWide ? TableBorder.Rounded : TableBorder.None)
-            .AddColumns("node", "address", "role", "term", "leader", "commit", "applied", "last");
+            .AddColumns("node", "address", "role", "term", "leader", "commit", "applied", "last", "version");
         foreach (var column in new[] { 3, 5, 6, 7 })
             table.Columns[column].RightAligned();
         foreach (var column in table.Columns)
@@ -98,15 +98,15 @@ internal sealed class StatusVerb : ClientVerb
         view.OtherMembers.Select(peer => new[]
         {
             peer.Node, $"{peer.Address} (peers)", view.RoleOf(peer),
-            "-", "-", "-", "-", $"{peer.MatchIndex?.ToString(CultureInfo.InvariantCulture) ?? "-"}",
+            "-", "-", "-", "-", $"{peer.MatchIndex?.ToString(CultureInfo.InvariantCulture) ?? "-"}", "-",
         }));
 
     private static string[] Cells(NodeView node) => node.Status is { } status
         ? [
             status.Node, node.Address.Authority, status.Role, $"{status.Term}", status.Leader ?? "none",
-            $"{status.CommitIndex}", $"{status.AppliedIndex}", $"{status.LastIndex}",
+            $"{status.CommitIndex}", $"{status.AppliedIndex}", $"{status.LastIndex}", status.Version ?? "<0.2.0",
         ]
-        : [node.Name ?? "-", node.Address.Authority, node.Error ?? "", "-", "-", "-", "-", "-"];
+        : [node.Name ?? "-", node.Address.Authority, node.Error ?? "", "-", "-", "-", "-", "-", "-"];
 
     internal static string Colour(string? role) => role switch
     {

@@ -1,18 +1,22 @@
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Live;
+using Raft.Host.Store;
 using Serving = Raft.Host.Etcd.Protocol.HealthCheckResponse.Types.ServingStatus;
 
 namespace Raft.Host.Etcd;
 
 /// <summary>
-/// The health check of gRPC. A node serves while it has a leader. There are no services with a health of their own.
+/// The health check of gRPC. A node serves while it has a leader and answers requests for keys. A full one does:
+/// clients must reach it to delete keys. There are no services with a health of their own.
 /// </summary>
-internal sealed class HealthCalls(NodeMonitor monitor) : Health.HealthBase
+internal sealed class HealthCalls(NodeMonitor monitor, StoreService service) : Health.HealthBase
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private Serving Now => monitor.HasLeader ? Serving.Serving : Serving.NotServing;
+    private Serving Now => monitor.HasLeader && service.NotServing() is null && service.Identities.Problem is null
+        ? Serving.Serving
+        : Serving.NotServing;
 
     public override Task<HealthCheckResponse> Check(HealthCheckRequest request, ServerCallContext context) =>
         request.Service.Length == 0

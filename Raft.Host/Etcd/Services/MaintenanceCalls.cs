@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Grpc.Core;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
+using Raft.Host.Api;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store;
 using Action = Raft.Host.Etcd.Protocol.AlarmRequest.Types.AlarmAction;
@@ -61,16 +62,13 @@ internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) :
         var one = new AlarmMember { MemberID = request.MemberID, Alarm = request.Alarm };
         if (request.Action == Action.Get)
         {
-            // These alarms end with their causes, not by a disarm.
-            var status = await StatusOf(context);
-            if (status.SizeAlarm() is not null)
-                response.Alarms.Add(AlarmOf(status.Node, AlarmType.Nospace));
-            response.Alarms.Add((status.Divergence?.Nodes ?? []).Select(node => AlarmOf(node, AlarmType.Corrupt)));
-            response.Alarms.Add(_alarms.Keys.Except(response.Alarms));
+            response.Alarms.Add(AlarmsOf(await StatusOf(context)).Union(_alarms.Keys));
             return response;
         }
 
         calls.Admin(context);
+        if (request.Action == Action.Deactivate && await StatusOf(context) is var now && AlarmsOf(now).Contains(one))
+            throw EtcdError.Refused($"This alarm ends only with its cause. {now.Alarm()} {RemedyFor(one, now)}".Trim());
         if (request.Action == Action.Activate && _alarms.Count >= MaxAlarms)
             throw EtcdError.Refused($"This node has {MaxAlarms} alarms of clients: disarm them first.");
         if (request.Action == Action.Activate ? _alarms.GetOrAdd(one, true) : _alarms.TryRemove(one, out _))
@@ -128,8 +126,17 @@ internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) :
         await blocks.End();
     }
 
-    private static AlarmMember AlarmOf(NodeId node, AlarmType type) =>
-        new() { MemberID = EtcdCalls.NumberOf(node.Value), Alarm = type };
+    private static IEnumerable<AlarmMember> AlarmsOf(NodeStatus status) => AlarmBody.Of(status).Select(
+        alarm => new AlarmMember
+        {
+            MemberID = EtcdCalls.NumberOf(alarm.Node),
+            Alarm = alarm.Type == AlarmBody.NoSpace ? AlarmType.Nospace : AlarmType.Corrupt,
+        });
+
+    private static string RemedyFor(AlarmMember alarm, NodeStatus status) =>
+        alarm.Alarm == AlarmType.Nospace ? "Delete keys, or raise raft.max-state-size on all nodes."
+        : status.AwaitsRepair ? ""
+        : "Compare the nodes with raft hash, and run raft reset for each one whose state is wrong.";
 
     private async Task<NodeStatus> StatusOf(ServerCallContext context) =>
         await calls.Service.Status(context.CancellationToken) ?? throw EtcdError.TimedOut;

@@ -2,15 +2,12 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 
 namespace Raft.Host.Http;
 
 /// <summary>
-/// <c>GET /metrics</c>: the process's metrics of System.Diagnostics.Metrics, in Prometheus' text format, with its rules
-/// for names, units and <c>_total</c>; histograms have fixed buckets.
+/// The process's metrics of System.Diagnostics.Metrics, in Prometheus' text format, with its rules for names, units and
+/// <c>_total</c>; histograms have fixed buckets.
 /// </summary>
 internal sealed class MetricsText : IDisposable
 {
@@ -44,12 +41,6 @@ internal sealed class MetricsText : IDisposable
         _listener.Start();
     }
 
-    public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/metrics", async context =>
-    {
-        context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-        await context.Response.WriteAsync(Render() + ResidentMemory(), context.RequestAborted);
-    });
-
     public void Dispose() => _listener.Dispose();
 
     /// <summary>All metrics, one line per series, in the order of their names.</summary>
@@ -68,13 +59,22 @@ internal sealed class MetricsText : IDisposable
         return text.ToString();
     }
 
-    // The usual name outside of .NET. etcdctl check datascale reads it.
-    private static string ResidentMemory() => $"""
-        # HELP process_resident_memory_bytes The memory of the process.
-        # TYPE process_resident_memory_bytes gauge
-        process_resident_memory_bytes {Environment.WorkingSet}
-
-        """;
+    /// <summary>Writes the sum of some series of an instrument under another name, without labels.</summary>
+    /// <param name="text">Gets the lines.</param>
+    /// <param name="name">The other name.</param>
+    /// <param name="instrument">The name of a counter or a histogram.</param>
+    /// <param name="wanted">Selects the series by their labels.</param>
+    internal void WriteAs(StringBuilder text, string name, string instrument, Func<string, bool> wanted)
+    {
+        if (_instruments.FirstOrDefault(one => one.Key.Name == instrument) is not ({ } source, { } family))
+            return;
+        var sum = Make(source);
+        foreach (var one in family.All.Where(one => wanted(one.Labels)))
+            one.Series.AddTo(sum);
+        text.Append(CultureInfo.InvariantCulture,
+            $"# HELP {name} From {NameOf(source)}\n# TYPE {name} {TypeOf(source)}\n");
+        sum.Write(text, name, "");
+    }
 
     private static Series Make(Instrument instrument)
     {
@@ -169,6 +169,9 @@ internal sealed class MetricsText : IDisposable
     {
         public abstract void Take(double value);
 
+        /// <summary>Adds it to another series of the same instrument.</summary>
+        public abstract void AddTo(Series sum);
+
         public abstract void Write(StringBuilder text, string name, string labels);
 
         protected static void Line(StringBuilder text, string name, string labels, double value) => text.Append(
@@ -186,6 +189,8 @@ internal sealed class MetricsText : IDisposable
                 _value = adds ? _value + value : value;
         }
 
+        public override void AddTo(Series sum) => sum.Take(Volatile.Read(ref _value));
+
         public override void Write(StringBuilder text, string name, string labels) =>
             Line(text, name, labels, Volatile.Read(ref _value));
     }
@@ -202,6 +207,17 @@ internal sealed class MetricsText : IDisposable
             {
                 _counts[place < 0 ? ~place : place]++;
                 _sum += value;
+            }
+        }
+
+        public override void AddTo(Series sum)
+        {
+            var other = (HistogramSeries)sum;
+            lock (_counts)
+            {
+                for (var i = 0; i < _counts.Length; i++)
+                    other._counts[i] += _counts[i];
+                other._sum += _sum;
             }
         }
 

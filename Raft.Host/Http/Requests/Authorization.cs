@@ -64,8 +64,7 @@ internal sealed class Authorization(StoreService service, BodyReader bodies)
             return path == "/v1/txn" ? Demand.AnyKeys
                 : path == "/v1/kv" || path == "/v1/sessions" ? Demand.WriteSome
                 : Demand.Admin;
-        if (path == "/" || path == "/version" || path.StartsWithSegments("/dashboard")
-            || path.StartsWithSegments("/health"))
+        if (path == "/" || path == "/version" || path.StartsWithSegments("/dashboard") || ProbePaths.Has(path))
             return null;
         if (path.StartsWithSegments("/v1/backup") || path.StartsWithSegments("/v1/users"))
             return Demand.Admin;

@@ -43,6 +43,9 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     /// </summary>
     public long MaxRevisionBytes { get; init; } = long.MaxValue;
 
+    /// <summary>The number of watches.</summary>
+    public int Count { get; private set; }
+
     /// <summary>How many watches all changes have visited.</summary>
     public long Visits => _index.Visits;
 
@@ -75,6 +78,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         _watchers += WeightOf(filter);
         var watch = new Watcher(group, id, filter) { After = after ?? Revision, Begun = Revision };
         group.Watchers.Add(watch);
+        Count++;
         _index.Add(watch);
         if (watch.After < Revision)
             FallBehind(watch, watch.After);
@@ -86,6 +90,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     {
         if (!watch.Group.Watchers.Remove(watch))
             return;
+        Count--;
         _watchers -= WeightOf(watch.Filter);
         _index.Remove(watch);
         _parked.Remove(watch);

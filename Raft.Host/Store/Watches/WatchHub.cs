@@ -44,6 +44,9 @@ internal sealed class WatchHub : IDisposable
     /// <summary>The revision of this node's store.</summary>
     public long Revision => Volatile.Read(ref _revision);
 
+    /// <summary>How many keys, leases and watches this node has.</summary>
+    public (long Keys, int Leases, int Watchers) Counts => (_machine.Count, _machine.LeaseCount, Engine.Count);
+
     /// <summary>The highest revision up to which a client has ordered a compaction.</summary>
     public long OrderedCompaction => _machine.OrderedCompaction;
 

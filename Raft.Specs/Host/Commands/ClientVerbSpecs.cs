@@ -195,8 +195,8 @@ public sealed class ClientVerbSpecs : HttpFixture
 
         Assert.Equal(0, led.Code);
         Assert.StartsWith(
-            $"node-2\t{Client.BaseAddress!.Authority}\tfollower\t4\tnode-1\t8\t7\t9\n"
-                + $"-\t{down}\tnot running\t-\t-\t-\t-\t-\n", led.Output,
+            $"node-2\t{Client.BaseAddress!.Authority}\tfollower\t4\tnode-1\t8\t7\t9\t{FakeStatus.Version}\n"
+                + $"-\t{down}\tnot running\t-\t-\t-\t-\t-\t-\n", led.Output,
             StringComparison.Ordinal);
         Assert.Equal(1, lone.Code);
         Assert.Contains("\tnone\t", lone.Output, StringComparison.Ordinal);
@@ -211,8 +211,8 @@ public sealed class ClientVerbSpecs : HttpFixture
         var leaders = await Cli.Run("status", "--nodes", Nodes);
 
         Assert.EndsWith(
-            "node-1\t127.0.0.1:9001 (peers)\tleader\t-\t-\t-\t-\t-\n"
-                + "node-3\t127.0.0.1:9003 (peers)\tvoter\t-\t-\t-\t-\t-\n", followers.Output,
+            "node-1\t127.0.0.1:9001 (peers)\tleader\t-\t-\t-\t-\t-\t-\n"
+                + "node-3\t127.0.0.1:9003 (peers)\tvoter\t-\t-\t-\t-\t-\t-\n", followers.Output,
             StringComparison.Ordinal);
         Assert.Contains("node-1\t127.0.0.1:9001 (peers)\tvoter, no answer\t", leaders.Output, StringComparison.Ordinal);
     }

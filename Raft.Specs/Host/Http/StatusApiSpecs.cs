@@ -12,8 +12,9 @@ public sealed class StatusApiSpecs : HttpFixture
             {"node":"node-2","role":"follower","term":4,"leader":"node-1","votedFor":null,
             "commitIndex":8,"appliedIndex":7,
             "lastIndex":9,"snapshotIndex":0,
-            "peers":[{"node":"node-1","address":"127.0.0.1:9001","role":"voter","matchIndex":null,"lastHeardMs":null}]}
-            """.ReplaceLineEndings(""),
+            "peers":[{"node":"node-1","address":"127.0.0.1:9001","role":"voter","matchIndex":null,"lastHeardMs":null}],
+            "version":"VERSION","featureLevel":4,"clusterFeatureLevel":0,"alarms":[]}
+            """.ReplaceLineEndings("").Replace("VERSION", FakeStatus.Version, StringComparison.Ordinal),
             (await Get("/v1/status")).Text);
     }
 
@@ -22,7 +23,7 @@ public sealed class StatusApiSpecs : HttpFixture
     {
         Operations.Autopilot = "Nothing to do: 3 voters";
 
-        Assert.EndsWith(",\"autopilot\":\"Nothing to do: 3 voters\"}", (await Get("/v1/status")).Text,
+        Assert.Contains(",\"autopilot\":\"Nothing to do: 3 voters\",", (await Get("/v1/status")).Text,
             StringComparison.Ordinal);
     }
 

@@ -31,6 +31,8 @@ public sealed class RouteTableSpecs : IDisposable
         ["GET /health"] = Right.None,
         ["GET /health/live"] = Right.None,
         ["GET /health/ready"] = Right.None,
+        ["GET /livez"] = Right.None,
+        ["GET /readyz"] = Right.None,
         ["GET /version"] = Right.None,
         ["GET /metrics"] = Right.Read,
         ["GET /v1/dashboard"] = Right.Read,
