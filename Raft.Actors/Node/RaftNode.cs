@@ -34,6 +34,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _setup = setup;
         JournalPluginId = setup.Settings.JournalPluginId;
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
+        _copy = new(ReadCopy);
         _telemetry = new NodeTelemetry(setup, Context, BecomeRole);
         _answers = new NodeAnswers(Self, setup, _transport);
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
@@ -96,11 +97,13 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
                         + "back, or remove the node from the cluster and add it again with an empty data folder");
                 if (LastSequenceNr > _driver.Position)
                     _driver.Recover(happened, LastSequenceNr);
+                RecoverLostSnapshot();
                 break;
             case RecoveryCompleted:
                 RecoverDeleted(upTo: LastSequenceNr);
                 if (LastSequenceNr < _driver.Position)
                     throw new InvalidDataException("it ends before the second copy of the snapshot");
+                _copy = null;
                 _driver.Start(_setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs);
                 break;
             default:
@@ -126,24 +129,6 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Stop($"the journal rejected event {sequenceNr} ({@event.GetType().Name}): {cause.Message}", cause);
-
-    /// <summary>Takes the snapshot's second copy if the journal has deleted events, and there is no snapshot.</summary>
-    /// <returns>False if it lacks that copy too.</returns>
-    private bool RecoverDeleted(long upTo)
-    {
-        if (_driver.Position > 0 || upTo == 0)
-            return true;
-        if (SqliteSnapshotStore.FileOf(Context.System.Settings.Config.GetConfig(SnapshotPluginId)) is not { } file
-            || new SnapshotCopies(file).Read(PersistenceId) is not { } copy || copy.SequenceNr < upTo)
-            return false;
-        var snapshot = (LedgerSnapshot)copy.Payload.ValueIn(Context.System);
-        _driver.Recover(snapshot, copy.SequenceNr);
-        SnapshotStore.Tell(
-            new SaveSnapshot(new SnapshotMetadata(PersistenceId, copy.SequenceNr, new DateTime(copy.Ticks)), snapshot),
-            ActorRefs.Nobody);
-        _telemetry.Warns($"{file} has lost the latest snapshot, and gets its second copy. Check the disk", null);
-        return true;
-    }
 
     /// <summary>
     /// Handles a peer's message. The node ignores messages from another cluster and for another node.

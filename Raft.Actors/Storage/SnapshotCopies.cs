@@ -8,8 +8,8 @@ internal sealed record SnapshotRow(string Owner, long SequenceNr, long Ticks, St
 
 /// <summary>
 /// A second copy of each node's latest snapshot record, in a folder beside the database. The record has the node's
-/// identity, term and vote, which no peer can give back. A copy is used only in the place of damaged data, or of
-/// events that the journal has deleted. Otherwise an older or empty database is what the operator has put there.
+/// identity, term and vote, which no peer can give back. A copy is used only in the place of damaged data, or if
+/// it fits the journal. Otherwise an older or empty database is what the operator has put there.
 /// </summary>
 /// <param name="database">The database of the snapshots.</param>
 internal sealed class SnapshotCopies(string database)

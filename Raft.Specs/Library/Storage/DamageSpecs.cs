@@ -170,6 +170,35 @@ public sealed class DamageSpecs : IAsyncLifetime
         Assert.Equal(damaged, File.ReadAllBytes(_node.Snapshots));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task A_file_that_has_lost_its_last_snapshots_is_repaired_from_the_second_copy(int lost)
+    {
+        const string OnDisk = "state-memory = 1KiB";
+        _node.Start(OnDisk);
+        await _node.Set("x", new string('a', 300_000));
+        await _node.Snapshot();
+        await _node.Stop();
+        var older = File.ReadAllBytes(_node.Snapshots);
+        _node.Start(OnDisk);
+        for (var i = 1; i <= lost; i++)
+        {
+            await _node.Set("y", $"{i}");
+            await _node.Snapshot();
+        }
+
+        await _node.Stop();
+        File.WriteAllBytes(_node.Snapshots, older);     // as after damage to its write-ahead log
+
+        for (var start = 0; start < 2; start++)
+        {
+            _node.Start(OnDisk);
+            Assert.Equal($"{lost}", await _node.Get("y"));
+            await _node.Stop();
+        }
+    }
+
     [Fact]
     public async Task Without_the_latest_snapshot_the_node_recovers_from_the_one_before()
     {
@@ -183,6 +212,7 @@ public sealed class DamageSpecs : IAsyncLifetime
         var latest = _node.Rows("SELECT MAX(sequence_nr) FROM snapshot", _node.Snapshots)[0];
 
         _node.Rows($"DELETE FROM snapshot WHERE sequence_nr = {latest}", _node.Snapshots);
+        Directory.Delete(_node.Snapshots + "-copies", recursive: true);
         _node.Start();
 
         Assert.Equal("1", await _node.Get("x"));
