@@ -122,7 +122,7 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
     internal bool HasHistory => _store.HasHistory;
 
     /// <summary>The highest revision up to which a client has ordered a compaction. Any thread may read it.</summary>
-    internal long OrderedCompaction => _store.Ordered;
+    internal long OrderedCompaction => _store.OrderedBefore;
 
     /// <summary>The position of the last change, at least 1. Any thread may read it.</summary>
     internal long Revision => _store.Revision;

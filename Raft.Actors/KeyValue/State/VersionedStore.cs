@@ -28,6 +28,7 @@ internal sealed partial class VersionedStore
     private (long Old, long New) _replicatedBytes;
     private long _revision;
     private long _completeAfter;            // _changes has all changes after this position, also before Oldest
+    private bool _isOrderKnown;
     private StoreLimits _limits = StoreLimits.Of(0);
     private long _committed;                // the position of the last commit, or 0
 
@@ -77,6 +78,12 @@ internal sealed partial class VersionedStore
     /// is <see cref="Compacted"/>. No command depends on it.
     /// </summary>
     public long Ordered { get; private set; }
+
+    /// <summary>
+    /// Up to this revision a second compaction is an error for a client. After a restore it may have been the store
+    /// that has compacted. So the present revision, which operators use to free space, is not among them.
+    /// </summary>
+    public long OrderedBefore => _isOrderKnown ? Ordered : Math.Min(Ordered, Revision - 1);
 
     /// <summary>The first revision whose changes this node has.</summary>
     public long Oldest { get; private set; }
@@ -150,6 +157,7 @@ internal sealed partial class VersionedStore
         if (revision > Revision)
             return StoreProblem.FutureRevision;
         // This node may have older changes than the replicated history.
+        _isOrderKnown |= revision >= Ordered;
         (Ordered, Oldest) = (Math.Max(Ordered, revision), Math.Max(Oldest, revision));
         if (revision <= Compacted)
             return StoreProblem.Compacted;

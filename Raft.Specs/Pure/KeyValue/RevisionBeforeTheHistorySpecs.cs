@@ -11,6 +11,19 @@ public sealed class RevisionBeforeTheHistorySpecs : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
+    [Fact]
+    public void After_a_restore_the_beginning_of_the_history_is_no_compaction_of_a_client()
+    {
+        using TestStore first = new(), restored = new();
+        first.Run(TestStore.Put("a"));
+
+        restored.Machine.Restore(new MemoryStream(DurableStore.BytesOf(first.Machine.Capture())), first.Index);
+
+        Assert.InRange(restored.Machine.OrderedCompaction, 0, first.Index - 1);
+        restored.Apply(new KeyValueCommand.Compact(first.Index));
+        Assert.Equal(first.Index, restored.Machine.OrderedCompaction);
+    }
+
     [Theory]
     [InlineData(9, 5, 5)]
     [InlineData(9, 0, 9)]                       // a snapshot of 0.1.0
