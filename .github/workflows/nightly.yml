@@ -34,6 +34,16 @@ jobs:
           - name: flipped bits
             verb: test FlippedBitSpecs
             flips: 200
+          - name: the same responses as etcd
+            verb: test EtcdComparisonSpecs
+            seeds: 100
+            etcd: true
+          - name: watches under faults
+            verb: test WatchGuaranteeSpecs
+            seeds: 20
+          - name: 10,000 leases
+            verb: test ManyLeasesSpecs
+            leases: 10000
           - name: upgrades
             verb: measure released
           - name: Kubernetes
@@ -57,10 +67,18 @@ jobs:
           sudo apt-get install -y -qq --no-install-recommends patroni postgresql
           "$CONDA/bin/conda" create -y -q -p "$HOME/clients" -c conda-forge kubernetes-server
           ls -d /usr/lib/postgresql/*/bin "$HOME/clients/bin" >> "$GITHUB_PATH"
+      - name: Install the etcd to compare with
+        if: matrix.etcd
+        run: |
+          "$CONDA/bin/conda" create -y -q -p "$HOME/compared" -c conda-forge etcd
+          echo "$HOME/compared/bin" >> "$GITHUB_PATH"
       - name: ./raft ${{ matrix.verb }}
         run: ./raft ${{ matrix.verb }}
         env:
           RAFT_FLIPS: ${{ matrix.flips }}
+          RAFT_ETCD_SEED: ${{ github.run_number }}000
+          RAFT_ETCD_SEEDS: ${{ matrix.seeds }}
+          RAFT_LEASES: ${{ matrix.leases }}
       - name: Keep the history
         if: failure() && hashFiles('history.jsonl') != ''
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
