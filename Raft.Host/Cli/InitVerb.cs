@@ -24,9 +24,15 @@ internal sealed class InitVerb : Verb
         HelpName = "NAME=HOST",
     };
 
+    private readonly Option<string?> _client = new("--client")
+    {
+        Description = "Write a certificate and a key for a client into the folder of an existing cluster",
+        HelpName = "NAME",
+    };
+
     private readonly Option<string?> _renew = new("--renew")
     {
-        Description = "Replace the certificate and the key of a node, or the certificate of the CA "
+        Description = "Replace the certificate and the key of a node or a client, or the certificate of the CA "
             + $"({ClusterFolder.AuthorityName})",
         HelpName = "NODE",
     };
@@ -77,11 +83,12 @@ internal sealed class InitVerb : Verb
             "raft init --nodes 10.0.0.1,10.0.0.2,10.0.0.3 --out prod --with-certificates",
             "raft init --nodes a=db-1.lan,b=db-2.lan,c=db-3.lan --out lan --trusted-network",
             "raft init --add node-4=10.0.0.4 --out my-cluster   # later: one more node",
+            "raft init --client shop --out my-cluster           # a certificate for the user shop",
             "raft init --renew node-1 --out my-cluster          # a new certificate before the old one expires")
     {
         foreach (var option in new Option[]
         {
-            _nodes, _add, _renew, _out, _certificates, _trusted, _name, _names, _httpPort, _peerPort, _json,
+            _nodes, _add, _client, _renew, _out, _certificates, _trusted, _name, _names, _httpPort, _peerPort, _json,
         })
             Add(option);
     }
@@ -90,9 +97,11 @@ internal sealed class InitVerb : Verb
     {
         var (folder, certificates, trusted) =
             (line.GetValue(_out)!, line.GetValue(_certificates), line.GetValue(_trusted));
-        if (new[] { _nodes, _add, _renew }.Count(option => line.GetValue(option) is not null) != 1)
-            throw new UsageException("use either --nodes (a new cluster), --add (one more node) or --renew "
-                + "(a new certificate)");
+        if (new[] { _nodes, _add, _client, _renew }.Count(option => line.GetValue(option) is not null) != 1)
+            throw new UsageException("use either --nodes (a new cluster), --add (one more node), --client "
+                + "(a certificate for a client) or --renew (a new certificate)");
+        if (line.GetValue(_client) is { } client)
+            return Task.FromResult(SignClient(line, folder, client, renews: false));
         if (line.GetValue(_add) is { } added)
             return Task.FromResult(AddNode(line, folder, added));
         if (line.GetValue(_renew) is { } renewed)
@@ -149,20 +158,55 @@ internal sealed class InitVerb : Verb
         }
     }
 
+    private int SignClient(ParseResult line, string folder, string name, bool renews)
+    {
+        try
+        {
+            var (cluster, output) = (ClusterFolder.Open(folder), line.InvocationConfiguration.Output);
+            var (files, end) = cluster.SignClient(name, renews);
+            if (line.GetValue(_json))
+            {
+                output.WriteLine(Signed("client", name, end, files));
+                return ExitCode.Done;
+            }
+            output.WriteLine($"wrote {string.Join(" and ", files)} for {name}; they expire on {end:yyyy-MM-dd}");
+            if (renews)
+                return ExitCode.Done;
+            output.WriteLine();
+            output.WriteLine($"The certificate has the rights of the user {name}. To add that user:");
+            output.WriteLine($"  etcdctl user add {name} --no-password");
+            if (!cluster.AcceptsCertificates)
+                output.WriteLine("The nodes ask for no certificate yet. Add this to common.conf, and restart them:\n"
+                    + "  raft.host.http.tls { client-authority = \"certificates/ca.pem\", "
+                    + "require-client-certificate = off }");
+            return ExitCode.Done;
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
+        {
+            throw new UsageException($"--out {folder}: {broken.Message}");
+        }
+    }
+
+    private static string Signed(string kind, string? name, DateTimeOffset end, IEnumerable<string> files) =>
+        new JsonObject
+        {
+            [kind] = name,
+            ["expires"] = end.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture),
+            ["files"] = new JsonArray([.. files.Select(file => JsonValue.Create(file))]),
+        }.ToJsonString();
+
     private int Renew(ParseResult line, string folder, string name)
     {
         try
         {
-            var (node, files, end) = ClusterFolder.Open(folder).Renew(name);
+            var cluster = ClusterFolder.Open(folder);
+            if (cluster.IsClient(name))
+                return SignClient(line, folder, name, renews: true);
+            var (node, files, end) = cluster.Renew(name);
             var output = line.InvocationConfiguration.Output;
             if (line.GetValue(_json))
             {
-                output.WriteLine(new JsonObject
-                {
-                    ["node"] = node?.Name,
-                    ["expires"] = end.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture),
-                    ["files"] = new JsonArray([.. files.Select(file => JsonValue.Create(file))]),
-                }.ToJsonString());
+                output.WriteLine(Signed("node", node?.Name, end, files));
                 return ExitCode.Done;
             }
             output.WriteLine($"The new certificate of {node?.Name ?? "the CA"} expires on {end:yyyy-MM-dd}");
@@ -276,6 +320,8 @@ internal sealed class InitVerb : Verb
             $"  export {AccessOptions.AuthorityVariable}={Path.Combine(folder, "certificates", "ca.pem")}");
         output.WriteLine($"  export {AccessOptions.TokenFileVariable}={Path.Combine(folder, "admin.token")}");
         output.WriteLine();
+        output.WriteLine(
+            $"Clients without a token, such as Kubernetes, use the files in {Path.Combine(folder, "clients")}.");
         output.WriteLine(
             $"Keep {Path.Combine(folder, "certificates", "ca.key")} to yourself: it signs certificates for new nodes.");
     }

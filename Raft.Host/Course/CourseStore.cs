@@ -58,7 +58,7 @@ internal sealed class CourseStore(StoreService service, string protocol, TimeSpa
     private async Task<KeyValueReply> Serve(
         IPAddress from, string key, Func<Caller, Task<KeyValueReply>> serve, CancellationToken cancel)
     {
-        using var caller = new Caller(service, token: null, from, cancel)
+        using var caller = new Caller(service, shown: default, from, cancel)
         {
             Granted = Access.Open,
             Note = service.Audit is null ? null : new AuditNote(protocol, key),

@@ -94,7 +94,7 @@ internal sealed class CallEdge(EtcdCalls calls)
     private Task Admit(IMethod method, ServerCallContext call)
     {
         if (method.Name is not ("Authenticate" or "AuthStatus") && method.ServiceName != EtcdApi.HealthService)
-            EtcdCalls.CallerOf(call).Require(Demand.Token);
+            EtcdCalls.CallerOf(call).Require(method.Name == "MemberList" ? Demand.Members : Demand.Token);
         return EtcdCalls.NeedsLeader(call) ? _leader.Before(method, call) : Task.CompletedTask;
     }
 

@@ -38,24 +38,28 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
 
     /// <param name="service">The store.</param>
     /// <param name="users">The users.</param>
-    /// <param name="monitor">Has the leader of this node, and the addresses of all nodes.</param>
+    /// <param name="monitor">Has the leader of this node.</param>
     /// <param name="cluster">The name of the cluster.</param>
     /// <param name="timeout">The time limit of a call without its own.</param>
     /// <param name="maxTimeout">The longest time limit.</param>
     /// <param name="diskBytes">Returns the size of the node's files, or null if it has none.</param>
+    /// <param name="clients">The addresses for clients; null for only those of the settings.</param>
+    /// <param name="peersHaveTls">Whether the nodes use TLS between them.</param>
     public EtcdApi(
         StoreService service, UserAdministration users, NodeMonitor monitor, string cluster, TimeSpan timeout,
-        TimeSpan maxTimeout, Func<long>? diskBytes = null)
+        TimeSpan maxTimeout, Func<long>? diskBytes = null, ClientUrls? clients = null, bool peersHaveTls = false)
     {
         var calls = new EtcdCalls(cluster, monitor, service, timeout, maxTimeout);
         (_edge, _health) = (new CallEdge(calls), new HealthCalls(monitor, service));
         var maintenance = new MaintenanceCalls(calls, diskBytes);
+        var members = new ClusterCalls(
+            calls, clients ?? new ClientUrls(users, "", () => monitor.Nodes.Pages), peersHaveTls ? "https" : "http");
         _bind = binder =>
         {
             KV.BindService(binder, new KeyValueCalls(calls));
             Watch.BindService(binder, new WatchCalls(calls));
             Lease.BindService(binder, new LeaseCalls(calls));
-            Cluster.BindService(binder, new ClusterCalls(calls, monitor.Nodes));
+            Cluster.BindService(binder, members);
             Maintenance.BindService(binder, maintenance);
             Auth.BindService(binder, new AuthCalls(calls, users));
             Protocol.Lock.BindService(binder, new LockCalls(calls));

@@ -34,6 +34,12 @@ public sealed record HttpSettings(
     /// <summary>The tokens and their rights.</summary>
     public AccessTokens Tokens { get; init; } = AccessTokens.None;
 
+    /// <summary>The rights of client certificates.</summary>
+    internal CertificateRights Certificates { get; init; } = CertificateRights.None;
+
+    /// <summary>Whether clients of etcd can list the members before they log in, also with tokens.</summary>
+    internal bool HasPublicMembers { get; init; }
+
     /// <summary>Limits of sizes, rates and times.</summary>
     public HttpLimits Limits { get; init; } = new();
 
@@ -95,7 +101,11 @@ public sealed class HttpServer : IAsyncDisposable
         UserAdministration? users = null, AuditLog? audit = null, Func<StoreService, IOtherApi>? more = null)
     {
         var identities = new Identities(
-            settings.Tokens, users?.View ?? new UserView(TimeProvider.System) { IsComplete = true });
+            settings.Tokens, users?.View ?? new UserView(TimeProvider.System) { IsComplete = true })
+        {
+            Certificates = settings.Certificates,
+            HasPublicMembers = settings.HasPublicMembers,
+        };
         var unwatched = monitor is null ? new WatchHub(default, maxWatchers: 0) : null;
         var service = new StoreService(store, operations, identities, monitor?.Watches ?? unwatched!, audit)
         {

@@ -19,6 +19,9 @@ internal sealed class ClusterFiles(
     /// <summary>The folder with a folder for each machine.</summary>
     public const string Machines = "machines";
 
+    /// <summary>The folder with the certificates of clients.</summary>
+    public const string Clients = "clients";
+
     private const string AuthorityFile = "certificates/ca.pem";
 
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
@@ -82,6 +85,16 @@ internal sealed class ClusterFiles(
         foreach (var node in nodes)
             AddMachine(node, folder);
         return WriteAll(folder, FileMode.Create);
+    }
+
+    /// <summary>Writes or replaces the certificate and the key of a client.</summary>
+    /// <returns>The names of the files, in order.</returns>
+    /// <exception cref="IOException">A file cannot be written.</exception>
+    public IReadOnlyCollection<string> WriteClient(
+        string folder, string name, PrivateAuthority authority, FileMode mode)
+    {
+        AddClient(authority, name);
+        return WriteAll(folder, mode);
     }
 
     // What a machine needs, in one folder to copy. The nodes of this machine use the files where they are.
@@ -168,6 +181,17 @@ internal sealed class ClusterFiles(
               # The hashes of the tokens that clients send: read.token, write.token and admin.token.
               host.http.tokens.file = "tokens"
 
+              # A client can show a certificate instead of a token. Its common name has the right below, or is a user.
+              # `raft init --client NAME` writes one into clients/.
+              host.http.tls {
+                client-authority = "certificates/ca.pem"
+                require-client-certificate = off
+                clients { admin = ["root"], write = ["writer"], all-users = on }
+              }
+
+              # Patroni asks for the names and addresses of the nodes before it logs in.
+              host.http.public-members = on
+
               # The CA that signed the nodes' certificates.
               host.peers.tls.authority = "certificates/ca.pem"
 
@@ -220,6 +244,8 @@ internal sealed class ClusterFiles(
         Add("certificates/ca.key", authority.Key);
         foreach (var node in nodes)
             AddCertificate(authority, node);
+        AddClient(authority, "root");
+        AddClient(authority, "writer");
         Add("secret", Random() + "\n");
         var hashes = new StringBuilder("# Each line has a right and the hash of its token.\n");
         foreach (var right in new[] { "read", "write", "admin" })
@@ -239,6 +265,13 @@ internal sealed class ClusterFiles(
         var (certificate, key) = authority.Sign(node, names);
         Add(CertificateOf(node), certificate);
         Add(KeyOf(node), key);
+    }
+
+    private void AddClient(PrivateAuthority authority, string name)
+    {
+        var (certificate, key) = authority.SignClient(name);
+        Add($"{Clients}/{name}.pem", certificate);
+        Add($"{Clients}/{name}.key", key);
     }
 
     private static string CertificateOf(PlannedNode node) => $"certificates/{node.Name}.pem";

@@ -2,11 +2,12 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
+using Raft.Host.Users;
 
 namespace Raft.Host.Init;
 
 /// <summary>
-/// A folder that <c>raft init</c> wrote. It adds the files of one more node, and renews certificates.
+/// A folder that <c>raft init</c> wrote. It adds the files of one more node or client, and renews certificates.
 /// </summary>
 internal sealed class ClusterFolder
 {
@@ -29,6 +30,7 @@ internal sealed class ClusterFolder
                 continue;
             var plan = NodePlan.MakeOffline([file], [], null);
             (ClusterId, _names) = (plan.Raft.ClusterId, plan.Host.Http.Names);
+            AcceptsCertificates = plan.Config.GetString("raft.host.http.tls.client-authority", "").Length > 0;
             var (host, http) = (plan.Host.Remoting, plan.Host.Http.Port);
             _nodes.Add(new PlannedNode(plan.Host.Node, host.Host, http, host.Port));
         }
@@ -39,6 +41,9 @@ internal sealed class ClusterFolder
 
     /// <summary>Whether its nodes have certificates.</summary>
     public bool IsSecure { get; }
+
+    /// <summary>Whether its nodes ask clients for a certificate. Folders of 0.1.0 lack these settings.</summary>
+    public bool AcceptsCertificates { get; }
 
     /// <summary>Reads the folder.</summary>
     /// <exception cref="UsageException">It is not such a folder.</exception>
@@ -89,6 +94,34 @@ internal sealed class ClusterFolder
         using var renewed = authority.Renew();
         return (null, Files().Renew(_folder, renewed), renewed.End);
     }
+
+    /// <summary>Whether the folder has a certificate for a client of this name, and no node has the name.</summary>
+    public bool IsClient(string name) => User.IsName(name) && name != AuthorityName
+        && !_nodes.Exists(node => node.Name == name) && File.Exists(ClientFile(name));
+
+    /// <summary>Writes the certificate and the key of a client.</summary>
+    /// <param name="name">Its common name.</param>
+    /// <param name="renews">Whether they replace earlier ones.</param>
+    /// <returns>The names of the files, and the end of the certificate.</returns>
+    /// <exception cref="UsageException">The name is invalid or in use, or there is no authority.</exception>
+    public (IReadOnlyCollection<string> Files, DateTimeOffset End) SignClient(string name, bool renews)
+    {
+        if (!IsSecure)
+            throw new UsageException($"--out {_folder}: the nodes of this cluster have no certificates");
+        if (!User.IsName(name))
+            throw new UsageException(
+                $"--client {name}: must be 1 to {User.MaxNameLength} letters, digits, '-', '_', '.' or '@'");
+        if (name == AuthorityName || _nodes.Exists(node => node.Name == name))
+            throw new UsageException($"--client {name}: is the name of a node or of the CA; use another name");
+        if (!renews && IsClient(name))
+            throw new UsageException($"--client {name}: has a certificate already; --renew {name} replaces it");
+        using var signing = Signing();
+        var files = Files().WriteClient(_folder, name, signing, renews ? FileMode.Create : FileMode.CreateNew);
+        using var written = X509CertificateLoader.LoadCertificateFromFile(ClientFile(name));
+        return (files, written.NotAfter.ToUniversalTime());
+    }
+
+    private string ClientFile(string name) => Path.Combine(_folder, ClusterFiles.Clients, $"{name}.pem");
 
     private ClusterFiles Files() => new(ClusterId, _nodes, IsSecure, isOpen: false, _names);
 

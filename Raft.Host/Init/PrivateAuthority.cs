@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Raft.Host.Init;
 
-/// <summary>A small certificate authority for one cluster, which signs only for its nodes.</summary>
+/// <summary>A small certificate authority for one cluster, which signs only for its nodes and its clients.</summary>
 internal sealed class PrivateAuthority : IDisposable
 {
     /// <summary>The use of a certificate that a server shows.</summary>
@@ -61,10 +61,16 @@ internal sealed class PrivateAuthority : IDisposable
     /// </summary>
     /// <param name="node">The node. The certificate has its host.</param>
     /// <param name="names">More names by which clients reach it, such as that of a load balancer.</param>
-    public (string Certificate, string Key) Sign(PlannedNode node, IReadOnlyList<string> names)
+    public (string Certificate, string Key) Sign(PlannedNode node, IReadOnlyList<string> names) =>
+        Sign(node.Name, [node.Bare, .. names], ForServers, ForClients);
+
+    /// <summary>The same for a client. It is not valid for servers, so no node accepts it from a peer.</summary>
+    public (string Certificate, string Key) SignClient(string name) => Sign(name, [], ForClients);
+
+    private (string Certificate, string Key) Sign(string name, string[] hosts, params string[] uses)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = RequestFor(NameOf(node.Name), key, [node.Bare, .. names], ForServers, ForClients);
+        var request = RequestFor(NameOf(name), key, hosts, uses);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
@@ -79,7 +85,7 @@ internal sealed class PrivateAuthority : IDisposable
 
     /// <summary>A request for a certificate with names and uses.</summary>
     public static CertificateRequest RequestFor(
-        X500DistinguishedName owner, ECDsa key, IEnumerable<string> names, params IEnumerable<string> uses)
+        X500DistinguishedName owner, ECDsa key, IReadOnlyList<string> names, params IEnumerable<string> uses)
     {
         var request = new CertificateRequest(owner, key, HashAlgorithmName.SHA256);
         var hosts = new SubjectAlternativeNameBuilder();
@@ -90,7 +96,8 @@ internal sealed class PrivateAuthority : IDisposable
             else
                 hosts.AddDnsName(name);
         }
-        request.CertificateExtensions.Add(hosts.Build());
+        if (names.Count > 0)
+            request.CertificateExtensions.Add(hosts.Build());
         request.CertificateExtensions.Add(
             new X509EnhancedKeyUsageExtension([.. uses.Select(use => new Oid(use))], false));
         return request;

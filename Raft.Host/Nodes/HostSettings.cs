@@ -61,6 +61,7 @@ public sealed record HostSettings(
             Limits = Limits(read),
             Names = Names(config),
             Probes = ProbesOf(read),
+            HasPublicMembers = read.Switch("raft.host.http.public-members"),
             Readiness = new Readiness(read.Count("raft.host.max-apply-lag", 0, 1_000_000_000)),
         };
         if (http.RequestTimeout > http.MaxRequestTimeout)

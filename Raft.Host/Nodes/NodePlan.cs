@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Autopilot;
@@ -107,17 +108,25 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
         var known = seeds is [var seed, ..]
             ? MemberFile.Read(folder.Members).Select(address => seed[..(seed.IndexOf('@') + 1)] + address)
             : [];
-        var roles = Config.GetStringList("akka.cluster.roles").Append(KnownNodes.RoleOf(Host.Node, PageAddress()));
+        var roles = Config.GetStringList("akka.cluster.roles").Append(KnownNodes.RoleOf(Host.Node, ClientUrl()));
         return $"""
             akka.cluster.seed-nodes = [{string.Join(", ", seeds.Union(known).Select(Text))}]
             akka.cluster.roles = [{string.Join(", ", roles.Select(Text))}]
             """;
     }
 
-    private string PageAddress() => Host.DashboardNodes[Host.Node] is { Length: > 0 } named
-        ? named
-        : new UriBuilder(Host.Http.Tls is null ? "http" : "https", Host.Remoting.Host, Host.Http.Port)
+    /// <summary>Where clients reach this node: as the settings say, or at the host that its peers use.</summary>
+    public string ClientUrl()
+    {
+        if (Host.DashboardNodes[Host.Node] is { Length: > 0 } named)
+            return named;
+        // A node can have one network for its peers and another one for its clients.
+        var bound = Host.Http.Address;
+        var host = IPAddress.TryParse(Host.Remoting.Host, out _) && !IPAddress.IsLoopback(bound)
+            && !bound.Equals(IPAddress.Any) && !bound.Equals(IPAddress.IPv6Any) ? $"{bound}" : Host.Remoting.Host;
+        return new UriBuilder(Host.Http.Tls is null ? "http" : "https", host, Host.Http.Port)
             .Uri.GetLeftPart(UriPartial.Authority);
+    }
 
     /// <summary>Every setting, with its default.</summary>
     public static Config Reference() => ConfigurationFactory
@@ -144,6 +153,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
                 {
                     Tls = security.Http is { } files ? files.Current : null,
                     Tokens = security.Tokens,
+                    Certificates = security.Clients,
                 },
             },
             Security = security,

@@ -21,6 +21,9 @@ internal sealed record NodeSecurity(
     private const string HttpSection = "raft.host.http.tls";
     private const string PeerSection = "raft.host.peers.tls";
 
+    /// <summary>The rights of client certificates.</summary>
+    public CertificateRights Clients { get; private init; } = CertificateRights.None;
+
     // The certificate that it shows to other nodes; null without TLS between them.
     private ReloadedFiles<PemIdentity>? Own { get; init; }
 
@@ -46,7 +49,12 @@ internal sealed record NodeSecurity(
     {
         var (own, nodes) = PeerFilesOf(config);
         var peers = own is null ? null : new PeerTls(own.Current, nodes!.Current);
-        return new NodeSecurity(HttpTlsOf(config), peers, nodes, AccessTokens.Create(config)) { Own = own };
+        var (http, clients) = (HttpTlsOf(config), CertificateRights.Create(config));
+        if (http?.Current().Clients is null && (clients.AllUsers || clients.ByName.Count > 0))
+            throw new RaftConfigException(
+                $"{HttpSection}.client-authority", "",
+                $"names no file: {CertificateRights.Section} needs HTTPS and the CA of the clients' certificates");
+        return new NodeSecurity(http, peers, nodes, AccessTokens.Create(config)) { Own = own, Clients = clients };
     }
 
     /// <summary>The certificates that the node uses now.</summary>
@@ -90,13 +98,15 @@ internal sealed record NodeSecurity(
     {
         if (new SettingsReader(config).Switch(Acceptance))
             return;
-        if (!IPAddress.IsLoopback(host.Http.Address) && (Http is null || !Tokens.Any))
+        var hasRights = Tokens.Any || Clients.ByName.Count > 0;
+        var isProtected = Http is not null && (hasRights || Http.Current().Clients is { IsOptional: false });
+        if (!IPAddress.IsLoopback(host.Http.Address) && !isProtected)
             throw new RaftConfigException(
                 "raft.host.http.host",
                 $"{host.Http.Address}",
                 "anyone who reaches this address could read and write everything: "
-                    + $"set {HttpSection} and raft.host.http.tokens, or {Acceptance} = on");
-        course?.RefuseIfOpen(Tokens.Any, Acceptance);
+                    + $"set {HttpSection} with raft.host.http.tokens or client certificates, or {Acceptance} = on");
+        course?.RefuseIfOpen(hasRights, Acceptance);
         var secured = raft.Secret is not null && (Peers is not null || HasOwnTls(config));
         if (!secured && !IsLoopback(host.Listening.Host))
             throw new RaftConfigException(
@@ -145,6 +155,7 @@ internal sealed record NodeSecurity(
         if (IdentityOf(config, HttpSection) is null)
             return null;
         var clients = config.GetString($"{HttpSection}.client-authority", "").Length > 0;
+        var isOptional = !new SettingsReader(config).Switch($"{HttpSection}.require-client-certificate");
         return Reloaded(config, HttpSection, ["certificate", "key", "client-authority", "revoked"], () =>
         {
             var identity = IdentityOf(config, HttpSection)!;
@@ -152,7 +163,9 @@ internal sealed record NodeSecurity(
                 throw new RaftConfigException(
                     $"{HttpSection}.certificate", config.GetString($"{HttpSection}.certificate"),
                     "is not valid for servers");
-            return new HttpTls(identity, clients ? TrustOf(config, HttpSection, "client-authority") : null);
+            return new HttpTls(
+                identity,
+                clients ? TrustOf(config, HttpSection, "client-authority") with { IsOptional = isOptional } : null);
         });
     }
 

@@ -59,6 +59,9 @@ public sealed class Access
     /// <summary>Whether <see cref="Who"/> is a user of the store, and not a token of the settings.</summary>
     public bool IsUser { get; init; }
 
+    /// <summary>Whether <see cref="Who"/> is a certificate of the settings.</summary>
+    internal bool IsCertificate { get; init; }
+
     /// <summary>Its right for all keys, and for the cluster.</summary>
     public Right Everywhere { get; }
 

@@ -6,18 +6,28 @@ namespace Raft.Host.Security;
 /// <summary>Which certificates are valid, and which are revoked.</summary>
 /// <param name="Authority">The authorities that sign them.</param>
 /// <param name="Revoked">The revoked certificates.</param>
-public sealed record Trust(X509Certificate2Collection Authority, RevocationList Revoked);
+public sealed record Trust(X509Certificate2Collection Authority, RevocationList Revoked)
+{
+    /// <summary>Whether a client may also connect without a certificate.</summary>
+    internal bool IsOptional { get; init; }
+}
 
 /// <summary>HTTPS of a node.</summary>
 /// <param name="Identity">The node's certificate and key.</param>
 /// <param name="Clients">The authorities for clients' certificates; null if clients need none.</param>
 public sealed record HttpTls(PemIdentity Identity, Trust? Clients)
 {
-    private readonly Lazy<SslStreamCertificateContext> _context =
-        new(() => SslStreamCertificateContext.Create(Identity.Certificate, Identity.Between, offline: true));
+    // With the names of the CAs in the handshake, a browser does not offer its user's other certificates. Windows
+    // sends only the names in one of its stores.
+    private readonly Lazy<SslStreamCertificateContext> _context = new(() => SslStreamCertificateContext.Create(
+        Identity.Certificate, Identity.Between, offline: true,
+        Clients is { IsOptional: true } && OperatingSystem.IsLinux()
+            ? SslCertificateTrust.CreateForX509Collection(Clients.Authority, sendTrustInHandshake: true)
+            : null));
 
     /// <summary>The options for a TLS handshake.</summary>
-    internal SslServerAuthenticationOptions Options()
+    /// <param name="accepted">Gets the client's certificate if it is valid.</param>
+    internal SslServerAuthenticationOptions Options(Action<X509Certificate, X509Chain?> accepted)
     {
         var options = new SslServerAuthenticationOptions
         {
@@ -27,8 +37,21 @@ public sealed record HttpTls(PemIdentity Identity, Trust? Clients)
         if (Clients is not { } clients)
             return options;
         options.ClientCertificateRequired = true;
+        // Otherwise the node would download from any address that is written in a certificate.
+        options.CertificateChainPolicy = new X509ChainPolicy
+        {
+            DisableCertificateDownloads = true,
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
         options.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-            PemFiles.IsSignedBy(certificate, chain, clients, forServers: false, forClients: true);
+        {
+            if (certificate is null)
+                return clients.IsOptional;
+            if (!PemFiles.IsSignedBy(certificate, chain, clients, forServers: false, forClients: true))
+                return false;
+            accepted(certificate, chain);
+            return true;
+        };
         return options;
     }
 }

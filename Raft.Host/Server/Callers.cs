@@ -38,7 +38,8 @@ internal static class Callers
     public static Task Serve(
         StoreService service, HttpContext context, string? token, Func<HttpContext, string> path, RequestDelegate next)
     {
-        var caller = new Caller(service, token, context.Connection.RemoteIpAddress, Disconnected(context))
+        var shown = new Credentials(token, token is null ? context.Features.Get<ClientCertificate>()?.Name : null);
+        var caller = new Caller(service, shown, context.Connection.RemoteIpAddress, Disconnected(context))
         {
             Note = service.Audit is null ? null : new AuditNote(context.Request.Method, path(context)),
         };

@@ -68,14 +68,13 @@ internal static class Listener
             kestrel.Listen(address, listen =>
             {
                 listen.Use(gate.Count).Use(Probe);
+                listen.Use(tls is null ? http2.Select : ClientCertificate.Keep);
                 if (tls is not null)
                     listen.UseHttps(new TlsHandshakeCallbackOptions
                     {
-                        OnConnection = _ => ValueTask.FromResult(tls().Options()),
+                        OnConnection = hello => new(ClientCertificate.Handshake(hello.Connection, tls)),
                         HandshakeTimeout = asked.HeaderTimeout,
                     });
-                else
-                    listen.Use(http2.Select);
             });
             if (tls is null)
                 kestrel.Listen(http2, listen => listen.Protocols = HttpProtocols.Http2);

@@ -10,16 +10,14 @@ namespace Raft.Host.Store;
 /// says about it. The service does nothing without one.
 /// </summary>
 /// <param name="service">The service.</param>
-/// <param name="token">The client's token, or null.</param>
+/// <param name="shown">The client's token and certificate.</param>
 /// <param name="from">The client's address.</param>
 /// <param name="disconnected">Is cancelled when the client disconnects.</param>
-internal sealed class Caller(StoreService service, string? token, IPAddress? from, CancellationToken disconnected)
+internal sealed class Caller(StoreService service, Credentials shown, IPAddress? from, CancellationToken disconnected)
     : IDisposable
 {
     private MemoryBudget.Share? _memory;
     private OpenCall? _open;
-
-    public string? Token => token;
 
     public IPAddress? From => from;
 
@@ -58,7 +56,10 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
     /// <exception cref="RefusalException">It lacks one, or the node does not serve its store.</exception>
     public Access Check(Demand demand)
     {
-        var access = Access = Granted ?? service.Identities.Find(token) ?? throw service.Identities.RefusalOf(token);
+        var identities = service.Identities;
+        if ((Granted ?? identities.Find(shown)) is not { } access)
+            return identities.IsPublic(demand, shown) ? Access.None : throw identities.RefusalOf(shown);
+        Access = access;
         if (demand.Denial(access) is { } denial)
             throw new RefusalException(Refusal.Forbidden, denial);
         return demand.IsForStore && service.NotServing() is { } refusal ? throw refusal : access;
@@ -71,7 +72,7 @@ internal sealed class Caller(StoreService service, string? token, IPAddress? fro
     /// Makes this a call that may stay open for days. It ends when the node stops, and when the client loses what it
     /// holds: see <see cref="Cancel"/> and <see cref="Ending"/>.
     /// </summary>
-    public OpenCall KeepOpen() => _open ??= service.OpenCalls.Add(token, disconnected);
+    public OpenCall KeepOpen() => _open ??= service.OpenCalls.Add(shown, disconnected);
 
     /// <summary>Checks a request that stays open, records it now, and checks it again until it ends.</summary>
     /// <exception cref="RefusalException">The client may not send it.</exception>

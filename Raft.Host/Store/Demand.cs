@@ -21,8 +21,11 @@ internal sealed class Demand
     private Demand(Right somewhere = Right.None, Right everywhere = Right.None, bool needsKeys = false) =>
         (_somewhere, _everywhere, _needsKeys) = (somewhere, everywhere, needsKeys);
 
-    /// <summary>A valid token, also one without rights.</summary>
+    /// <summary>A valid token or certificate, also one without rights.</summary>
     public static Demand Token { get; } = new();
+
+    /// <summary>The same, unless the list of members is public: some clients ask for it before they log in.</summary>
+    public static Demand Members { get; } = new();
 
     /// <summary>Any right for some keys.</summary>
     public static Demand AnyKeys { get; } = new(needsKeys: true);
@@ -95,7 +98,7 @@ internal sealed class Demand
     private static string Denial(Access access, Right needed, string where)
     {
         var right = AccessTokens.NameOf(needed);
-        return access.Everywhere > Right.None
+        return access.Everywhere > Right.None && !access.IsCertificate
             ? $"The token may {AccessTokens.NameOf(access.Everywhere)}; this request needs a token that may {right}."
             : $"{access.Who} may not {right} {where}.";
     }

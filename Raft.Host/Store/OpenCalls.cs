@@ -29,9 +29,9 @@ internal sealed class OpenCalls : IDisposable
 
     private static RefusalException Stopped => new(Refusal.Stopped, "The node stops.");
 
-    public OpenCall Add(string? token, CancellationToken disconnected)
+    public OpenCall Add(Credentials shown, CancellationToken disconnected)
     {
-        var call = new OpenCall(token, Remove, disconnected);
+        var call = new OpenCall(shown, Remove, disconnected);
         lock (_calls)
             _calls.Add(call);
         if (_stopping.IsCancellationRequested)
@@ -57,10 +57,10 @@ internal sealed class OpenCalls : IDisposable
             return;
         foreach (var call in All())
         {
-            if (_identities.Find(call.Token) is { } access)
+            if (_identities.Find(call.Shown) is { } access)
                 call.Check(access);
             else
-                call.End(_identities.RefusalOf(call.Token));
+                call.End(_identities.RefusalOf(call.Shown));
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class OpenCalls : IDisposable
 }
 
 /// <summary>A stream or a waiting call, with what its client must stay allowed to do.</summary>
-internal sealed class OpenCall(string? token, Action<OpenCall> leave, CancellationToken disconnected) : IDisposable
+internal sealed class OpenCall(Credentials shown, Action<OpenCall> leave, CancellationToken disconnected) : IDisposable
 {
     private readonly CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(disconnected);
     private readonly HashSet<Demand> _held = [];
@@ -86,7 +86,7 @@ internal sealed class OpenCall(string? token, Action<OpenCall> leave, Cancellati
     private Access? _checked;
     private bool _isOver;
 
-    public string? Token => token;
+    public Credentials Shown => shown;
 
     /// <summary>Is cancelled when the call must end.</summary>
     public CancellationToken Ended => _end.Token;

@@ -5,51 +5,88 @@ namespace Raft.Host.Users;
 
 /// <summary>
 /// Hashes passwords, one at a time and on a thread of its own: the node needs the other processors and the threads of
-/// the pool. One address can have only a part of the queue, so it cannot lock out the others.
+/// the pool. The addresses of the clients take turns, so one of them cannot lock out the others.
 /// </summary>
 internal sealed class SlowHashes
 {
-    private const int MostWaiting = 64, MostOfOne = 8;
+    /// <summary>The most passwords that wait, and those of one address.</summary>
+    public const int MostWaiting = 4096, MostOfOne = 1024;
 
-    private readonly Dictionary<IPAddress, int> _waiting = [];
+    private readonly Dictionary<IPAddress, Line> _lines = [];
     private Task _last = Task.CompletedTask;
+    private int _waiting;
 
     /// <summary>The token for a password; null if too many are waiting.</summary>
-    /// <param name="password">The password.</param>
-    /// <param name="salt">The salt.</param>
-    /// <param name="rounds">The rounds.</param>
+    /// <param name="known">
+    /// Returns the token if it needs no hash. It is called in the client's turn, which a wrong password keeps until its
+    /// hash is done. Otherwise a client could try passwords at any rate, and wait only for the quick answer.
+    /// </param>
+    /// <param name="compute">Computes the token.</param>
     /// <param name="from">The address of the client.</param>
-    public Task<string?> Token(string password, byte[] salt, int rounds, IPAddress? from)
+    /// <param name="cancel">Ends the wait for the turn.</param>
+    public async Task<string?> Token(
+        Func<string?> known, Func<string> compute, IPAddress? from, CancellationToken cancel)
     {
         var client = ClientAddress.Of(from);
-        lock (_waiting)
+        if (Enter(client) is not { } line)
+            return null;
+        try
         {
-            var own = _waiting.GetValueOrDefault(client);
-            if (own >= MostOfOne || _waiting.Values.Sum() >= MostWaiting)
-                return Task.FromResult<string?>(null);
-            _waiting[client] = own + 1;
-            var next = Compute(_last, password, salt, rounds, client);
+            await line.Turn.WaitAsync(cancel);
+            try
+            {
+                return known() ?? await AfterOthers(compute);
+            }
+            finally
+            {
+                line.Turn.Release();
+            }
+        }
+        finally
+        {
+            Leave(client, line);
+        }
+    }
+
+    private Task<string> AfterOthers(Func<string> compute)
+    {
+        lock (_lines)
+        {
+            var next = _last.ContinueWith(
+                _ => compute(), CancellationToken.None, TaskContinuationOptions.LongRunning, TaskScheduler.Default);
             _last = next;
             return next;
         }
     }
 
-    private async Task<string?> Compute(Task before, string password, byte[] salt, int rounds, IPAddress client)
+    private Line? Enter(IPAddress client)
     {
-        try
+        lock (_lines)
         {
-            await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return await Task.Factory.StartNew(
-                () => Password.Token(password, salt, rounds), CancellationToken.None, TaskCreationOptions.LongRunning,
-                TaskScheduler.Default);
+            var line = _lines.GetValueOrDefault(client);
+            if (_waiting >= MostWaiting || line?.Waiting >= MostOfOne)
+                return null;
+            _lines[client] = line ??= new Line();
+            (_waiting, line.Waiting) = (_waiting + 1, line.Waiting + 1);
+            return line;
         }
-        finally
+    }
+
+    private void Leave(IPAddress client, Line line)
+    {
+        lock (_lines)
         {
-            lock (_waiting)
-            {
-                if (--_waiting[client] == 0)
-                    _waiting.Remove(client);
-            }
+            _waiting--;
+            if (--line.Waiting == 0 && _lines.Remove(client))
+                line.Turn.Dispose();
         }
+    }
+
+    /// <summary>The passwords of one address.</summary>
+    private sealed class Line
+    {
+        public SemaphoreSlim Turn { get; } = new(1);
+
+        public int Waiting { get; set; }
     }
 }

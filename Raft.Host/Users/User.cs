@@ -3,16 +3,18 @@ using Raft.Host.Security;
 
 namespace Raft.Host.Users;
 
-/// <summary>A user of the store, identified by a token or by a password.</summary>
+/// <summary>A user of the store, identified by a token, a password or a certificate.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Grants">The rights, in order.</param>
 /// <param name="TokenHash">The salted hash of the token; null when there is none.</param>
 /// <param name="TokenEndsMs">When the token expires, by the cluster's clock; null if it does not.</param>
 /// <param name="Password">The password; null when there is none.</param>
 /// <param name="Roles">The names of the roles, in order; null for none.</param>
+/// <param name="IsCertified">Whether it was made to log in with a certificate, and has got no secret since.</param>
 internal sealed record User(
     string Name, IReadOnlyList<Grant> Grants, string? TokenHash = null, long? TokenEndsMs = null,
-    Password? Password = null, IReadOnlyList<string>? Roles = null)
+    Password? Password = null, IReadOnlyList<string>? Roles = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsCertified = false)
 {
     /// <summary>The longest name, and the most rights that one user has.</summary>
     public const int MaxNameLength = 64, MaxGrants = 32;

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Host.Security;
 
@@ -21,6 +23,14 @@ internal sealed class UserAdministration(
     private static readonly byte[] NoSalt = Password.NewSalt();
 
     private readonly SlowHashes _hashes = new();
+    private readonly byte[] _loginKey = RandomNumberGenerator.GetBytes(TokenBytes);
+
+    // Go's client logs in again for each stream. An entry ends with the password that it belongs to.
+    private readonly ConditionalWeakTable<Password, Login> _logins = [];
+    private long _hashed;
+
+    /// <summary>How many logins have needed the slow hash.</summary>
+    public long HashedLogins => Interlocked.Read(ref _hashed);
 
     /// <summary>The users as this node has applied them.</summary>
     public UserView View => view;
@@ -39,22 +49,38 @@ internal sealed class UserAdministration(
 
     /// <summary>A password for the log. The password itself is in no command and in no file.</summary>
     /// <returns>Null if too many passwords are being hashed.</returns>
-    public async Task<Func<NewPassword>?> HashPassword(string password, IPAddress? from)
+    public async Task<Func<NewPassword>?> HashPassword(string password, IPAddress? from, CancellationToken cancel)
     {
         var salt = Password.NewSalt();
-        return await _hashes.Token(password, salt, Password.DefaultRounds, from) is { } token
-            ? () => new NewPassword(HashToken(token, null), salt, Password.DefaultRounds)
-            : null;
+        var token = await _hashes.Token(
+            () => null, () => Password.Token(password, salt, Password.DefaultRounds), from, cancel);
+        return token is null ? null : () => new NewPassword(HashToken(token, null), salt, Password.DefaultRounds);
     }
 
     /// <summary>
     /// The token that a password gives, right or wrong. It takes the same time for a user that does not exist.
     /// </summary>
     /// <returns>Null if too many passwords are being hashed.</returns>
-    public Task<string?> TokenOf(string name, string password, IPAddress? from)
+    public Task<string?> TokenOf(string name, string password, IPAddress? from, CancellationToken cancel)
     {
-        var known = view.List[name]?.Password;
-        return _hashes.Token(password, known?.Salt ?? NoSalt, known?.Rounds ?? Password.DefaultRounds, from);
+        var list = view.List;
+        var (known, check) = (list[name]?.Password, HMACSHA256.HashData(_loginKey, Encoding.UTF8.GetBytes(password)));
+        return _hashes.Token(Remembered, Compute, from, cancel);
+
+        string? Remembered() => known is not null && _logins.TryGetValue(known, out var last)
+            && CryptographicOperations.FixedTimeEquals(last.Check, check) ? last.Token : null;
+
+        string Compute()
+        {
+            // Another address may have logged in with it since.
+            if (Remembered() is { } same)
+                return same;
+            Interlocked.Increment(ref _hashed);
+            var token = Password.Token(password, known?.Salt ?? NoSalt, known?.Rounds ?? Password.DefaultRounds);
+            if (known is not null && UserList.Hash(list.Salt!, token) == known.TokenHash)
+                _logins.AddOrUpdate(known, new Login(check, token));
+            return token;
+        }
     }
 
     /// <summary>Executes a command.</summary>
@@ -86,4 +112,7 @@ internal sealed class UserAdministration(
     }
 
     private static long BytesOf(KeyPermission permission) => permission.Key.Length + (permission.End?.Length ?? 0);
+
+    /// <summary>A password that was right: its quick hash under a key of this process, and its token.</summary>
+    private sealed record Login(byte[] Check, string Token);
 }

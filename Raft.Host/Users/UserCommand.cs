@@ -5,8 +5,8 @@ using Raft.Host.Security;
 namespace Raft.Host.Users;
 
 /// <summary>
-/// A change of the users or of the quotas, in the log. Its format is JSON, because such entries are rare and must be
-/// readable for years: a kind keeps its name and its fields, and a new field may be absent.
+/// A change of the users, the quotas or the addresses for clients, in the log. It is JSON: such entries are rare and
+/// must be readable for years: a kind keeps its name and its fields, and a new field may be absent.
 /// </summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "do")]
 [JsonDerivedType(typeof(Add), "add")]
@@ -25,9 +25,14 @@ namespace Raft.Host.Users;
 [JsonDerivedType(typeof(GiveRole), "give-role")]
 [JsonDerivedType(typeof(TakeRole), "take-role")]
 [JsonDerivedType(typeof(NeedTokens), "tokens")]
+[JsonDerivedType(typeof(AddCertified), "certified")]
+[JsonDerivedType(typeof(Publish), "client-url")]
 internal abstract record UserCommand
 {
     /// <summary>The highest feature level that a command needs.</summary>
+    public const int HighestLevel = 4;
+
+    /// <summary>The feature level of passwords and roles.</summary>
     public const int LevelOfRoles = 3;
 
     private const int LevelOfUsers = 1;
@@ -48,6 +53,8 @@ internal abstract record UserCommand
         SetQuota { Bytes: { } bytes } set => $"set the quota of '{set.Prefix}' to {bytes} bytes",
         SetQuota set => $"remove the quota of '{set.Prefix}'",
         AddAccount add => $"add user {add.Name}",
+        AddCertified add => $"add user {add.Name}, who logs in with a certificate",
+        Publish publish => $"clients reach {publish.Url.Node} at {publish.Url.Url}",
         SetPassword set => $"set the password of user {set.Name}",
         AddRole add => $"add role {add.Name}",
         RemoveRole remove => $"remove role {remove.Name}",
@@ -92,6 +99,14 @@ internal abstract record UserCommand
     /// <param name="KeepsOpen">Whether clients need no tokens, and this does not change with the first user.</param>
     public sealed record AddAccount(string Name, NewPassword? Password, bool KeepsOpen) : UserCommand;
 
+    /// <summary>The same for a user who logs in with a certificate that has its name.</summary>
+    public sealed record AddCertified(string Name, bool KeepsOpen) : UserCommand;
+
+    /// <summary>A member tells where its clients reach it.</summary>
+    /// <param name="Url">The address.</param>
+    /// <param name="Members">The names of all members. The addresses of other nodes are dropped.</param>
+    public sealed record Publish(ClientUrl Url, IReadOnlyList<string> Members) : UserCommand;
+
     /// <summary>A new password for a user. Clients that authenticated with the old one must do it again.</summary>
     public sealed record SetPassword(string Name, NewPassword? Password) : UserCommand;
 
@@ -118,8 +133,13 @@ internal abstract record UserCommand
 
     /// <summary>The feature level that the command needs.</summary>
     [JsonIgnore]
-    public int Level => this is AddAccount or SetPassword or AddRole or RemoveRole or Permit or Forbid or GiveRole
-        or TakeRole or NeedTokens ? LevelOfRoles : LevelOfUsers;
+    public int Level => this switch
+    {
+        AddCertified or Publish => HighestLevel,
+        AddAccount or SetPassword or AddRole or RemoveRole or Permit or Forbid or GiveRole or TakeRole or NeedTokens =>
+            LevelOfRoles,
+        _ => LevelOfUsers,
+    };
 }
 
 /// <summary>A password in the log: see <see cref="Users.Password"/>.</summary>
@@ -178,9 +198,10 @@ internal enum UserOutcome
 /// <param name="Quotas">The quotas, by prefix; null for none.</param>
 /// <param name="Roles">The roles, by name; null for none.</param>
 /// <param name="NeedsTokens">Whether clients need tokens; null if they need them when there are users.</param>
+/// <param name="ClientUrls">The addresses that members have published, by their names; null for none.</param>
 internal sealed record UserImage(
     byte[]? Salt, long ClockMs, IReadOnlyList<User> Users, IReadOnlyList<Quota>? Quotas = null,
-    IReadOnlyList<UserRole>? Roles = null, bool? NeedsTokens = null);
+    IReadOnlyList<UserRole>? Roles = null, bool? NeedsTokens = null, IReadOnlyList<ClientUrl>? ClientUrls = null);
 
 /// <summary>The formats of the log and of images.</summary>
 [JsonSourceGenerationOptions(

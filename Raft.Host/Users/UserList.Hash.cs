@@ -14,7 +14,9 @@ internal sealed partial class UserList
     /// <summary>The hash of all that an image has of the list.</summary>
     public ulong StateHash => _stateHash ??= FieldHash.Empty.And(Salt).And(_state.NeedsTokens is null).And(NeedsTokens)
         .And(FieldHash.Sum(Users, user => Hashes.GetValue(user, static one => new(HashOf((User)one))).Value))
-        .And(FieldHash.Sum(Roles, role => Hashes.GetValue(role, static one => new(HashOf((UserRole)one))).Value)).Value;
+        .And(FieldHash.Sum(Roles, role => Hashes.GetValue(role, static one => new(HashOf((UserRole)one))).Value)).Value
+        + FieldHash.Sum(Users.Where(user => user.IsCertified), user => FieldHash.Empty.And(user.Name).Value)
+        + FieldHash.Sum(ClientUrls, one => FieldHash.Empty.And(one.Node).And(one.Incarnation).And(one.Url).Value);
 
     private static ulong HashOf(User user) => FieldHash.Empty.And(user.Name).And(user.TokenHash)
         .And(user.TokenEndsMs ?? -1).And(user.Password?.Salt).And(user.Password?.Rounds ?? 0L)

@@ -5,8 +5,10 @@ internal sealed partial class UserList
 {
     private (UserList Next, UserOutcome Outcome) AfterLater(UserCommand command) => command switch
     {
-        UserCommand.AddAccount add => Add(add),
-        UserCommand.SetPassword set => Change(set.Name, user => WithPassword(_state, user, set.Password)),
+        UserCommand.AddAccount add => Add(new User(add.Name, []), add.Password, add.KeepsOpen),
+        UserCommand.AddCertified add => Add(new User(add.Name, [], IsCertified: true), null, add.KeepsOpen),
+        UserCommand.SetPassword set => Change(
+            set.Name, user => WithPassword(_state, user with { IsCertified = false }, set.Password)),
         UserCommand.AddRole add => FindRole(add.Name) is not null ? (this, UserOutcome.RoleExists)
             : _state.Roles.Count >= UserRole.Max ? (this, UserOutcome.TooMany)
             : With(new UserRole(add.Name, [])),
@@ -35,14 +37,14 @@ internal sealed partial class UserList
     private static User Without(User user, string role) =>
         user with { Roles = user.Roles!.Count == 1 ? null : [.. user.Roles.Where(one => one != role)] };
 
-    private (UserList Next, UserOutcome Outcome) Add(UserCommand.AddAccount add)
+    private (UserList Next, UserOutcome Outcome) Add(User user, NewPassword? password, bool keepsOpen)
     {
-        if (this[add.Name] is not null)
+        if (this[user.Name] is not null)
             return (this, UserOutcome.Exists);
         if (Count >= MaxUsers)
             return (this, UserOutcome.TooMany);
-        var state = !add.KeepsOpen ? Closed : NeedsTokens ? _state : _state with { NeedsTokens = false };
-        return WithPassword(state, new User(add.Name, []), add.Password);
+        var state = !keepsOpen ? Closed : NeedsTokens ? _state : _state with { NeedsTokens = false };
+        return WithPassword(state, user, password);
     }
 
     private (UserList Next, UserOutcome Outcome) WithPassword(State state, User user, NewPassword? password)

@@ -15,6 +15,7 @@ internal sealed partial class UserList
 
     private readonly State _state;
     private readonly Dictionary<string, (User User, Lazy<Access> Access, long? EndMs)> _byToken;
+    private readonly Dictionary<string, Lazy<Access>> _byName = new(StringComparer.Ordinal);
 
     private UserList(State state)
     {
@@ -28,6 +29,7 @@ internal sealed partial class UserList
             {
                 IsUser = true,
             });
+            _byName.Add(user.Name, access);
             if (user.TokenHash is { } token)
                 _byToken.Add(token, (user, access, user.TokenEndsMs));
             if (user.Password is { } password)
@@ -53,6 +55,9 @@ internal sealed partial class UserList
     /// <summary>The roles in the order of their names.</summary>
     public IEnumerable<UserRole> Roles => _state.Roles.Values;
 
+    /// <summary>The addresses that members have published, in the order of their names.</summary>
+    public IReadOnlyList<ClientUrl> ClientUrls => _state.ClientUrls ?? [];
+
     /// <summary>The number of users.</summary>
     public int Count => _state.Users.Count;
 
@@ -70,15 +75,16 @@ internal sealed partial class UserList
         image.Salt,
         Empty._state.Users.AddRange(image.Users.Select(user => KeyValuePair.Create(user.Name, user))),
         Empty._state.Roles.AddRange((image.Roles ?? []).Select(role => KeyValuePair.Create(role.Name, role))),
-        image.NeedsTokens));
+        image.NeedsTokens, image.ClientUrls));
 
     /// <summary>The image of the users and the quotas; null if there are none.</summary>
     public UserImage? ToImage(long clockMs, IReadOnlyList<Quota> quotas) =>
         Salt is null && Count == 0 && _state.Roles.IsEmpty && _state.NeedsTokens is null && quotas.Count == 0
+        && _state.ClientUrls is null
             ? null
             : new UserImage(
                 Salt, clockMs, [.. Users], quotas.Count > 0 ? quotas : null,
-                _state.Roles.IsEmpty ? null : [.. Roles], _state.NeedsTokens);
+                _state.Roles.IsEmpty ? null : [.. Roles], _state.NeedsTokens, _state.ClientUrls);
 
     /// <summary>The hash of a token.</summary>
     public static string Hash(byte[] salt, string token) =>
@@ -91,6 +97,12 @@ internal sealed partial class UserList
         Salt is not null && _byToken.TryGetValue(Hash(Salt, token), out var owner) && !(owner.EndMs <= nowMs)
             ? owner.Access.Value
             : null;
+
+    /// <summary>The rights of the user with the name of a certificate; null if it does not log in that way.</summary>
+    /// <param name="name">The common name.</param>
+    /// <param name="allUsers">Whether all users may log in with a certificate.</param>
+    public Access? AccessOfCertificate(string name, bool allUsers) =>
+        this[name] is { } user && (allUsers || user.IsCertified) ? _byName[name].Value : null;
 
     /// <summary>The list after a command, and the outcome.</summary>
     /// <param name="command">The command.</param>
@@ -111,6 +123,11 @@ internal sealed partial class UserList
         UserCommand.Remove remove => Change(
             remove.Name, user => Done(_state with { Users = _state.Users.Remove(user.Name) })),
         UserCommand.EndTokens => (WithoutEnded(nowMs), UserOutcome.Done),
+        UserCommand.Publish publish => Done(_state with
+        {
+            ClientUrls = [.. ClientUrls.Where(one => one.Node != publish.Url.Node && publish.Members.Contains(one.Node))
+                .Append(publish.Url).OrderBy(one => one.Node, StringComparer.Ordinal)],
+        }),
         null => (this, UserOutcome.Unreadable),
         _ => AfterLater(command),
     };
@@ -134,7 +151,7 @@ internal sealed partial class UserList
     {
         if (Problem(user, token) is { } problem)
             return (this, problem);
-        var next = user with { TokenHash = token?.Hash, TokenEndsMs = nowMs + token?.LifetimeMs };
+        var next = user with { TokenHash = token?.Hash, TokenEndsMs = nowMs + token?.LifetimeMs, IsCertified = false };
         return Done(state with { Salt = token?.Salt ?? Salt, Users = state.Users.SetItem(user.Name, next) });
     }
 
@@ -158,7 +175,8 @@ internal sealed partial class UserList
     /// <param name="NeedsTokens">
     /// Whether clients need tokens; null if they need them as soon as there are users, as in earlier versions.
     /// </param>
+    /// <param name="ClientUrls">The addresses that members have published; null before the first.</param>
     private sealed record State(
         byte[]? Salt, ImmutableSortedDictionary<string, User> Users, ImmutableSortedDictionary<string, UserRole> Roles,
-        bool? NeedsTokens);
+        bool? NeedsTokens, IReadOnlyList<ClientUrl>? ClientUrls = null);
 }

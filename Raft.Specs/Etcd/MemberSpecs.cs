@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
+using Raft.Host.Users;
 using Raft.Specs.Host;
 using static Raft.Specs.Etcd.EtcdNode;
 using Kind = Raft.Host.Etcd.Protocol.AlarmRequest.Types.AlarmAction;
@@ -13,8 +14,9 @@ public sealed class MemberSpecs
 {
     private static readonly Member[] Three =
     [
-        new(new NodeId("node-1"), "10.0.0.1:9001"), new(new NodeId("node-2"), "10.0.0.2:9001"),
-        new(new NodeId("10.0.0.3"), "10.0.0.3:9001"),
+        new(new NodeId("node-1"), "10.0.0.1:9001", Incarnation: 1),
+        new(new NodeId("node-2"), "10.0.0.2:9001", Incarnation: 2),
+        new(new NodeId("10.0.0.3"), "10.0.0.3:9001", Incarnation: 3),
     ];
 
     [Theory]
@@ -31,6 +33,61 @@ public sealed class MemberSpecs
         Assert.Equal((name, $"http://{address}"), (added.Member.Name, Assert.Single(added.Member.PeerURLs)));
         var order = Assert.IsType<ChangeMembership>(Assert.Single(node.Node.Operations.Orders));
         Assert.Contains(new Member(new NodeId(name), address), order.Members);
+    }
+
+    [Fact]
+    public async Task An_IP_address_is_no_name_in_a_cluster_whose_nodes_have_names()
+    {
+        await using var node = await StartThree();
+        node.Node.Status = node.Node.Status! with { Configuration = ClusterConfiguration.Of(Three[..2]) };
+
+        Assert.Equal(
+            (StatusCode.FailedPrecondition, "The URL must have the name of the new node: https://NAME@10.0.0.4:2380."),
+            await Refusal(node.Cluster.MemberAddAsync(new() { PeerURLs = { "https://10.0.0.4:2380" } })));
+        Assert.Empty(node.Node.Operations.Orders);
+    }
+
+    [Theory]
+    [InlineData(0, 9, "", "", false)]           // added again, and not started yet
+    [InlineData(4, 9, "node-4", "", true)]
+    [InlineData(4, 4, "node-4", "https://db-4:8001", true)]
+    [InlineData(0, 0, "node-4", "https://db-4:8001", true)]
+    public async Task A_future_voter_is_listed_as_it_is_now(
+        long disk, long publishedBy, string name, string url, bool isLearner)
+    {
+        await using var node = await StartThree();
+        Member[] four = [.. Three, new(new NodeId("node-4"), "10.0.0.4:9001", Incarnation: disk)];
+        node.Node.Status = node.Node.Status! with
+        {
+            Configuration = ClusterConfiguration.Create(
+                four, Three.Select(member => member.Node), target: four.Select(member => member.Node)),
+        };
+        node.Node.Users.Do(new UserCommand.Publish(new("node-4", publishedBy, "https://db-4:8001"), []));
+
+        var listed = (await node.Cluster.MemberListAsync(new MemberListRequest())).Members[^1];
+
+        Assert.Equal(
+            (name, url, isLearner, "http://10.0.0.4:9001"),
+            (listed.Name, string.Concat(listed.ClientURLs), listed.IsLearner, listed.PeerURLs.Single()));
+    }
+
+    [Fact]
+    public async Task A_member_publishes_its_address_once_and_never_raises_the_feature_level_for_it()
+    {
+        var users = new Host.Security.LocalUsers();
+        var all = Three.ToDictionary(member => member.Node.Value, _ => "http://configured");
+        var urls = new ClientUrls(users.Administration, "http://own", () => all);
+        var now = FakeStatus.Of("node-1") with { Configuration = ClusterConfiguration.Of(Three).At(4) };
+        Assert.False(urls.IsDue(now));
+
+        all.Remove("node-2");
+
+        Assert.False(urls.IsDue(now with { Configuration = now.Configuration.At(3) }));
+        Assert.True(urls.IsDue(now));
+        users.Do(new UserCommand.Publish(new("removed", 1, "http://gone"), []));
+        await urls.Publish(now, TimeSpan.FromSeconds(1), CancellationToken.None);
+        Assert.Equal([new ClientUrl("node-1", 1, "http://own")], users.View.List.ClientUrls);
+        Assert.False(urls.IsDue(now));
     }
 
     [Fact]

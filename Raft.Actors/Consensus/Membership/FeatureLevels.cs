@@ -68,7 +68,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
         var members = ledger.Configuration.Members.Keys;
         if (isNewLeader && members.Except([self, .. _heard.Keys]).ToList() is [var silent, ..])
             return new CommandAnswer.NotCommitted($"{silent} has not told its version yet");
-        var behind = members.Where(member => Of(member) < needed).ToList();
+        var behind = members.Where(member => Of(member) < needed && !IsUnstarted(member)).ToList();
         if (behind.Count == 0)
             return null;
         return CommandAnswer.NeedsUpgrade.Of(behind);
@@ -95,6 +95,10 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
 
     /// <summary>Whether this is the first time that a node cannot read the log, so that it is logged once.</summary>
     public bool IsFirstTooOld(NodeId node) => _heard.ContainsKey(node) && _tooOld.Add(node);
+
+    // No decision needs such a node. If it starts with an earlier version, it is like one that is added later.
+    private bool IsUnstarted(NodeId node) => node != self && !_heard.ContainsKey(node)
+        && !ledger.Configuration.IsVoter(node) && ledger.Configuration.Members[node] is { Incarnation: 0, Level: 0 };
 
     // The first version that tells no level has no epoch either, and the second one has an epoch as soon as it has
     // members.

@@ -1,6 +1,7 @@
 using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
+using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Store;
@@ -33,7 +34,8 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
         // A token is also a password: that of the settings, or of raft user.
         var token = IsTokenOf(request.Name, request.Password)
             ? request.Password
-            : await users.TokenOf(request.Name, request.Password, AddressOf(context)) ?? throw EtcdError.Busy;
+            : await users.TokenOf(request.Name, request.Password, AddressOf(context), context.CancellationToken)
+                ?? throw EtcdError.Busy;
         return IsTokenOf(request.Name, token)
             ? new AuthenticateResponse { Header = calls.Header(), Token = token }
             : throw Denied();
@@ -61,8 +63,10 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthDisableResponse> AuthDisable(AuthDisableRequest request, ServerCallContext context)
     {
         calls.Admin(context);
-        if (calls.Service.Identities.HasTokens)
-            throw EtcdError.Refused("The nodes have tokens in raft.host.http.tokens: remove these first.");
+        if (calls.Service.Identities.HasRightsInSettings)
+            throw EtcdError.Refused(calls.Service.Identities.Certificates.ByName.Count == 0
+                ? "The nodes have tokens in raft.host.http.tokens: remove these first."
+                : $"The nodes have names in {CertificateRights.Section}: remove these and all tokens first.");
         return new AuthDisableResponse { Header = await Change(new UserCommand.NeedTokens(false), context) };
     }
 
@@ -72,8 +76,11 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
         CheckName(request.Name, "user", EtcdError.NoUser);
         var password = request.Options?.NoPassword == true ? null : await Hash(request.Password, context);
         var keepsOpen = !calls.NeedsTokens;
-        var header = await Change(
-            () => new UserCommand.AddAccount(request.Name, password?.Invoke(), keepsOpen), context);
+        var header = password is null
+            ? await Change(
+                () => new UserCommand.AddCertified(request.Name, keepsOpen), context,
+                whileMixed: new UserCommand.AddAccount(request.Name, null, keepsOpen))
+            : await Change(() => new UserCommand.AddAccount(request.Name, password(), keepsOpen), context);
         return new AuthUserAddResponse { Header = header };
     }
 
@@ -252,7 +259,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     private bool IsTokenOf(string name, string token) =>
         calls.Service.Identities.AccessOf(token) is { } access ? !access.IsUser || access.Who == name
         : calls.Service.Identities.Problem is null ? false
-        : throw calls.Service.Identities.RefusalOf(token);
+        : throw calls.Service.Identities.RefusalOf(new Credentials(token));
 
     private IEnumerable<KeyPermission> PermissionsOf(string role)
     {
@@ -267,7 +274,8 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     }
 
     private async Task<Func<NewPassword>> Hash(string password, ServerCallContext context) =>
-        await users.HashPassword(Checked(password), AddressOf(context)) ?? throw EtcdError.Busy;
+        await users.HashPassword(Checked(password), AddressOf(context), context.CancellationToken)
+        ?? throw EtcdError.Busy;
 
     private async Task CatchUp(ServerCallContext context)
     {
@@ -281,13 +289,19 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     /// <summary>
     /// Changes the users, and waits until this node has applied the change: the next call of the client must see it.
     /// </summary>
-    private async Task<ResponseHeader> Change(Func<UserCommand> make, ServerCallContext context)
+    /// <param name="make">Creates the command.</param>
+    /// <param name="context">The call.</param>
+    /// <param name="whileMixed">What to do instead while a member has an earlier version, or null.</param>
+    private async Task<ResponseHeader> Change(
+        Func<UserCommand> make, ServerCallContext context, UserCommand? whileMixed = null)
     {
         while (true)
         {
             var command = make();
             EtcdCalls.CallerOf(context).Note?.Change = command.Text();
             var (outcome, answer) = await users.Execute(command, calls.Timeout(context), context.CancellationToken);
+            if (answer is CommandAnswer.NeedsUpgrade && whileMixed is not null)
+                return await Change(whileMixed, context);
             if (outcome is null)
                 throw EtcdError.Of(answer);
             await calls.Service.CatchUp(calls.Timeout(context), context.CancellationToken);

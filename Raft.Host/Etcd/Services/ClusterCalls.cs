@@ -1,8 +1,11 @@
+using System.Net;
 using Grpc.Core;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
-using Raft.Host.Live;
+using Raft.Host.Server;
+using Raft.Host.Store;
+using Raft.Host.Users;
 using EtcdMember = Raft.Host.Etcd.Protocol.Member;
 using Member = Raft.Actors.Protocol.Member;
 
@@ -10,11 +13,10 @@ namespace Raft.Host.Etcd;
 
 /// <summary>etcd's Cluster service: the members. An id is a number that follows from the name of the member.</summary>
 /// <param name="calls">What all calls share.</param>
-/// <param name="nodes">Has the addresses for clients.</param>
-internal sealed class ClusterCalls(EtcdCalls calls, KnownNodes nodes) : Cluster.ClusterBase
+/// <param name="clients">Has the addresses for clients.</param>
+/// <param name="peerScheme">The scheme in the addresses for peers: <c>https</c> if they use TLS.</param>
+internal sealed class ClusterCalls(EtcdCalls calls, ClientUrls clients, string peerScheme) : Cluster.ClusterBase
 {
-    private const string PeerScheme = "http";
-
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     public override async Task<MemberListResponse> MemberList(MemberListRequest request, ServerCallContext context)
@@ -30,7 +32,11 @@ internal sealed class ClusterCalls(EtcdCalls calls, KnownNodes nodes) : Cluster.
     public override async Task<MemberAddResponse> MemberAdd(MemberAddRequest request, ServerCallContext context)
     {
         calls.Admin(context);
-        var wanted = NewMember(request.PeerURLs, (await Status(context)).Configuration);
+        var before = await Status(context);
+        var wanted = NewMember(request.PeerURLs, before.Configuration);
+        // This raises the feature level if all members know it. The new member needs that to publish its own address.
+        if (before.Configuration.Level < UserCommand.HighestLevel)
+            await clients.Publish(before, calls.Timeout(context) / 2, context.CancellationToken);
         using var known = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         var change = Change(
             context, now => Reconfiguration.With(now, wanted, votes: !request.IsLearner), known.Token);
@@ -128,7 +134,8 @@ internal sealed class ClusterCalls(EtcdCalls calls, KnownNodes nodes) : Cluster.
 
     /// <summary>
     /// A member that is not one yet. etcd learns its name when it starts, but here the name comes first:
-    /// <c>http://NAME@HOST:PORT</c>, or <c>http://HOST:PORT/NAME</c>, which etcdctl does not accept.
+    /// <c>http://NAME@HOST:PORT</c>, or <c>http://HOST:PORT/NAME</c>, which etcdctl does not accept. Without a name the
+    /// host is the name. An IP address is one only in a cluster that has such names.
     /// </summary>
     private static Member NewMember(IReadOnlyList<string> peerAddresses, ClusterConfiguration now)
     {
@@ -137,6 +144,9 @@ internal sealed class ClusterCalls(EtcdCalls calls, KnownNodes nodes) : Cluster.
         if (now.Members.Values.Any(member => member.Address == address))
             throw EtcdError.MemberExists;
         var name = url.UserInfo.Length > 0 ? url.UserInfo : url.AbsolutePath.Trim('/');
+        if (name.Length == 0 && IPAddress.TryParse(url.Host, out _)
+            && !now.Members.Keys.Any(node => IPAddress.TryParse(node.Value, out _)))
+            throw EtcdError.Refused($"The URL must have the name of the new node: {url.Scheme}://NAME@{address}.");
         if (name.Length == 0)
             name = now.Members.ContainsKey(new NodeId(url.Host)) ? $"{url.Host}-{url.Port}" : url.Host;
         return NodeId.IsValid(name)
@@ -151,29 +161,47 @@ internal sealed class ClusterCalls(EtcdCalls calls, KnownNodes nodes) : Cluster.
 
     private static string AddressOf(Uri url) => $"{url.Host}:{url.Port}";
 
-    private static string UrlOf(Member member) => $"{PeerScheme}://{member.Address}";
+    private string UrlOf(Member member) => $"{peerScheme}://{member.Address}";
 
     private async Task<IReadOnlyList<EtcdMember>> Members(ServerCallContext context)
     {
-        // The address that this client used for this node.
-        var request = context.GetHttpContext().Request;
-        var own = $"{request.Scheme}://{request.Host}";
         var now = await Status(context);
-        return [.. now.Configuration.Members.Values.Select(member => Of(member, now.Configuration, own))];
+        return [.. now.Configuration.Members.Values.Select(member => Of(member, now, context))];
     }
 
-    private EtcdMember Of(Member member, ClusterConfiguration configuration, string own)
+    /// <summary>As in etcd, a member that has never run has no name and no address for clients.</summary>
+    private EtcdMember Of(Member member, NodeStatus now, ServerCallContext context)
     {
         var one = new EtcdMember
         {
             ID = EtcdCalls.NumberOf(member.Node.Value),
-            Name = member.Node.Value,
-            IsLearner = !WillVote(configuration, member.Node),
+            IsLearner = !WillVote(now.Configuration, member.Node),
         };
-        one.PeerURLs.Add(UrlOf(member));
-        var isOwn = one.ID == calls.Header().MemberId;
-        if ((nodes.Pages.GetValueOrDefault(member.Node.Value) ?? (isOwn ? "" : null)) is { } url)
-            one.ClientURLs.Add(url.Length > 0 ? url : own);
+        if (EtcdCalls.CallerOf(context).Allows(Demand.Token))
+            one.PeerURLs.Add(UrlOf(member));
+        if (!HasStarted(member, now))
+            return one;
+        (one.Name, one.IsLearner) = (member.Node.Value, !now.Configuration.IsVoter(member.Node));
+        if (ClientUrlOf(member, now, context) is { } url)
+            one.ClientURLs.Add(url);
         return one;
+    }
+
+    // The leader writes the disk and the level of a member into the log, but not during another change of the members.
+    private bool HasStarted(Member member, NodeStatus now) =>
+        member.Incarnation != 0 || member.Level != 0 || member.Node == now.Node || member.Node == now.Leader
+        || clients.Published(member) is not null
+        || now.Peers.Any(peer => peer.Node == member.Node && peer.LastHeardMs is not null);
+
+    private string? ClientUrlOf(Member member, NodeStatus now, ServerCallContext context)
+    {
+        if (member.Node != now.Node)
+            return clients.Published(member) ?? clients.Configured(member);
+        // The address that this client has used works for it, also behind a relay.
+        var request = context.GetHttpContext().Request;
+        return clients.Configured(member)
+            ?? (request.Host is { HasValue: true, Value: not AuthorityEncoding.NoHost }
+                ? $"{request.Scheme}://{request.Host}"
+                : clients.Own);
     }
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Raft.Host.Nodes;
+using Raft.Host.Security;
 using Raft.Specs.Processes;
 
 namespace Raft.Specs.Host;
@@ -25,6 +26,7 @@ public sealed class InitVerbSpecs : IDisposable
             """
             admin.token certificates/ca.key certificates/ca.pem certificates/db.key certificates/db.pem
             certificates/node-1.key certificates/node-1.pem certificates/node-2.key certificates/node-2.pem
+            clients/root.key clients/root.pem clients/writer.key clients/writer.pem
             common.conf db.conf node-1.conf node-2.conf read.token secret tokens write.token
             """.ReplaceLineEndings(" "),
             string.Join(' ', Written().Where(file => !file.StartsWith("machines/", StringComparison.Ordinal))));
@@ -98,6 +100,27 @@ public sealed class InitVerbSpecs : IDisposable
         foreach (var node in new[] { "node-1", "node-2" })
             _ = NodeSecurity.Create(NodePlan.MakeOffline(
                 [Path.Combine(Out, "machines", node, $"{node}.conf")], [], null).Config);
+    }
+
+    [Fact]
+    public async Task A_client_gets_a_certificate_that_no_node_accepts_from_a_peer()
+    {
+        await Init("--nodes", "1", "--with-certificates");
+        var file = Path.Combine(Out, "clients", "shop.pem");
+
+        var written = await Cli.Run("init", "--client", "shop", "--out", Out);
+
+        Assert.EndsWith("  etcdctl user add shop --no-password\n", written.Output, StringComparison.Ordinal);
+        using var first = X509Certificate2.CreateFromPemFile(file, Path.ChangeExtension(file, "key"));
+        var security = NodeSecurity.Create(NodePlan.MakeOffline([Path.Combine(Out, "node-1.conf")], [], null).Config);
+        Assert.Equal("shop", CertificateRights.NameOf(first));
+        Assert.Null(PemFiles.Problem(first, [], security.Http!.Current().Clients!, false, forClients: true));
+        Assert.NotNull(PemFiles.Problem(first, [], security.Peers!.Nodes(), forServers: true, forClients: true));
+        foreach (var name in (string[])["shop", "node-1", "../ca", "ca"])
+            Assert.Equal((name, 2), (name, (await Cli.Run("init", "--client", name, "--out", Out)).Code));
+        Assert.Equal(0, (await Cli.Run("init", "--renew", "shop", "--out", Out)).Code);
+        using var second = X509CertificateLoader.LoadCertificateFromFile(file);
+        Assert.NotEqual(first.SerialNumber, second.SerialNumber);
     }
 
     [Fact]

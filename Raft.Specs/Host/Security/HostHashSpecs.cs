@@ -52,13 +52,36 @@ public sealed class HostHashSpecs : IDisposable
         }
     }
 
+    [Fact]
+    public void Users_with_certificates_and_published_addresses_are_in_the_hash_and_in_the_image()
+    {
+        UserCommand[] changes =
+        [
+            new UserCommand.Publish(new("node-1", 1, "http://a"), []),
+            new UserCommand.Publish(new("node-1", 1, "http://b"), []),
+            new UserCommand.AddCertified("kube", KeepsOpen: false), new UserCommand.SetPassword("kube", null),
+        ];
+        HashSet<ulong> seen = [_machine.StateHash];
+        foreach (var change in changes)
+        {
+            _machine.Apply(new CommandContext(seen.Count, 1), UserJson.Encode(change));
+            using var restored = new HostMachine(new KeyValueMachine(), new UserView(TimeProvider.System));
+            restored.Restore(new MemoryStream(DurableStore.BytesOf(_machine.Capture())), seen.Count);
+
+            Assert.True(seen.Add(_machine.StateHash), $"{change.Text()} has not changed the hash");
+            Assert.Equal(_machine.StateHash, restored.StateHash);
+        }
+
+        Assert.All(changes[..3], change => Assert.Equal(4, _machine.LevelOf(UserJson.Encode(change))));
+    }
+
     /// <summary>Nodes of different versions compare it. Another definition needs a new feature level.</summary>
     [Fact]
     public void It_is_the_same_in_all_versions()
     {
         var all = Enumerable.Range(1, Commands.Length).Aggregate(0UL, (sum, index) => sum + Apply(index));
 
-        Assert.Equal("9cb470f49fe98dc1", $"{all:x16}");
+        Assert.Equal("6b913beb5a5bd427", $"{all:x16}");
     }
 
     [Fact]

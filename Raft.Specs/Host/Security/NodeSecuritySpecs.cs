@@ -3,6 +3,8 @@ namespace Raft.Specs.Host.Security;
 /// <summary>The configurations that a node refuses, and the secrets that it never prints.</summary>
 public sealed class NodeSecuritySpecs : IDisposable
 {
+    private const string Mutual = "certificate = node.pem, key = node.key, client-authority = authority.pem";
+
     private readonly string _folder = Directory.CreateTempSubdirectory("raft-security-").FullName;
     private readonly Authority _authority;
     private readonly int _peers = FreePort.Next();
@@ -27,14 +29,16 @@ public sealed class NodeSecuritySpecs : IDisposable
     [InlineData("")]
     [InlineData("raft.host.http.tokens.file = tokens")]
     [InlineData("raft.host.http.tls { certificate = node.pem, key = node.key }")]
-    public async Task Clients_on_other_machines_need_TLS_and_tokens(string some)
+    [InlineData("raft.host.http.tls { client-authority = authority.pem }")]
+    [InlineData($"raft.host.http.tls {{ {Mutual}, require-client-certificate = off, clients.all-users = on }}")]
+    public async Task Clients_on_other_machines_need_TLS_and_tokens_or_certificates(string some)
     {
         var check = await Check($"raft.host.http.host = 0.0.0.0\n{some}");
 
         Assert.Equal(2, check.Code);
         Assert.EndsWith(
             ":4: raft.host.http.host = 0.0.0.0: anyone who reaches this address could read and write everything: "
-                + "set raft.host.http.tls and raft.host.http.tokens, "
+                + "set raft.host.http.tls with raft.host.http.tokens or client certificates, "
                 + "or raft.host.security.i-accept-that-anyone-can-read-and-write = on\n",
             check.Error,
             StringComparison.Ordinal);
@@ -67,6 +71,16 @@ public sealed class NodeSecuritySpecs : IDisposable
             raft.host.http.tls { certificate = node.pem, key = node.key }
             raft.host.peers.tls { certificate = node.pem, key = node.key, authority = authority.pem }
             """);
+
+        Assert.Equal((0, ""), (check.Code, check.Error));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("require-client-certificate = off, clients.write = [kube]")]
+    public async Task Mutual_TLS_protects_the_port_for_clients(string more)
+    {
+        var check = await Check($"raft.host.http.host = 0.0.0.0\nraft.host.http.tls {{ {Mutual}\n{more} }}");
 
         Assert.Equal((0, ""), (check.Code, check.Error));
     }
@@ -127,6 +141,9 @@ public sealed class NodeSecuritySpecs : IDisposable
     [InlineData("raft.host.peers.tls { certificate = client.pem, key = client.key, authority = authority.pem }",
         "is not valid for servers and for clients")]
     [InlineData("raft.host.http.tls { certificate = client.pem, key = client.key }", "is not valid for servers")]
+    [InlineData("raft.host.http.tls.clients.admin = [root]",
+        "raft.host.http.tls.clients needs HTTPS and the CA of the clients' certificates")]
+    [InlineData("raft.host.probes.port = 70000", "from 0 to 65535")]
     [InlineData("raft.host.http.max-header-size = 12", "must be a size from 1KiB to 256KiB")]
     [InlineData("raft.host.http.header-timeout = 1ms", "must be from 1s to 3600s")]
     [InlineData("raft.host.http.names = [\"http://a.example\"]",

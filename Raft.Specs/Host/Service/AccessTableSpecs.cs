@@ -2,10 +2,11 @@ using Google.Protobuf;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Users;
+using Raft.Specs.Host.Security;
 
 namespace Raft.Specs.Host.Service;
 
-/// <summary>One table of operations and users, for HTTP, gRPC and the JSON gateway.</summary>
+/// <summary>One table of operations and users, for HTTP, gRPC and the gateway, tokens and certificates.</summary>
 public sealed class AccessTableSpecs : ServiceFixture
 {
     private const long LeaseOfA = 1, LeaseOfB = 2;
@@ -20,7 +21,7 @@ public sealed class AccessTableSpecs : ServiceFixture
     private static readonly string[] ForAdmins =
     [
         "MemberAdd", "MemberRemove", "MemberUpdate", "MemberPromote", "Defragment", "Snapshot", "MoveLeader",
-        "AuthEnable", "AuthDisable", "UserAdd", "UserGet", "UserList", "UserDelete", "UserChangePassword",
+        "AuthEnable", "AuthDisable", "UserGet", "UserList", "UserDelete", "UserChangePassword",
         "UserGrantRole", "UserRevokeRole", "RoleAdd", "RoleGet", "RoleList", "RoleDelete", "RoleGrantPermission",
         "RoleRevokePermission",
     ];
@@ -80,6 +81,7 @@ public sealed class AccessTableSpecs : ServiceFixture
         ("RW", "HashKV", new HashKVRequest(), "GET /v1/hash"),
         ("nrwakmRW-", "AuthStatus", new AuthStatusRequest(), "GET /health"),
         ("nrwakmRW-", "Authenticate", new AuthenticateRequest(), null),
+        ("", "UserAdd", new AuthUserAddRequest { Name = "no name" }, "GET /v1/users"),
         .. ForAdmins.Select(name => ("", name, ThreeProtocols.MethodOf(name).InputType.Parser.ParseFrom([]),
             name == "Snapshot" ? "GET /v1/backup" : null)),
     ];
@@ -90,11 +92,22 @@ public sealed class AccessTableSpecs : ServiceFixture
         Table.Select(row => row.Method).Distinct().Order());
 
     [Theory]
-    [InlineData("http")]
-    [InlineData("grpc")]
-    [InlineData("json")]
-    public async Task Each_user_may_do_what_the_table_says_and_sees_no_other_key(string protocol)
+    [InlineData("http", "token")]
+    [InlineData("grpc", "token")]
+    [InlineData("json", "token")]
+    [InlineData("http", "certificate")]
+    [InlineData("grpc", "certificate")]
+    [InlineData("json", "certificate")]
+    public async Task Each_user_may_do_what_the_table_says_and_sees_no_other_key(string protocol, string login)
     {
+        using var tls = new MutualTls();
+        var hasCertificates = login == "certificate";
+        // The certificate of "writes-all" is in the settings, and that of "reads-all" is that of a user.
+        if (hasCertificates)
+            await Secure(tls, "admin = [admin], write = [writes-all], all-users = on");
+        var clients = Users.ToDictionary(
+            user => user.Name,
+            user => hasCertificates && user.Name.Length > 0 ? tls.Client(Node.Address, user.Name) : Client);
         await AddUsers();
         var wrong = new List<string>();
         foreach (var (may, method, request, http) in Table)
@@ -102,8 +115,8 @@ public sealed class AccessTableSpecs : ServiceFixture
             foreach (var (letter, name) in Users)
             {
                 await Fill();
-                var token = name.Length == 0 ? null : TokenOf(name);
-                if (await Send(protocol, method, request, http, token) is not var (isDenied, text))
+                var token = name.Length == 0 || hasCertificates ? null : TokenOf(name);
+                if (await Send(clients[name], protocol, method, request, http, token) is not var (isDenied, text))
                     continue;
                 var seesB = letter is not ('R' or 'W' or '!') && !isDenied
                     && text.Contains("b/", StringComparison.Ordinal);
@@ -154,14 +167,14 @@ public sealed class AccessTableSpecs : ServiceFixture
     }
 
     /// <summary>Returns null if the protocol does not have the operation.</summary>
-    private async Task<(bool IsDenied, string Text)?> Send(
-        string protocol, string method, IMessage request, string? http, string? token)
+    private static async Task<(bool IsDenied, string Text)?> Send(
+        ThreeProtocols client, string protocol, string method, IMessage request, string? http, string? token)
     {
         if (protocol == "http")
         {
             if (http?.Split(' ', 3) is not [var verb, var path, .. var body])
                 return null;
-            var (code, line) = await Client.Http(verb, path, body.FirstOrDefault(), token);
+            var (code, line) = await client.Http(verb, path, body.FirstOrDefault(), token);
             Assert.True(code != 500, line);
             return (code is 401 or 403, line);
         }
@@ -170,8 +183,8 @@ public sealed class AccessTableSpecs : ServiceFixture
             return null;
         var type = ThreeProtocols.MethodOf(method).OutputType;
         var (status, text) = protocol == "json"
-            ? await Client.Json(method, JsonFormatter.Default.Format(request), token)
-            : await Client.Grpc(method, request.ToByteArray(), token) is var (sent, bytes)
+            ? await client.Json(method, JsonFormatter.Default.Format(request), token)
+            : await client.Grpc(method, request.ToByteArray(), token) is var (sent, bytes)
                 ? (sent, type.Parser.ParseFrom(bytes).ToString()!)
                 : default;
         Assert.True(status.StatusCode != StatusCode.Internal, $"{method}: {status}");

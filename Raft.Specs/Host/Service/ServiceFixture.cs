@@ -6,6 +6,7 @@ using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Store;
 using Raft.Host.Users;
+using Raft.Specs.Host.Security;
 
 namespace Raft.Specs.Host.Service;
 
@@ -43,6 +44,20 @@ public abstract class ServiceFixture : IAsyncLifetime
     {
         await Stop();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    /// <summary>Replaces the node by one with TLS. <see cref="Client"/> has no certificate.</summary>
+    /// <param name="tls">The certificates.</param>
+    /// <param name="clients">The lines of <c>raft.host.http.tls.clients</c>.</param>
+    internal async Task Secure(MutualTls tls, string clients)
+    {
+        Client.Dispose();
+        await Node.DisposeAsync();
+        Node = await FakeNode.Start(
+            tokens: AccessTokens.None.With(Right.Admin, Admin), audit: Log, responses: Responses,
+            change: settings => tls.Secure(settings, clients));
+        Node.Users.Add("ana", Ana, "write a/");
+        Client = tls.Client(Node.Address, null);
     }
 
     protected static string TokenOf(string user) => $"{user}-0123456789abcdef";

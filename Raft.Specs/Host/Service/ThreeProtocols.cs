@@ -11,15 +11,19 @@ namespace Raft.Specs.Host.Service;
 
 /// <summary>Sends any request to a node: over HTTP, over gRPC, and to the JSON gateway.</summary>
 /// <param name="address">The node.</param>
-internal sealed class ThreeProtocols(Uri address) : IDisposable
+/// <param name="handler">Creates a handler with the settings for TLS, or null.</param>
+internal sealed class ThreeProtocols(Uri address, Func<SocketsHttpHandler>? handler = null) : IDisposable
 {
     // Everything happens within milliseconds; a busy machine takes longer.
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     private static readonly Marshaller<byte[]> AsItIs = Marshallers.Create(bytes => bytes, bytes => bytes);
 
-    private readonly HttpClient _http = new() { BaseAddress = address, Timeout = MaxWait };
-    private readonly GrpcChannel _channel = GrpcChannel.ForAddress(address, new() { MaxReceiveMessageSize = null });
+    private readonly HttpClient _http =
+        new(handler?.Invoke() ?? new SocketsHttpHandler()) { BaseAddress = address, Timeout = MaxWait };
+
+    private readonly GrpcChannel _channel = GrpcChannel.ForAddress(
+        address, new() { MaxReceiveMessageSize = null, HttpHandler = handler?.Invoke(), DisposeHttpClient = true });
 
     /// <summary>All methods of etcd's API.</summary>
     public static IReadOnlyList<MethodDescriptor> Methods { get; } =
@@ -30,6 +34,9 @@ internal sealed class ThreeProtocols(Uri address) : IDisposable
             Auth.Descriptor, Raft.Host.Etcd.Protocol.Lock.Descriptor, Election.Descriptor,
         }.SelectMany(service => service.Methods),
     ];
+
+    /// <summary>The headers of each request over HTTP.</summary>
+    public System.Net.Http.Headers.HttpRequestHeaders Headers => _http.DefaultRequestHeaders;
 
     public static MethodDescriptor MethodOf(string name) => Methods.Single(method => method.Name == name);
 

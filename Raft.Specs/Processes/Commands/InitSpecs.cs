@@ -47,6 +47,10 @@ public sealed class InitSpecs : IDisposable
             Assert.NotEqual(0, (await Run(["set", "ana", "8"], reader)).Code);
             Assert.NotEqual(0, (await Run(["get", "ana"], known)).Code);
             Assert.NotEqual(0, (await Run(["get", "ana"], admin[2..])).Code);
+            var files = Path.Combine(Out, "clients", "writer");
+            string[] writer = [.. known, "--cert", files + ".pem", "--key", files + ".key"];
+            Assert.Equal(new Cli(0, "bo set to 1\n", ""), await Run(["set", "bo", "1"], writer));
+            Assert.NotEqual(0, (await Run(["user", "list"], writer)).Code);
 
             var written = await Cli.Run("init", "--add", "node-4=127.0.0.1", "--out", Out);
             Assert.Equal((0, ""), (written.Code, written.Error));

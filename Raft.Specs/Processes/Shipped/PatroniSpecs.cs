@@ -40,6 +40,7 @@ public sealed class PatroniSpecs(ITestOutputHelper output) : IAsyncLifetime
         for (var node = 1; node <= 3; node++)
             cluster.Start(node, pages);
         var leader = await cluster.Leader();
+        await AddUsers(cluster, leader);
         var (first, second) = (Server.Next("pg-1"), Server.Next("pg-2"));
 
         await using var one = await Start(first, cluster);
@@ -59,6 +60,26 @@ public sealed class PatroniSpecs(ITestOutputHelper output) : IAsyncLifetime
         await cluster.Until("pg-2 accepts a write", async () =>
             (await Tool.Try(_folder, "psql", Command(second, "insert into orders values (8)"))).Code == 0);
         Assert.Equal("4,8", (await Run(second, "select string_agg(id::text, ',' order by id) from orders")).Trim());
+    }
+
+    /// <summary>Patroni gets a user who may use only the keys below <c>/service/</c>.</summary>
+    private static async Task AddUsers(ProcessCluster cluster, int node)
+    {
+        using var client = new Host.Service.ThreeProtocols(cluster.AddressOf(node));
+        (string Method, string Request)[] calls =
+        [
+            ("UserAdd", """{"name":"root","options":{"no_password":true}}"""),
+            ("UserGrantRole", """{"user":"root","role":"root"}"""),
+            ("UserAdd", """{"name":"patroni","password":"only-for-this-cluster"}"""),
+            ("RoleAdd", """{"name":"patroni"}"""),
+            ("RoleGrantPermission",
+                """{"name":"patroni","perm":{"permType":2,"key":"L3NlcnZpY2Uv","range_end":"L3NlcnZpY2Uw"}}"""),
+            ("UserGrantRole", """{"user":"patroni","role":"patroni"}"""),
+            ("AuthEnable", "{}"),
+        ];
+        foreach (var (method, request) in calls)
+            await cluster.Until($"{method} is done", async () => (await client.Json(method, request)).Status
+                is var status && (status.Detail.Length == 0 || status.Detail.Contains("already exists")));
     }
 
     private static async Task<bool> Is(Server server, string role)
@@ -93,6 +114,8 @@ public sealed class PatroniSpecs(ITestOutputHelper output) : IAsyncLifetime
             restapi: { listen: "127.0.0.1:{{server.Api}}", connect_address: "127.0.0.1:{{server.Api}}" }
             etcd3:
               hosts: {{hosts}}
+              username: patroni
+              password: only-for-this-cluster
             bootstrap:
               dcs: { ttl: 40, loop_wait: 2, retry_timeout: 15 }
               initdb: [ encoding: UTF8 ]

@@ -24,6 +24,26 @@ public sealed class FeatureLevelSpecs
         Assert.DoesNotContain(leader.Replica.Ledger.TailAfter(0), entry => entry.Kind == EntryKind.Level);
     }
 
+    [Theory]
+    [InlineData("learner", 0, false, true)]
+    [InlineData("learner", 0, true, false)]
+    [InlineData("learner", 1, false, false)]
+    [InlineData("voter", 0, false, false)]
+    public void A_member_that_was_added_and_has_never_run_blocks_no_command(
+        string role, long disk, bool hasAnswered, bool isAccepted)
+    {
+        var ledger = new Ledger();
+        ledger.Apply(new NodeBootstrapped("c", Me, 1, ClusterConfiguration.Create(
+            Voters(2).Members.Values.Select(one => one.Node == Me ? one : one with { Incarnation = disk }),
+            role == "voter" ? [Me, Other] : [Me])));
+        var levels = new FeatureLevels(Me, ledger, New);
+
+        if (hasAnswered)
+            levels.Heard(new Received(Other, new RequestVote(1, 1, 1)));
+
+        Assert.Equal(isAccepted, levels.Refuse(New, isNewLeader: false) is null);
+    }
+
     [Fact]
     public void A_level_that_no_command_needs_waits_until_all_members_know_it()
     {

@@ -284,7 +284,8 @@ internal sealed partial class SimulatedCluster
             return;
         AnswerChecker.Agreed(entry);
         if (entry is { Kind: EntryKind.Level, Configuration: { } members }
-            && members.Members.Keys.Any(member => _nodes.TryGetValue(member, out var old) && old.IsOld))
+            && members.Members.Values.Where(member => members.IsVoter(member.Node) || member.Incarnation != 0)
+                .Any(member => _nodes.TryGetValue(member.Node, out var old) && old.IsOld))
             throw new CheckFailed($"{entry} raises the feature level, but a member has the previous version");
         if (step.Before is Leader)
             _invariants.CheckIsDurable(step, entry);
