@@ -169,16 +169,29 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         return changes is null ? Capture() : new Image(Head(ChangesVersion), changes);
     }
 
-    private byte[] Head(byte version)
+    /// <summary>Begins an image of a state that no log has made. The image of the state machine follows.</summary>
+    public static void WriteFirstHead(Stream target, long index) =>
+        target.Write(Head(ImageVersion, index, 0, 0, new Sessions()));
+
+    /// <summary>Reads a whole image up to the image of the state machine.</summary>
+    public static void SkipHead(Stream image)
+    {
+        using var reader = new BinaryReader(image, System.Text.Encoding.UTF8, leaveOpen: true);
+        ReadHead(reader, ImageVersion);
+    }
+
+    private byte[] Head(byte version) => Head(version, AppliedIndex, ClockMs, Hashes.Chain, _sessions);
+
+    private static byte[] Head(byte version, long index, long clockMs, ulong hash, Sessions sessions)
     {
         using var head = new MemoryStream();
         using (var writer = new BinaryWriter(head, System.Text.Encoding.UTF8, leaveOpen: true))
         {
             writer.Write(version);
-            writer.Write(AppliedIndex);
-            writer.Write(ClockMs);
-            writer.Write(Hashes.Chain);
-            _sessions.WriteTo(writer);
+            writer.Write(index);
+            writer.Write(clockMs);
+            writer.Write(hash);
+            sessions.WriteTo(writer);
         }
 
         return head.ToArray();

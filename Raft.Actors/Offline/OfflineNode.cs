@@ -120,7 +120,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// </param>
     /// <exception cref="InvalidDataException">The disk is not empty, or it cannot be read.</exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
-        Restore(backup, members, DateTimeOffset.UtcNow, isShared: false);
+        Restore(backup.Snapshot, Copier(backup), members, null);
 
     /// <summary>
     /// Restores a backup to an empty disk. The same backup may have been restored before: nodes, sessions and locks of
@@ -134,10 +134,16 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// one.</param>
     /// <exception cref="InvalidDataException">The disk is not empty, or it cannot be read.</exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members, DateTimeOffset time) =>
-        Restore(backup, members, time.ToUniversalTime(), isShared: true);
+        Restore(backup.Snapshot, Copier(backup), members, time);
 
-    private async Task<JournalReport> Restore(
-        Backup backup, IReadOnlyList<Member> members, DateTimeOffset time, bool isShared)
+    /// <summary>Restores a state to an empty disk.</summary>
+    /// <param name="backup">The record of the state.</param>
+    /// <param name="write">Writes the image for the header of the restored snapshot.</param>
+    /// <param name="members">The members of the new cluster.</param>
+    /// <param name="time">The time of the restore if all members have the same, or null.</param>
+    internal async Task<JournalReport> Restore(
+        LedgerSnapshot backup, Action<Stream, SnapshotHeader> write, IReadOnlyList<Member> members,
+        DateTimeOffset? time)
     {
         // Before the image is written: a node that has data may have an image with the same number.
         await Change(ledger => ledger.Bootstrap is null
@@ -145,23 +151,27 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             : throw new InvalidDataException("the data folder is not empty: restore a backup into an empty one"))
             .ConfigureAwait(false);
         var snapshot = RecoveryEvents.Restore(
-            backup.Snapshot, settings.ClusterId, settings.Node, Random.Shared.NextInt64(1, long.MaxValue), members,
-            time, isShared);
+            backup, settings.ClusterId, settings.Node, Random.Shared.NextInt64(1, long.MaxValue), members,
+            time?.ToUniversalTime() ?? DateTimeOffset.UtcNow, isShared: time is not null);
         if (_images.StateFolder is { } state && Directory.Exists(state))
             Directory.Delete(state, recursive: true);       // of a node whose other files were deleted
         var number = _images.FirstNumber;
-        backup.Image.Position = 0;              // the same backup may be restored on several nodes
-        var (_, checksum, small) = _images.Write(
-            number, image => Applier.Copy(backup.Image, image, snapshot.Snapshot.Index));
+        var (length, checksum, small) = _images.Write(number, image => write(image, snapshot.Snapshot));
         // The snapshot has the identity of the disk, so it is the only record. Half of a restore would be a node that
         // starts without the data.
         return await Change(_ => [], snapshot with
         {
-            Snapshot = snapshot.Snapshot with { Checksum = checksum },
+            Snapshot = snapshot.Snapshot with { SizeBytes = length, Checksum = checksum },
             ImageNumber = small.IsEmpty ? number : 0,
             Image = small,
         }).ConfigureAwait(false);
     }
+
+    private static Action<Stream, SnapshotHeader> Copier(Backup backup) => (image, header) =>
+    {
+        backup.Image.Position = 0;              // the same backup may be restored on several nodes
+        Applier.Copy(backup.Image, image, header.Index);
+    };
 
     /// <summary>A temporary folder for a state. The caller uses its state machine for as long as it wants.</summary>
     /// <param name="state">The node's folder.</param>

@@ -174,6 +174,9 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// </summary>
     internal static long PositionOf(long epoch, long index) => ((epoch >> 48) << 40) + index;
 
+    /// <summary>An epoch that has this position. All positions of the next epoch are higher.</summary>
+    internal static long EpochOf(long position) => (position >> 40) << 48;
+
     /// <inheritdoc/>
     public bool Equals(ClusterConfiguration? other) =>
         other is not null && Epoch == other.Epoch && Level == other.Level

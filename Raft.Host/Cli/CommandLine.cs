@@ -82,7 +82,9 @@ public static class CommandLine
         ("Change the cluster", [new AddVerb(), new PromoteVerb(), new RemoveVerb(), new TransferVerb()]),
         ("Run nodes", [new InitVerb(), new NodeVerb(), new SnapshotVerb()]),
         ("Manage users", [new UserVerb(), new QuotaVerb()]),
-        ("Save and repair", [new BackupVerb(), new RestoreVerb(), new ResetVerb(), new MoveVerb(), new RecoverVerb()]),
+        ("Save and repair", [
+            new BackupVerb(), new VerifyVerb(), new RestoreVerb(), new ResetVerb(), new MoveVerb(), new RecoverVerb(),
+        ]),
         ("Tools", [new BenchVerb(), new LabVerb(), new ControllerVerb(), new CompletionVerb()]),
         ("In a clone of the source", CloneVerb.All()),
     ];

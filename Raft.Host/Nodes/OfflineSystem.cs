@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Offline;
 using Raft.Host.Configuration;
+using Raft.Host.Security;
 
 namespace Raft.Host.Nodes;
 
@@ -46,6 +47,9 @@ internal sealed class OfflineSystem : IAsyncDisposable
     /// <summary>Opens a folder, and creates it if it does not exist.</summary>
     /// <exception cref="UsageException">The folder cannot be created, or a process uses it.</exception>
     public static OfflineSystem Make(NodePlan plan) => new(plan, DataFolder.Open(plan.Host.DataFolder));
+
+    /// <summary>Makes the node ask clients for tokens from its start, before it has read its users.</summary>
+    public void RequireTokens() => PrivateFile.Open(_folder.NeedsTokens, FileMode.Create).Dispose();
 
     public async ValueTask DisposeAsync()
     {

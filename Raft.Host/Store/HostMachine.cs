@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Text.Json;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
@@ -21,15 +19,12 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     public const int KnownLevel = StoreLimits.SinceLevel;
 
     private const byte Mark = UserJson.Mark;
-    private const byte LocksMark = (byte)'L';
-    private const int HeadBytes = 1 + sizeof(int);
-    private const int MostPartBytes = 256 << 20;
 
     private readonly QuotaEnforcer _quotas = new(keys);
 
     // Only the keys can rest on the disk. Users and locks are few: each snapshot has all of them. These are the ones at
     // the last commit of the keys.
-    private Others _committed = new(null, null);
+    private HostImage _committed = new(null, null);
     private ContainerMachine _locks = new();
     private UserList _users = UserList.Empty;
     private long _clockMs;
@@ -124,10 +119,10 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
 
     public void Dispose() => keys.Dispose();
 
-    private Others CaptureOthers()
+    private HostImage CaptureOthers()
     {
         var users = _users.ToImage(_clockMs, [.. _quotas.All.Select(use => use.Quota)]);
-        return new Others(users, _locks.Count == 0 ? null : _locks.Capture());
+        return new HostImage(users, _locks.Count == 0 ? null : _locks.Capture());
     }
 
     public void Restore(Stream image) => Restore(image, 0);
@@ -143,10 +138,7 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
 
     private void Restore(Stream image, Action restoreKeys)
     {
-        var users = ReadPart(image, Mark) is { } bytes ? ReadUsers(bytes) : new UserImage(null, 0, []);
-        var locks = new ContainerMachine();
-        if (ReadPart(image, LocksMark) is { } held)
-            locks.Restore(new MemoryStream(held, writable: false));
+        var (users, locks) = HostImage.Read(image);
         restoreKeys();
         _locks = locks;
         _users = UserList.Of(users);
@@ -164,45 +156,7 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
         view.Publish(_users, clockMs);
     }
 
-    /// <summary>Reads the part with this mark, or returns null if the image does not continue with it.</summary>
-    private static byte[]? ReadPart(Stream image, byte mark)
-    {
-        var start = image.Position;
-        if (image.ReadByte() != mark)
-        {
-            image.Position = start;
-            return null;
-        }
-
-        try
-        {
-            Span<byte> length = stackalloc byte[sizeof(int)];
-            image.ReadExactly(length);
-            if (BinaryPrimitives.ReadInt32LittleEndian(length) is not (>= 0 and <= MostPartBytes and var size))
-                throw new InvalidDataException("The image of the users or of the locks is damaged.");
-            var part = new byte[size];
-            image.ReadExactly(part);
-            return part;
-        }
-        catch (EndOfStreamException broken)
-        {
-            throw new InvalidDataException("The image of the users or of the locks is incomplete.", broken);
-        }
-    }
-
-    private static UserImage ReadUsers(byte[] users)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(users, UserJson.Default.UserImage)!;
-        }
-        catch (JsonException broken)
-        {
-            throw new InvalidDataException("The image of the users is damaged.", broken);
-        }
-    }
-
-    private sealed class Image(Others others, IMachineImage keys) : IMachineImage
+    private sealed class Image(HostImage others, IMachineImage keys) : IMachineImage
     {
         public void WriteTo(Stream target)
         {
@@ -211,14 +165,14 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
         }
     }
 
-    private sealed class View(Others others, IMachineView keys) : IMachineView
+    private sealed class View(HostImage others, IMachineView keys) : IMachineView
     {
         public void WriteTo(Stream target) => new Image(others, keys).WriteTo(target);
 
         public void Dispose() => keys.Dispose();
     }
 
-    private sealed class Changes(HostMachine machine, Others others, IStateChanges keys) : IStateChanges
+    private sealed class Changes(HostMachine machine, HostImage others, IStateChanges keys) : IStateChanges
     {
         public long Since => keys.Since;
 
@@ -231,30 +185,5 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
         }
 
         public void Discard() => keys.Discard();
-    }
-
-    /// <summary>The state without the keys.</summary>
-    private sealed record Others(UserImage? Users, IMachineImage? Locks) : IMachineImage
-    {
-        public void WriteTo(Stream target)
-        {
-            if (Users is not null)
-                WritePart(target, Mark, JsonSerializer.SerializeToUtf8Bytes(Users, UserJson.Default.UserImage));
-            if (Locks is not null)
-            {
-                using var bytes = new MemoryStream();
-                Locks.WriteTo(bytes);
-                WritePart(target, LocksMark, bytes.ToArray());
-            }
-        }
-
-        private static void WritePart(Stream target, byte mark, byte[] part)
-        {
-            Span<byte> head = stackalloc byte[HeadBytes];
-            head[0] = mark;
-            BinaryPrimitives.WriteInt32LittleEndian(head[1..], part.Length);
-            target.Write(head);
-            target.Write(part);
-        }
     }
 }

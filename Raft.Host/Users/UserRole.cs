@@ -10,6 +10,9 @@ internal sealed record UserRole(string Name, IReadOnlyList<KeyPermission> Permis
     /// <summary>The most roles of a cluster and of a user, and the most permissions of a role.</summary>
     public const int Max = 1000, MaxOfUser = 32, MaxPermissions = 100;
 
+    /// <summary>The most bytes of the keys of one permission, and of all rights and permissions together.</summary>
+    public const int MaxBytesOfOne = 8 << 10, MaxBytes = 8 << 20;
+
     /// <summary>With a permission, in place of the earlier one for the same range.</summary>
     public UserRole With(KeyPermission permission) => this with
     {

@@ -35,25 +35,29 @@ public sealed class KeyValueImage : IMachineView, IReadOnlyCollection<KeyValueIt
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <inheritdoc/>
-    public void WriteTo(Stream target)
+    public void WriteTo(Stream target) => Write(target, _store.Count, _store.Listed, _store.Index, _store.History);
+
+    /// <inheritdoc/>
+    public void Dispose() => _store.Dispose();
+
+    /// <summary>Writes an image. The parameters are those of a <see cref="StoreCapture"/>.</summary>
+    internal static void Write(
+        Stream target, long count, IEnumerable<StoredItem> listed, long index, StoreHistory? history)
     {
         using var writer = new BinaryWriter(target, Encoding.UTF8, leaveOpen: true);
-        writer.Write(_store.History is null ? KeyValueImageReader.WithoutHistory : KeyValueImageReader.WithHistory);
-        writer.Write7BitEncodedInt64(_store.Count);
-        foreach (var item in _store.Listed)
+        writer.Write(history is null ? KeyValueImageReader.WithoutHistory : KeyValueImageReader.WithHistory);
+        writer.Write7BitEncodedInt64(count);
+        foreach (var item in listed)
         {
-            if (_store.History is null)
+            if (history is null)
                 item.WriteTo(target);
             else
                 item.WriteTo(writer);
         }
 
-        if (_store.History is { } history)
-            Write(writer, history);
+        if (history is not null)
+            Write(writer, index, history);
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _store.Dispose();
 
     /// <summary>Reads an image, or the changes of a store.</summary>
     /// <exception cref="InvalidDataException">The bytes are not valid.</exception>
@@ -70,9 +74,9 @@ public sealed class KeyValueImage : IMachineView, IReadOnlyCollection<KeyValueIt
         }
     }
 
-    private void Write(BinaryWriter writer, StoreHistory history)
+    private static void Write(BinaryWriter writer, long index, StoreHistory history)
     {
-        writer.Write7BitEncodedInt64(_store.Index);
+        writer.Write7BitEncodedInt64(index);
         writer.Write7BitEncodedInt64(history.Compacted);
         history.Leases.WriteTo(writer);
         writer.Write7BitEncodedInt64(history.Count);

@@ -19,13 +19,7 @@ internal sealed class KeyValueImageReader(ItemReader reader, ItemLoader loader)
     /// <param name="revision">The revision if the image has no history.</param>
     public VersionedStore Read(HistoryLimits local, long revision)
     {
-        var version = reader.Byte();
-        if (version is not (WithoutHistory or WithHistory))
-            throw new InvalidDataException(
-                $"The key-value image has format version {version}, but this node reads versions {WithoutHistory} "
-                + $"and {WithHistory}.");
-        var hasHistory = version == WithHistory;
-        ReadItems(hasHistory);
+        var hasHistory = ReadItems(reader, loader.Add);
         var items = loader.Finish();
         try
         {
@@ -43,8 +37,27 @@ internal sealed class KeyValueImageReader(ItemReader reader, ItemLoader loader)
         }
     }
 
-    private void ReadItems(bool hasHistory)
+    /// <summary>
+    /// Reads the items and the leases of an image, and keeps no item. Returns the revision if the image has one, and
+    /// the number of leases.
+    /// </summary>
+    public static (long? Revision, int Leases) Scan(ItemReader reader, Action<StoredItem> each)
     {
+        if (!ReadItems(reader, each))
+            return (null, 0);
+        var (revision, _) = (reader.Number(), reader.Number());
+        return (revision, LeaseImage.Read(reader).Leases.Count);
+    }
+
+    /// <summary>Reads the version and the items. Returns whether a history follows.</summary>
+    private static bool ReadItems(ItemReader reader, Action<StoredItem> each)
+    {
+        var version = reader.Byte();
+        if (version is not (WithoutHistory or WithHistory))
+            throw new InvalidDataException(
+                $"The key-value image has format version {version}, but this node reads versions {WithoutHistory} "
+                + $"and {WithHistory}.");
+        var hasHistory = version == WithHistory;
         StoredItem? last = null;
         var left = reader.Number();
         for (var number = 1L; number <= left; number++)
@@ -56,9 +69,11 @@ internal sealed class KeyValueImageReader(ItemReader reader, ItemLoader loader)
                 ? last.Key.SequenceCompareTo(item.Key)
                 : TextOrder.Compare(last.Key, item.Key)) >= 0)
                 throw new InvalidDataException($"Item {number} of the key-value image is not in order.");
-            loader.Add(item);
+            each(item);
             last = item;
         }
+
+        return hasHistory;
     }
 
     private StoreHistory ReadHistory(PresentItems items)

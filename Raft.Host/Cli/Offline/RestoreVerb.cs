@@ -3,9 +3,11 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Raft.Actors.Client;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
+using Raft.Host.Migration;
 using Raft.Host.Nodes;
 
 namespace Raft.Host.Cli;
@@ -13,7 +15,7 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft restore FILE</c>.</summary>
 internal sealed class RestoreVerb : Verb
 {
-    private readonly Argument<string> _file = new("FILE") { Description = "A file that raft backup wrote" };
+    private readonly BackupOptions _backup = new();
     private readonly OfflineOptions _offline = new();
 
     private readonly Option<string?> _members = new("--members")
@@ -35,49 +37,88 @@ internal sealed class RestoreVerb : Verb
     public RestoreVerb()
         : base(
             "restore",
-            "Restore a backup on a stopped node. The node's data folder must be empty. "
+            "Restore a backup or a snapshot of etcd on a stopped node. The node's data folder must be empty. "
                 + "Restore the same file on every node of the new cluster before you start one.",
             "raft restore monday.raft --config hocon/node-1.conf --data data --at 2026-02-02T11:30:00",
-            "raft restore monday.raft --config hocon/node-1.conf --data data --members node-1=127.0.0.1:9001")
+            "raft restore monday.raft --config hocon/node-1.conf --data data --members node-1=127.0.0.1:9001",
+            "raft restore etcd.db --config hocon/node-1.conf --data data   # a file of etcdctl snapshot save")
     {
-        Add(_file);
+        _backup.AddTo(this);
         _offline.AddTo(this);
         Add(_json);
         Add(_members);
         Add(_at);
     }
 
-    protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
+    protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
+        _backup.With(line, (backup, _) => Restore(line, backup), snapshot => Restore(line, snapshot));
+
+    private async Task<int> Restore(ParseResult line, Backup backup)
     {
-        using var backup = Read(line.GetValue(_file)!);
+        var (plan, members) = Target(line);
+        await Write(plan, BackupContents.UsersOf(backup).NeedsTokens, node => line.GetValue(_at) is { } time
+            ? node.Restore(backup, members, time)
+            : node.Restore(backup, members));
+        var saved = backup.Configuration.Members.Values;
+        if (line.GetValue(_members) is null && !members.Select(one => one.Node).ToHashSet().SetEquals(
+            saved.Select(one => one.Node)))
+            WriteError(line, $"the backup is of a cluster of {Names(saved)}, and raft.members has {Names(members)}. "
+                + "If that is not what you want, empty the data folder and restore with --members");
+        return Report(line, plan, members, backup.Index, $"everything up to {backup.Index}");
+    }
+
+    private async Task<int> Restore(ParseResult line, EtcdSnapshot snapshot)
+    {
+        var (plan, members) = Target(line);
+        var secret = plan.Raft.Secret;
+        if (snapshot.ProblemWith(plan.Raft) is { } problem)
+            throw new InvalidDataException(problem);
+        await Write(plan, snapshot.Users.NeedsTokens, node => node.Restore(
+            snapshot.Record(plan.Raft), (image, header) => snapshot.WriteImage(image, header, secret), members,
+            line.GetValue(_at)));
+        if (secret is null && snapshot.Users.HasPasswords)
+            WriteError(line, "the nodes have no raft.secret, so whoever has this snapshot can act as its users until "
+                + "their passwords are set again");
+        return Report(line, plan, members, snapshot.Keys.Revision, $"etcd's {BackupContents.Of(snapshot).InWords()}");
+    }
+
+    private (NodePlan Plan, IReadOnlyList<Member> Members) Target(ParseResult line)
+    {
         var plan = _offline.Plan(line);
         var members = line.GetValue(_members) is { } named
             ? OfflineOptions.Members(named)
             : [.. plan.Raft.InitialConfiguration.Members.Values];
-        if (members.All(member => member.Node != plan.Raft.Node))
-            throw new UsageException(
+        return members.Any(member => member.Node == plan.Raft.Node)
+            ? (plan, members)
+            : throw new UsageException(
                 $"{plan.Host.Node} is not one of the new members: add it to raft.members or --members");
+    }
 
+    private static async Task Write(NodePlan plan, bool needsTokens, Func<OfflineNode, Task> restore)
+    {
         await using var offline = OfflineSystem.Make(plan);
         try
         {
-            await (line.GetValue(_at) is { } time
-                ? offline.Node.Restore(backup, members, time)
-                : offline.Node.Restore(backup, members));
+            await restore(offline.Node);
+            if (needsTokens)
+                offline.RequireTokens();
         }
-        catch (InvalidDataException refused)
+        catch (Exception refused) when (refused is InvalidDataException or IOException)
         {
             throw new UsageException($"{plan.Host.DataFolder}: {refused.Message}");
         }
+    }
 
+    private int Report(ParseResult line, NodePlan plan, IReadOnlyList<Member> members, long index, string what)
+    {
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
             ? new JsonObject
             {
                 ["node"] = plan.Host.Node,
-                ["index"] = backup.Index,
+                ["index"] = index,
                 ["members"] = new JsonArray([.. members.Select(member => JsonValue.Create(member.Node.Value))]),
             }.ToJsonString()
-            : $"{plan.Host.Node} holds everything up to {backup.Index}, for a cluster of {Names(members)}");
+            : $"{plan.Host.Node} holds {what}, for a cluster of {Names(members)}");
         if (members.Count > 1)
             WriteError(line, "restore this file on all of them before you start one: "
                 + "nodes that start empty form a cluster without the data");
@@ -93,18 +134,6 @@ internal sealed class RestoreVerb : Verb
         else if (time.Year < 2026 || time > DateTimeOffset.UtcNow.AddDays(1))
             argument.AddError($"--at {text}: must be the time of this restore");
         return time;
-    }
-
-    private static Backup Read(string file)
-    {
-        try
-        {
-            return Backup.Open(File.OpenRead(file));
-        }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or InvalidDataException)
-        {
-            throw new UsageException($"{file}: {broken.Message}");
-        }
     }
 
     private static string Names(IEnumerable<Member> members) =>

@@ -19,6 +19,8 @@ internal sealed class KubernetesServer : IAsyncDisposable
     private readonly string _folder, _authority;
     private readonly List<HostProcess> _processes = [];
     private readonly HttpClient _http;
+    private string[] _options = [];
+    private HostProcess? _server;
 
     private KubernetesServer(string folder, int port, string authority)
     {
@@ -43,7 +45,8 @@ internal sealed class KubernetesServer : IAsyncDisposable
     /// <summary>Starts the server and waits until it serves.</summary>
     /// <param name="folder">An empty folder for its files.</param>
     /// <param name="store">The addresses of its store; null to start etcd for it.</param>
-    public static async Task<KubernetesServer> Start(string folder, string? store = null)
+    /// <param name="more">More options.</param>
+    public static async Task<KubernetesServer> Start(string folder, string? store = null, params string[] more)
     {
         var (etcd, member, port) = (
             $"http://127.0.0.1:{FreePort.Next()}", $"http://127.0.0.1:{FreePort.Next()}", FreePort.Next());
@@ -57,22 +60,45 @@ internal sealed class KubernetesServer : IAsyncDisposable
                 "etcd", "--data-dir", Path.Combine(folder, "etcd"), "--listen-client-urls", etcd,
                 "--advertise-client-urls", etcd, "--listen-peer-urls", member, "--initial-advertise-peer-urls", member,
                 "--initial-cluster", $"default={member}"));
-        server._processes.Add(HostProcess.StartFile(
-            "kube-apiserver", $"--etcd-servers={store ?? etcd}", "--bind-address=127.0.0.1", $"--secure-port={port}",
+        server._options =
+        [
+            "--bind-address=127.0.0.1", $"--secure-port={port}",
             // An address for documentation. It is only stored.
             "--advertise-address=192.0.2.1", $"--tls-cert-file={certificate}", $"--tls-private-key-file={key}",
             $"--token-auth-file={tokens}", "--authorization-mode=AlwaysAllow",
             "--service-account-issuer=https://kubernetes.invalid", $"--service-account-key-file={certificate}",
             $"--service-account-signing-key-file={key}", "--service-cluster-ip-range=10.96.0.0/16",
-            "--disable-admission-plugins=ServiceAccount"));
-        await server.UntilReady();
+            "--disable-admission-plugins=ServiceAccount", .. more,
+        ];
+        await server.StartServer(store ?? etcd);
         return server;
+    }
+
+    /// <summary>Starts the server with a store, also again, and waits until it serves.</summary>
+    public async Task StartServer(string store)
+    {
+        _processes.Add(_server = HostProcess.StartFile("kube-apiserver", [$"--etcd-servers={store}", .. _options]));
+        await UntilReady();
+    }
+
+    /// <summary>Stops the server. The controllers keep running.</summary>
+    public async Task StopServer()
+    {
+        _processes.Remove(_server!);
+        await _server!.DisposeAsync();
     }
 
     /// <summary>Starts the programs that make Pods of a Deployment, and look for a machine for them.</summary>
     public async Task StartControllers()
     {
-        var config = Path.Combine(_folder, "controllers.yaml");
+        await StartController("kube-controller-manager");
+        await StartController("kube-scheduler");
+    }
+
+    /// <summary>Starts one of them, with more options.</summary>
+    public async Task<HostProcess> StartController(string program, params string[] more)
+    {
+        var config = Path.Combine(_folder, $"{program}.yaml");
         await File.WriteAllTextAsync(config, $$"""
             apiVersion: v1
             kind: Config
@@ -83,8 +109,8 @@ internal sealed class KubernetesServer : IAsyncDisposable
             contexts: [ { name: here, context: { cluster: here, user: admin } } ]
 
             """);
-        foreach (var program in new[] { "kube-controller-manager", "kube-scheduler" })
-            _processes.Add(HostProcess.StartFile(program, $"--kubeconfig={config}", "--secure-port=0"));
+        _processes.Add(HostProcess.StartFile(program, [$"--kubeconfig={config}", "--secure-port=0", .. more]));
+        return _processes[^1];
     }
 
     /// <summary>Sends a request. Returns the status and the object.</summary>

@@ -1,0 +1,69 @@
+using System.CommandLine;
+using Raft.Actors.Client;
+using Raft.Host.Configuration;
+using Raft.Host.Migration;
+
+namespace Raft.Host.Cli;
+
+/// <summary>The arguments that select a backup of a cluster or a snapshot of etcd.</summary>
+internal sealed class BackupOptions
+{
+    private const int BufferBytes = 16 << 10;
+
+    private readonly Argument<string> _file = new("FILE")
+    {
+        Description = "A file that raft backup wrote, or etcdctl snapshot save of etcd 3.4 or 3.5",
+    };
+
+    private readonly Option<bool> _skipHash = new("--skip-hash-check")
+    {
+        Description = "Accept a snapshot of etcd that has no hash: a copy of its file member/snap/db",
+    };
+
+    public void AddTo(Verb verb)
+    {
+        verb.Add(_file);
+        verb.Add(_skipHash);
+    }
+
+    /// <summary>The name of the file.</summary>
+    public string FileOf(ParseResult line) => line.GetValue(_file)!;
+
+    /// <summary>Opens the file, checks all of it, and then runs the function for its kind.</summary>
+    /// <exception cref="UsageException">The file cannot be read, or it is damaged.</exception>
+    public async Task<int> With(
+        ParseResult line, Func<Backup, StepProgress, Task<int>> ofBackup, Func<EtcdSnapshot, Task<int>> ofEtcd)
+    {
+        var error = line.InvocationConfiguration.Error;
+        var progress = new StepProgress(text => error.WriteLine($"raft: {text}"));
+        try
+        {
+            await using var file = Open(FileOf(line));
+            if (!BoltFile.Begins(file))
+            {
+                using var backup = Backup.Open(file);
+                return await ofBackup(backup, progress);
+            }
+
+            using var snapshot = EtcdSnapshot.Open(file, !line.GetValue(_skipHash), progress);
+            foreach (var warning in snapshot.Warnings)
+                error.WriteLine($"raft: {warning}");
+            return await ofEtcd(snapshot);
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            throw new UsageException($"{FileOf(line)}: {broken.Message}");
+        }
+    }
+
+    private static FileStream Open(string path)
+    {
+        if (path.Length == 0)
+            throw new UsageException("FILE is empty: add the name of the file");
+        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, BufferBytes);
+        if (file.CanSeek)
+            return file;
+        file.Dispose();
+        throw new IOException("is a pipe, and must be read more than once: save it in a file first");
+    }
+}

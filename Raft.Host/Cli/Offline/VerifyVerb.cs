@@ -1,0 +1,48 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Raft.Host.Api;
+using Raft.Host.Migration;
+
+namespace Raft.Host.Cli;
+
+/// <summary><c>raft verify FILE</c>.</summary>
+internal sealed class VerifyVerb : Verb
+{
+    private readonly BackupOptions _backup = new();
+    private readonly Option<bool> _json = new("--json") { Description = "Print the result in JSON" };
+
+    public VerifyVerb()
+        : base(
+            "verify",
+            "Check a backup or a snapshot of etcd, without restoring it. It reads the whole file, and needs no node. "
+                + "The exit code is 2 if the file is damaged.",
+            "raft verify monday.raft   # prints: monday.raft is a valid backup: 3 keys of 12 bytes …",
+            "raft verify etcd.db --json")
+    {
+        _backup.AddTo(this);
+        Add(_json);
+    }
+
+    protected override Task<int> Run(ParseResult line, CancellationToken cancel) => _backup.With(
+        line,
+        (backup, progress) => Print(line, "raft", "backup", BackupContents.Of(backup, progress)),
+        snapshot => Print(line, "etcd", "snapshot of etcd", BackupContents.Of(snapshot)));
+
+    private Task<int> Print(ParseResult line, string format, string kind, BackupContents has)
+    {
+        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
+            ? new JsonObject
+            {
+                ["file"] = _backup.FileOf(line),
+                ["format"] = format,
+                ["revision"] = has.Revision,
+                ["keys"] = has.Keys,
+                ["bytes"] = has.Bytes,
+                ["leases"] = has.Leases,
+                ["users"] = has.Users,
+                ["roles"] = has.Roles,
+            }.ToJsonString()
+            : $"{_backup.FileOf(line)} is a valid {kind}: {has.InWords()}");
+        return Task.FromResult(ExitCode.Done);
+    }
+}

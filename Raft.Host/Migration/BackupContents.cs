@@ -1,0 +1,65 @@
+using Raft.Actors.Client;
+using Raft.Actors.Driver;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Actors.Store;
+using Raft.Host.Store;
+using Raft.Host.Users;
+
+namespace Raft.Host.Migration;
+
+/// <summary>What a backup or a snapshot of etcd has.</summary>
+/// <param name="Revision">The revision of the store.</param>
+/// <param name="Keys">The number of keys.</param>
+/// <param name="Bytes">The bytes of all keys and values.</param>
+/// <param name="Leases">The number of leases.</param>
+/// <param name="Users">The number of users.</param>
+/// <param name="Roles">The number of roles.</param>
+internal sealed record BackupContents(long Revision, long Keys, long Bytes, int Leases, int Users, int Roles)
+{
+    /// <summary>Counts a snapshot of etcd.</summary>
+    public static BackupContents Of(EtcdSnapshot snapshot) => new(
+        snapshot.Keys.Revision, snapshot.Keys.Count, snapshot.Keys.DataBytes, snapshot.Keys.Leases.Count,
+        snapshot.Users.Count.Users, snapshot.Users.Count.Roles);
+
+    /// <summary>Reads the image of a backup, with the memory for one item.</summary>
+    /// <exception cref="InvalidDataException">It is not an image that this program reads.</exception>
+    public static BackupContents Of(Backup backup, StepProgress progress)
+    {
+        var users = UsersOf(backup);
+        var (keys, bytes) = (0L, 0L);
+        progress.Begin("reading the keys", backup.Image.Length);
+        // The image is a part of a file, and its numbers are read byte by byte.
+        var (revision, leases) = KeyValueImage.Read(
+            new BufferedStream(backup.Image), reader => KeyValueImageReader.Scan(reader, item =>
+            {
+                (keys, bytes) = (keys + 1, bytes + item.DataBytes);
+                progress.Add(item.SizeBytes);
+            }));
+        var header = backup.Snapshot.Snapshot;
+        revision ??= VersionedStore.RevisionOf(
+            ClusterConfiguration.PositionOf(header.Configuration.Epoch, header.Index),
+            header.LastChange);
+        return new(revision.Value, keys, bytes, leases, users.Count, users.Roles.Count());
+    }
+
+    /// <summary>Reads the users of a backup. Its image is at the keys afterwards.</summary>
+    /// <exception cref="InvalidDataException">It is not an image that this program reads.</exception>
+    public static UserList UsersOf(Backup backup)
+    {
+        if (backup.Configuration.Level > HostMachine.KnownLevel)
+            throw new InvalidDataException(
+                $"the backup needs the feature level {backup.Configuration.Level}, and this program knows levels up "
+                + $"to {HostMachine.KnownLevel}. Use the version that wrote it, or a newer one");
+        backup.Image.Position = 0;
+        Applier.SkipHead(backup.Image);
+        return UserList.Of(HostImage.Read(backup.Image).Users);
+    }
+
+    /// <summary>The numbers, as a part of a sentence.</summary>
+    public string InWords() =>
+        $"{Counted(Keys, "key")} of {Bytes} bytes at revision {Revision}, {Counted(Leases, "lease")}, "
+        + $"{Counted(Users, "user")} and {Counted(Roles, "role")}";
+
+    private static string Counted(long count, string thing) => $"{count} {thing}{(count == 1 ? "" : "s")}";
+}

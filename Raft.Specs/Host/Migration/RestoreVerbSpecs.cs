@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using Raft.Specs.Tidy;
+
+namespace Raft.Specs.Host.Migration;
+
+/// <summary><c>raft verify</c> and <c>raft restore</c>, with both kinds of files.</summary>
+public sealed class RestoreVerbSpecs : IDisposable
+{
+    private static readonly string Config = Path.Combine(Repository.Root, "hocon", "node-1.conf");
+    private static readonly string Released = Path.Combine(Repository.Root, "Raft.Specs", "Released", "0.1.0");
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("raft-restore-").FullName;
+
+    private string Data => Path.Combine(_folder, "data");
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task Verify_counts_a_snapshot_of_etcd()
+    {
+        var file = Save(new EtcdModel { Leases = { [7] = 60 } }.Put("a", "1").Put("bb", "22", 7).Snapshot());
+
+        Assert.Equal(
+            new Cli(0, $"{file} is a valid snapshot of etcd: 2 keys of 6 bytes at revision 3, 1 lease, 0 users and "
+                + "0 roles\n", ""),
+            await Cli.Run("verify", file));
+    }
+
+    [Fact]
+    public async Task Verify_counts_a_released_backup()
+    {
+        var done = await Cli.Run("verify", Path.Combine(Released, "backup.raft"), "--json");
+
+        var found = JsonNode.Parse(done.Output)!;
+        Assert.Equal((0, "raft"), (done.Code, (string?)found["format"]));
+        Assert.InRange((long)found["keys"]!, 1, (long)found["revision"]!);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_damaged_file_is_refused_before_anything_is_written(bool isOfEtcd)
+    {
+        var bytes = isOfEtcd
+            ? new EtcdModel().Put("a", "1").Snapshot()
+            : await File.ReadAllBytesAsync(Path.Combine(Released, "backup.raft"));
+        bytes[bytes.Length / 2] ^= 1;
+        var file = Save(bytes);
+
+        Assert.All([await Cli.Run("verify", file), await Restore(file)], done =>
+        {
+            Assert.Equal((2, ""), (done.Code, done.Output));
+            Assert.Contains("is damaged", done.Error, StringComparison.Ordinal);
+        });
+        Assert.False(Directory.Exists(Data));
+    }
+
+    [Theory]
+    [InlineData("raft.max-command-size=2KiB", "the key 'large' has 3005 bytes with its value")]
+    [InlineData("raft.max-state-size=2KiB", "raft.max-state-size is 2048")]
+    public async Task Settings_that_are_too_small_for_the_keys_are_named(string setting, string problem)
+    {
+        var file = Save(new EtcdModel().Put("large", new string('v', 3000)).Snapshot());
+
+        var done = await Restore(file, "--set", setting);
+
+        Assert.Equal(2, done.Code);
+        Assert.Contains(problem, done.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(Data));
+    }
+
+    [Fact]
+    public async Task A_node_of_a_closed_cluster_needs_tokens_from_its_start_and_is_restored_only_once()
+    {
+        var file = Save(new EtcdModel { HasAuthentication = true }.Put("a", "1").Snapshot());
+
+        Assert.StartsWith("node-1 holds etcd's 1 key", (await Restore(file)).Output, StringComparison.Ordinal);
+        Assert.True(File.Exists(Path.Combine(Data, "node-1", "needs-tokens")));
+        Assert.Contains("is not empty", (await Restore(file)).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Other_members_than_those_of_the_backup_get_a_warning()
+    {
+        var done = await Restore(Path.Combine(Released, "backup.raft"), "--set", "raft.members.node-9=127.0.0.1:9009");
+
+        Assert.Equal(0, done.Code);
+        Assert.Contains("restore with --members", done.Error, StringComparison.Ordinal);
+    }
+
+    private Task<Cli> Restore(string file, params string[] more) =>
+        Cli.Run(["restore", file, "--config", Config, "--data", Data, .. more]);
+
+    private string Save(byte[] bytes)
+    {
+        var file = Path.Combine(_folder, "saved");
+        File.WriteAllBytes(file, bytes);
+        return file;
+    }
+}
