@@ -57,6 +57,7 @@ internal sealed class SettingsReader(Config config, string prefix = "")
     /// <summary>A size in bytes within bounds.</summary>
     public long Size(string key, long least, long most) => Read(
         key, _ => config.GetByteSize(key) ?? throw new FormatException(), value => value >= least && value <= most,
+        $"must be a size from {Show(least)} to {Show(most)}: a whole number with B, KiB, MiB or GiB",
         $"must be a size from {Show(least)} to {Show(most)}");
 
     /// <summary>On or off.</summary>

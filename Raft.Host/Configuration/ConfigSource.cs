@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Raft.Actors.Configuration;
@@ -11,7 +10,7 @@ namespace Raft.Host.Configuration;
 /// </summary>
 public sealed class ConfigSource
 {
-    private const string Hidden = "(hidden)";
+    private const string Hidden = "(hidden)", DataDir = "raft.data-dir", Unresolved = "Unresolved substitution: ";
 
     // Error messages do not show the values below these keys.
     private static readonly string[] Secrets =
@@ -19,6 +18,7 @@ public sealed class ConfigSource
 
     private readonly Dictionary<string, WrittenKey> _written = new(StringComparer.Ordinal);
     private readonly List<string> _open = [];
+    private readonly List<string> _texts = [];
     private readonly string _name;
 
     private ConfigSource(IReadOnlyList<string> files, IReadOnlyList<string> settings)
@@ -50,17 +50,25 @@ public sealed class ConfigSource
         foreach (var key in _written.Values.Where(key => !OldSettings.HasNoEffect(key.Name)))
         {
             var canBeSection = key.Value.StartsWith('{') || key.Value.StartsWith("${", StringComparison.Ordinal);
-            if (known.ProblemOf(key.Path, key.IsSection ? true : canBeSection ? null : false) is { } problem)
+            var isSection = key.IsSection ? true : canBeSection ? (bool?)null : false;
+            if ((known.ProblemOf(key.Path, isSection) ?? ProblemOfCase(key)) is { } problem)
                 throw Explain(new RaftConfigException(key.Name, key.Value, problem));
         }
+
+        CheckPath(DataDir, Config.GetString(DataDir, "") ?? "", Path.GetFullPath);
     }
 
     /// <summary>
     /// A path in a setting, relative to the file with that setting; a path from the command line stays as it is.
     /// </summary>
-    public string PathOf(string key, string path) => _written.GetValueOrDefault(key) is { Line: > 0 } written
-        ? Path.GetFullPath(Beside(written.File, path))
-        : Path.GetFullPath(path);
+    /// <exception cref="UsageException">HOCON has misread the path.</exception>
+    public string PathOf(string key, string path)
+    {
+        string Resolve(string text) => Path.GetFullPath(
+            _written.GetValueOrDefault(key) is { Line: > 0 } written ? Beside(written.File, text) : text);
+        CheckPath(key, path, Resolve);
+        return Resolve(path);
+    }
 
     /// <summary>The same error with the place of its setting.</summary>
     /// <returns>One line with the place, the key and the value. It hides secret values.</returns>
@@ -86,16 +94,35 @@ public sealed class ConfigSource
         };
     }
 
+    private void CheckPath(string key, string path, Func<string, string> resolve)
+    {
+        if (WrittenPaths.ProblemOf(path, resolve) is { } problem)
+            throw Explain(new RaftConfigException(key, path, problem));
+    }
+
+    /// <summary>Settings below <c>Raft</c> have no effect, unless a substitution uses them.</summary>
+    private string? ProblemOfCase(WrittenKey key) =>
+        key.Path[0].ToLowerInvariant() is ("raft" or "akka") and var right && right != key.Path[0]
+        && (key.IsSection || key.Path.Count > 1)
+        && !_texts.Exists(text => text.Contains("${" + key.Path[0], StringComparison.Ordinal))
+            ? $"write {right} in small letters"
+            : null;
+
+    private HoconRoot Include(string file, string included) =>
+        WrittenPaths.ProblemOf(included, path => Beside(file, path)) is { } problem
+            ? throw new UsageException($"{file}: the path of an include: {problem}")
+            : Load(Beside(file, included));
+
     private HoconRoot Load(string file)
     {
         var path = Path.GetFullPath(file);
         if (_open.Contains(path))
             throw new UsageException(
                 $"{file}: includes itself, through {string.Join(", ", _open.Select(Path.GetFileName))}");
-        var text = Read(file);
-        var keys = HoconScan.Keys(text, file);
+        var (keys, text) = HoconScan.Read(Read(file), file);
+        _texts.Add(text);
         _open.Add(path);
-        var root = Parse(file, text, included => Load(Beside(file, included)));
+        var root = Parse(file, text, keys, included => Include(file, included));
         _open.RemoveAt(_open.Count - 1);
         // After the included files: the keys of this file override theirs.
         Store(keys);
@@ -111,8 +138,9 @@ public sealed class ConfigSource
         var text = value.StartsWith('{') || value.StartsWith('[') || value.StartsWith('"')
             ? $"{key} = {value}"
             : $"{key} = \"{Escaped(value)}\"";
-        Store(HoconScan.Keys(text, "--set", line: 0));
-        return Parse("--set " + option, text, _ => throw new FormatException("an option cannot include a file"));
+        (var keys, text) = HoconScan.Read(text, "--set", line: 0);
+        Store(keys);
+        return Parse("--set " + option, text, keys, _ => throw new FormatException("an option cannot include a file"));
     }
 
     private void Store(IReadOnlyList<WrittenKey> keys)
@@ -126,7 +154,8 @@ public sealed class ConfigSource
         .Replace("\"", "\\\"", StringComparison.Ordinal)
         .Replace("\n", "\\n", StringComparison.Ordinal);
 
-    private static HoconRoot Parse(string file, string text, Func<string, HoconRoot> include)
+    private static HoconRoot Parse(
+        string file, string text, IReadOnlyList<WrittenKey> keys, Func<string, HoconRoot> include)
     {
         try
         {
@@ -134,6 +163,10 @@ public sealed class ConfigSource
         }
         catch (Exception broken) when (broken is not UsageException)
         {
+            if (broken.Message.Split(Unresolved) is [_, var name]
+                && keys.FirstOrDefault(one => one.Value.Contains($"${{{name}}}", StringComparison.Ordinal)) is { } key)
+                throw new UsageException($"{key.Place}: ${{{name}}} is not a setting. A file cannot use environment "
+                    + $"variables: write --set {key.Name}=VALUE");
             throw new UsageException($"{file}: is not valid HOCON: {OneLine(broken.Message)}");
         }
     }
@@ -142,15 +175,16 @@ public sealed class ConfigSource
     {
         try
         {
-            return LineEnds.Modern(
-                File.ReadAllText(file, new UTF8Encoding(false, throwOnInvalidBytes: true)));
+            return LineEnds.Modern(StrictText.Decode(
+                File.ReadAllBytes(file),
+                line => new UsageException($"{file}:{line}: this line is not UTF-8: save the file as UTF-8")));
         }
         catch (Exception broken) when (broken is FileNotFoundException or DirectoryNotFoundException)
         {
             var includedBy = _open.Count > 0 ? $", and {Path.GetFileName(_open[^1])} includes it" : "";
             throw new UsageException($"{file}: there is no such file{includedBy}");
         }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or DecoderFallbackException)
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
         {
             throw new UsageException($"{file}: cannot be read: {OneLine(broken.Message)}");
         }

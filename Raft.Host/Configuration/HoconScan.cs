@@ -34,6 +34,7 @@ internal sealed class HoconScan
     private readonly List<WrittenKey> _keys = [];
     private readonly Stack<Section> _open = new();
     private readonly List<string> _path = [];
+    private readonly List<int> _commasAfterSections = [];
     private int _at;
     private int _line;
 
@@ -44,11 +45,16 @@ internal sealed class HoconScan
     /// <param name="file">The file or the command-line option.</param>
     /// <param name="line">The number of the first line; 0 for an option, which has no lines.</param>
     /// <exception cref="UsageException">Something is missing; the message has its place.</exception>
-    public static IReadOnlyList<WrittenKey> Keys(string text, string file, int line = 1)
+    public static IReadOnlyList<WrittenKey> Keys(string text, string file, int line = 1) => Read(text, file, line).Keys;
+
+    /// <summary>The same, and the text for the parser, which takes no comma after the brace of a section.</summary>
+    public static (IReadOnlyList<WrittenKey> Keys, string Text) Read(string text, string file, int line = 1)
     {
         var scan = new HoconScan(text, file, line);
         scan.Scan();
-        return scan._keys;
+        var parsed = text.ToCharArray();
+        scan._commasAfterSections.ForEach(at => parsed[at] = '\n');
+        return (scan._keys, new string(parsed));
     }
 
     private char Here => _at < _text.Length ? _text[_at] : '\0';
@@ -110,6 +116,9 @@ internal sealed class HoconScan
         // A value can continue after its braces: a = { b = 1 } ${c}.
         if (section.HasSign)
             Value();
+        SkipSpace();
+        if (Here == ',')
+            _commasAfterSections.Add(_at);
         if (section.IsWholeText && SkipToKey())
             throw Wrong(_line, "this is after the } that ends the file: move it before that }, or remove it");
     }
@@ -147,10 +156,12 @@ internal sealed class HoconScan
         var text = new StringBuilder();
         for (_at++; Here != '"'; Next())
         {
-            if (Here == '\\')
-                _at++;
+            if (Here == '\\' && !Regex.IsMatch(_text.AsSpan(++_at), @"\A([""\\/bfnrt]|u[0-9a-fA-F]{4})"))
+                throw Wrong(line, $"this \\ begins no escape sequence: {WrittenPaths.Backslashes}");
             if (_at >= _text.Length || Here == '\n')
-                throw NotClosed('"', line);
+                throw _text.AsSpan(0, _at).TrimEnd().EndsWith("\\\"")
+                    ? Wrong(line, $"this \" is not closed, because \\\" is a character: {WrittenPaths.Backslashes}")
+                    : NotClosed('"', line);
             text.Append(Here);
         }
         _at++;
@@ -171,6 +182,8 @@ internal sealed class HoconScan
                 Quoted();
             else if (IsComment())
                 SkipLine();
+            else if (nested.Count == 0 && (Here == '\\' || IsAt(":\\")))
+                throw Wrong(_line, $"this \\ is in a value without quotes: {WrittenPaths.Backslashes}");
             else if (NeedsQuotes(inObject: nested.TryPeek(out var inner) && inner.Mark == '{'))
                 throw Wrong(_line, IsAt("${?")
                     ? "${?NAME} is not supported: write the value"

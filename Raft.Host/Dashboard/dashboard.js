@@ -6,6 +6,7 @@ import { Graphs, Timeline } from "./charts.js";
 import { Demo } from "./demo.js";
 import { byId, count, el, reducedMotion, setText } from "./dom.js";
 import { Feed } from "./feed.js";
+import { Health } from "./health.js";
 import { describe, keepPage } from "./keep.js";
 import { Logs } from "./logs.js";
 import { Model } from "./model.js";
@@ -40,7 +41,8 @@ const listed = (nodes) => JSON.stringify(Object.entries(nodes).sort());
 function reloadWhenNodesChange(page, shown) {
   let before = shown;
   setInterval(async () => {
-    if (!page.live.autopilot || page.player.model || document.hidden || byId("form").contains(document.activeElement))
+    if (!page.live.autopilot || page.player.model || document.hidden || byId("form").contains(document.activeElement)
+      || byId("browser").open)
       return;
     const now = await ask("/v1/dashboard").then((answer) => answer.json()).then(({ nodes }) => listed(nodes)).catch(() => shown);
     if (now !== shown && now === before)
@@ -62,7 +64,7 @@ class Page {
     const alive = () => largestGroup([...this.live.nodes.values()], demo)
       .sort((a, b) => (b.name === self) - (a.name === self))
       .map(({ name, state }) => ({ name, origin: origins.get(name), applied: state?.applied ?? 0 }));
-    this.store = new Store(alive, (items) => this.#take({ t: Date.now(), items }), () => this.live.slow);
+    this.store = new Store(alive, (list) => this.#take({ t: Date.now(), ...list }), () => this.live.slow);
     this.player = new Player(this.tape, () => this.#showModel(this.player.model));
     byId("kill-leader").addEventListener("click", () => {
       if (this.live.leader)
@@ -72,6 +74,7 @@ class Page {
       new Tour(demo, this.live, origins);
     this.drawnAt = this.chartedAt = this.tickedAt = 0;
     this.feed = new Feed(origins, (record) => this.#take(record));
+    this.health = new Health(origins, this.live, (record) => this.#take(record));
     requestAnimationFrame((now) => this.#frame(now));
   }
 
@@ -109,7 +112,7 @@ class Page {
     // A recording may have other nodes.
     this.#build(model ?? this.live);
     document.body.classList.toggle("replaying", model !== null);
-    for (const field of document.querySelectorAll("#form input, #form button"))
+    for (const field of document.querySelectorAll("#form input, #form button, #browse"))
       field.disabled = model !== null;
     this.ring.clear();
     this.chartedAt = this.drawnAt = 0;
@@ -138,7 +141,8 @@ class Page {
     this.ring.show(model, demo);
     this.logs.show(model, demo);
     this.selected?.show(demo);
-    this.store.show(model.items);
+    this.health.show(model);
+    this.store.show(model.list);
     this.store.refresh();
     setText(byId("fact-leader"), model.leader?.name ?? model.witness?.state.leader ?? "none");
     setText(byId("fact-term"), count(model.term));

@@ -2,6 +2,7 @@
 
 import { Actions } from "./actions.js";
 import { byId, count, el, setText, set, tint } from "./dom.js";
+import { versionOf } from "./health.js";
 
 const MOST_CELLS = 24;
 const CELL_PX = 29;
@@ -44,6 +45,7 @@ export class Logs {
       this.#cells(row, node, first, fits);
       const { state } = node;
       setText(row.facts, state ? facts(state, row.picked) : "");
+      setText(row.version, node.status ? versionOf(node.status) : "");
       row.actions?.show(demo);
     }
   }
@@ -95,15 +97,16 @@ export class Logs {
     const role = el("span", { class: "role" });
     const cells = el("ol", { class: "cells" });
     const facts = el("p", { class: "facts-line" });
+    const version = el("span", { class: "version" });
     const element = el("div", { class: "row", "data-node": name },
       el("h3", {}, el("span", { class: "lamp" }), el("span", {}, name), role), cells);
-    const under = el("div", { class: "under" }, facts);
+    const under = el("div", { class: "under" }, facts, version);
     element.append(under);
     const actions = act ? new Actions(name, act, false) : null;
     if (actions)
       under.append(actions.element);
     this.root.append(element);
-    const row = { element, role, cells, facts, actions, picked: null };
+    const row = { element, role, cells, facts, version, actions, picked: null };
     // A click shows an entry, and a second click the positions again.
     cells.addEventListener("click", (event) => {
       const index = Number(event.target.dataset?.index);

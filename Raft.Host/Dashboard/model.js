@@ -8,7 +8,7 @@ const SILENT_AFTER_MS = 2600;
 // A leader without a majority steps down much earlier.
 const SURE_MS = 4000;
 
-/** @typedef {{t: number, node?: string, frame?: object, link?: string, items?: object[]}} TapeRecord */
+/** @typedef {{t: number, node?: string, frame?: object, link?: string, items?: object[], status?: object}} TapeRecord */
 
 export class Model {
   /**
@@ -20,9 +20,10 @@ export class Model {
     this.silence = simulated ? Infinity : SILENT_AFTER_MS;
     const link = simulated ? "open" : "connecting";
     this.nodes = new Map(names.map((name) => [name, {
-      name, link, since: 0, receivedAt: 0, state: null, timer: null, votes: new Map(), spans: [], leadsAt: 0, backAt: 0,
+      name, link, since: 0, receivedAt: 0, state: null, status: null, timer: null,
+      votes: new Map(), spans: [], leadsAt: 0, backAt: 0,
     }]));
-    this.items = [];
+    this.list = { items: [], total: 0 };
     this.events = [];
     this.samples = [];
     this.messages = [];
@@ -35,12 +36,14 @@ export class Model {
   apply(record) {
     this.advance(record.t);
     if (record.items)
-      this.items = record.items;
+      this.list = { items: record.items, total: record.total, more: record.more };
     const node = this.nodes.get(record.node);
     if (!node)
       return;
     if (record.link)
       this.#connect(node, record.link);
+    if (record.status)
+      node.status = record.status;
     if (record.frame)
       this.#applyFrame(node, record.frame, record.t);
   }
@@ -236,8 +239,9 @@ export class Model {
     const leader = this.leader;
     const commit = this.commit;
     const before = this.samples.at(-1);
+    // Before the first state of a node, the commit index is not known.
     this.samples.push({
-      t, commit, rate: before ? Math.max(0, commit - before.commit) : 0, latency: leader?.state.latencyMs ?? null,
+      t, commit, rate: before?.commit > 0 ? Math.max(0, commit - before.commit) : 0, latency: leader?.state.latencyMs ?? null,
     });
     if (this.samples.length > SAMPLES + 1)
       this.samples.shift();

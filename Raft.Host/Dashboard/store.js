@@ -1,10 +1,12 @@
 // The form and the table of the key-value store. Requests go to a node that answers, the page's own first.
+// Every write has a condition: the page changes only a value that it has shown.
 
 import { ask } from "./access.js";
+import { KeyBrowser } from "./browse.js";
 import { brief, byId, count, el, setText, set } from "./dom.js";
+import { duration, fitsField, howMany, keyProblem, readKey, readPage, shown, TIMEOUT_MS, urlOf, whyReadOnly } from "./keys.js";
 
 const LISTED = 100;
-const TIMEOUT_MS = 8000;
 // The shown characters of a key and a value: in the table, and in the result of a request.
 const IN_TABLE = 96;
 const IN_SENTENCE = 48;
@@ -12,15 +14,31 @@ const IN_SENTENCE = 48;
 export class Store {
   /**
    * @param {() => {name: string, origin: string, applied: number}[]} alive the nodes that answer, the preferred one first
-   * @param {(items: object[]) => void} take gets the stored items
+   * @param {(list: {items: object[], total?: number, more?: boolean}) => void} take gets the stored items
    * @param {() => number} slow how many times slower the demo is
    */
   constructor(alive, take, slow) {
-    Object.assign(this, { alive, take, slow, seen: null, asking: false });
+    // known: the item that the page has shown last. mayDelete: the user has written it, or was asked about it.
+    Object.assign(this, { alive, take, slow, seen: null, asking: false, known: null, mayDelete: false });
+    this.work = Promise.resolve();
+    this.browser = new KeyBrowser(() => alive()[0], (item) => this.#pick(item));
+    byId("browse").addEventListener("click", () => this.browser.open(this.known?.key));
+    byId("key").addEventListener("input", () => {
+      if (byId("value").readOnly)
+        this.#fill({ value: "" });
+    });
     byId("form").addEventListener("submit", (event) => {
       event.preventDefault();
-      this.#submit(event.submitter?.value ?? "set");
+      const [verb, key, value] = [event.submitter?.value ?? "set", byId("key").value, byId("value").value];
+      // A double click must not confirm the question that its first click raises.
+      if (this.isBusy)
+        return;
+      this.isBusy = true;
+      this.#next((node) => this.#submit(node, verb, key, value)).finally(() => this.isBusy = false);
     });
+    for (const button of byId("form").querySelectorAll("button"))
+      button.addEventListener("click", (event) => event.detail > 1 && this.isAsking && event.preventDefault());
+    byId("form").addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault());
   }
 
   /** Reads the list again when the node has applied more entries. */
@@ -31,11 +49,9 @@ export class Store {
       return;
     this.asking = true;
     try {
-      const answer = await ask(`${node.origin}/v1/kv?consistency=stale&limit=${LISTED}`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-      if (answer.ok) {
-        this.take((await answer.json()).items);
-        this.seen = now;
-      }
+      const { items, total, more } = await readPage(node, "", "", LISTED);
+      this.take({ items, total, more });
+      this.seen = now;
     } catch {
       // The node has just stopped: the next refresh uses another one.
     } finally {
@@ -44,7 +60,8 @@ export class Store {
   }
 
   /** Draws the table. */
-  show(items) {
+  show({ items, total, more }) {
+    setText(byId("listed"), howMany(items.length, total, more));
     if (this.shown === items)
       return;
     const before = new Map((this.shown ?? []).map((item) => [item.key, item.index]));
@@ -58,57 +75,137 @@ export class Store {
       el("td", { class: "number" }, count(item.index)))));
   }
 
-  #pick(item) {
-    byId("key").value = item.key;
-    byId("value").value = item.value ?? "";
-    byId("value").focus();
+  /** Runs one request after the other, so that a write knows what the read before it has found. */
+  #next(request) {
+    return this.work = this.work.then(async () => {
+      const [node] = this.alive();
+      try {
+        await (node ? request(node) : this.#showResult("No node responds.", false));
+      } catch (error) {
+        this.#showResult(error.status ? error.message : `The read through ${node.name} failed: ${error.message}`, false);
+      }
+    });
   }
 
-  async #submit(verb) {
-    const [key, value] = [byId("key").value, byId("value").value];
-    const [node] = this.alive();
-    if (!node) {
-      this.#showResult("No node responds.", false);
+  #pick(item) {
+    if (document.body.classList.contains("replaying"))
+      return;
+    // The field would change such a key, and a write would go to another one.
+    if (!fitsField(item.key) || keyProblem(item.key)) {
+      this.browser.open(item.key);
       return;
     }
-    this.#showResult(verb === "get" ? `Asking ${node.name}…` : `Sent to ${node.name}…`, null);
+    byId("key").value = item.key;
+    this.#fill(item);
+    byId("value").focus();
+    this.#next(async (node) => {
+      this.#know(null);
+      const now = await readKey(node, item.key);
+      // The field has the listed value, so a write must have the index of that one.
+      this.#know(now && { ...now, index: item.index });
+      if (now && whyReadOnly(now) && byId("key").value === item.key)
+        this.#fill(now);
+      this.#showResult(now ? described(now) : missing(item.key), now ? null : false);
+    });
+  }
+
+  #fill(item) {
+    byId("value").readOnly = whyReadOnly(item) !== null;
+    byId("value").value = fitsField(item.value) ? item.value : shown(item, IN_TABLE).replace(/\p{Cc}/gu, "␣");
+  }
+
+  #know(item, mayDelete = false) {
+    Object.assign(this, { known: item, mayDelete });
+  }
+
+  async #submit(node, verb, key, value) {
+    const known = this.known?.key === key ? this.known : null;
+    this.isAsking = false;
+    if (keyProblem(key))
+      this.#showResult(keyProblem(key), false);
+    else if (verb === "get")
+      await this.#get(node, key, "");
+    else if (verb === "delete" && !(known && this.mayDelete))
+      await this.#get(node, key, "delete");
+    else if (verb === "set" && known && whyReadOnly(known))
+      this.#showResult(`Nothing was written. ${described(known)}`, false);
+    else if (verb === "set" && byId("value").readOnly)
+      await this.#get(node, key, "");
+    else
+      await this.#write(node, verb, key, value, known);
+  }
+
+  /** Reads a key and shows it. Before a write that needs a confirmation, it asks for that. */
+  async #get(node, key, before) {
+    this.#showResult(`Asking ${node.name}…`, null);
+    const item = await readKey(node, key);
+    this.#know(item, before === "delete");
+    this.isAsking = before !== "";
+    // A Set after a Get replaces the value by the field, so the field has that value.
+    if (byId("key").value === key && (before === "" ? item || byId("value").readOnly : item && whyReadOnly(item)))
+      this.#fill(item ?? { value: "" });
+    if (!item)
+      this.#showResult(`${before === "set" ? "Nothing was written. " : ""}${missing(key)}`, false);
+    else if (before === "delete")
+      this.#showResult(`Press Delete again to delete it: ${described(item)}`, false);
+    else if (before === "set")
+      this.#showResult(`Nothing was written.${whyReadOnly(item) ? "" : " Press Set again to replace it:"} ${described(item)}`, false);
+    else
+      this.#showResult(described(item), true);
+  }
+
+  async #write(node, verb, key, value, known) {
+    this.#showResult(`Sent to ${node.name}…`, null);
     const began = performance.now();
+    let answer, body;
     try {
-      const answer = await ask(`${node.origin}/v1/kv/${encodeURIComponent(key)}`, {
-        method: { set: "PUT", get: "GET", delete: "DELETE" }[verb],
+      answer = await ask(urlOf(node, key), {
+        method: verb === "set" ? "PUT" : "DELETE",
+        headers: known ? { "If-Match": `"${known.index}"` } : { "If-None-Match": "*" },
         body: verb === "set" ? new TextEncoder().encode(value) : undefined,
         signal: AbortSignal.timeout(TIMEOUT_MS * this.slow()),
       });
-      const body = await answer.json();
-      const took = `${Math.round(performance.now() - began)} ms, through ${node.name}`;
-      this.#showResult(answer.ok ? `${sentence(verb, key, value, body)} (${took})` : failure(answer, body), answer.ok);
+      body = await answer.json();
     } catch (error) {
       this.#showResult(error.name === "TimeoutError" ? "No response in time. The write may or may not be committed." : `${node.name} failed before it responded. The write may or may not be committed.`, false);
+      return;
     }
+    if (answer.status === 412) {
+      await this.#get(node, key, verb);
+      return;
+    }
+    if (answer.ok) {
+      this.#know(verb === "set" ? { key, value, index: body.index } : null, true);
+      if (byId("value").readOnly)
+        this.#fill({ value: "" });
+    }
+    const took = `${Math.round(performance.now() - began)} ms, through ${node.name}`;
+    this.#showResult(answer.ok ? `${written(verb, key, value, body)} (${took})` : failure(answer, body), answer.ok);
   }
 
   #showResult(text, good) {
     const result = byId("result");
     setText(result, text);
+    set(result, "title", text);
     set(result, "class", `result ${good === null ? "" : good ? "good" : "bad"}`);
   }
 }
-
-/** A value that is not text is shown in Base64. */
-const shown = (item, most) =>
-  item.value !== undefined ? brief(item.value, most) : `${brief(item.valueBase64, most)} (Base64)`;
 
 /** A write that failed may be committed all the same: the title says whether it is. */
 const failure = (answer, { title, detail, outcome }) =>
   outcome ? `${title}: ${detail}` : detail ?? `Refused with ${answer.status}.`;
 
-function sentence(verb, whole, value, body) {
+const missing = (key) => `There is no key ${brief(key, IN_SENTENCE)}.`;
+
+function described(item) {
+  const [key, why] = [brief(item.key, IN_SENTENCE), whyReadOnly(item)];
+  const expires = item.ttlLeftMs === undefined ? "" : `, expires in ${duration(item.ttlLeftMs)}`;
+  const position = `written at index ${count(item.index)}${expires}`;
+  return why ? `${key} is read-only here: it ${why}. It was ${position}` : `${key} = ${shown(item, IN_SENTENCE)}, ${position}`;
+}
+
+function written(verb, whole, value, body) {
   const key = brief(whole, IN_SENTENCE);
-  switch (verb) {
-    case "get": return `${key} = ${shown(body, IN_SENTENCE)}, written at index ${count(body.index)}`;
-    case "set":
-      return `${key} = ${brief(value, IN_SENTENCE)}, `
-        + `committed at index ${count(body.index)} in term ${body.term}`;
-    default: return body.deleted ? `${key} is deleted, at index ${count(body.index)}` : `There was no ${key}`;
-  }
+  return verb === "set" ? `${key} = ${brief(value, IN_SENTENCE)}, committed at index ${count(body.index)} in term ${body.term}`
+    : `${key} is deleted, at index ${count(body.index)}`;
 }

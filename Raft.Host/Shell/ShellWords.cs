@@ -5,20 +5,25 @@ namespace Raft.Host.Shell;
 /// <summary>Splits a line of the prompt into words. A word in single or double quotes can contain spaces.</summary>
 internal static class ShellWords
 {
+    private const string Space = " ";
+
     /// <summary>The words of a line.</summary>
     /// <param name="line">The line.</param>
     /// <param name="most">The most words; the last one is the rest of the line, with its spaces.</param>
     /// <param name="isOpen">Whether a quote is not closed.</param>
-    public static IReadOnlyList<string> Split(string line, int most, out bool isOpen)
+    /// <param name="blanks">The characters between words.</param>
+    public static IReadOnlyList<string> Split(string line, int most, out bool isOpen, string blanks = Space)
     {
         var words = new List<string>();
         isOpen = false;
         for (var at = 0; at < line.Length && !isOpen;)
         {
-            SkipBlanks(line, ref at);
+            SkipBlanks(line, ref at, blanks);
             if (at == line.Length)
                 break;
-            words.Add(words.Count == most - 1 ? Rest(line, ref at, out isOpen) : Word(line, ref at, out isOpen));
+            words.Add(words.Count == most - 1
+                ? Rest(line, ref at, out isOpen)
+                : Word(line, ref at, out isOpen, blanks));
         }
         return words;
     }
@@ -44,19 +49,19 @@ internal static class ShellWords
             ? word
             : word.Contains('"', StringComparison.Ordinal) ? $"'{word}'" : $"\"{word}\"";
 
-    private static void SkipBlanks(string line, ref int at)
+    private static void SkipBlanks(string line, ref int at, string blanks = Space)
     {
-        while (at < line.Length && line[at] == ' ')
+        while (at < line.Length && blanks.Contains(line[at], StringComparison.Ordinal))
             at++;
     }
 
-    private static string Word(string line, ref int at, out bool isOpen)
+    private static string Word(string line, ref int at, out bool isOpen, string blanks = Space)
     {
         isOpen = false;
         if (at < line.Length && line[at] is '"' or '\'')
             return Quoted(line, ref at, out isOpen);
         var word = new StringBuilder();
-        for (; at < line.Length && line[at] != ' '; at++)
+        for (; at < line.Length && !blanks.Contains(line[at], StringComparison.Ordinal); at++)
             word.Append(line[at]);
         return word.ToString();
     }

@@ -185,7 +185,7 @@ public sealed class NodeConfigSpecs : IDisposable
     [Theory]
     [InlineData("include \"nowhere.conf\"", "nowhere.conf: there is no such file")]
     [InlineData("include \"node.conf\"", "node.conf: includes itself, through node.conf")]
-    [InlineData("raft.host = ${nothing}", "node.conf: is not valid HOCON: Unresolved substitution: nothing")]
+    [InlineData("raft.host = ${nothing}", "node.conf:1: ${nothing} is not a setting.")]
     public async Task An_unreadable_file_is_reported_by_name(string text, string message)
     {
         Write("node.conf", text);

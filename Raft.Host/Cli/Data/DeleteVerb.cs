@@ -27,6 +27,7 @@ internal sealed class DeleteVerb : ClientVerb
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
+        TypedText.CheckArguments(line.GetValue(_key));
         using var cluster = Cluster(line);
         if (line.GetValue(_prefix))
             return await DeletePrefix(line, cluster, cancel);

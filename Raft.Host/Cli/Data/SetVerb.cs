@@ -48,6 +48,7 @@ internal sealed class SetVerb : ClientVerb
     {
         var key = line.GetValue(_key)!;
         var text = line.GetValue(_value);
+        TypedText.CheckArguments(key, text);
         var value = text is null ? await StandardInput(cancel) : Encoding.UTF8.GetBytes(text);
         using var cluster = Cluster(line);
         var answer = await cluster.Write(
@@ -70,21 +71,7 @@ internal sealed class SetVerb : ClientVerb
         return given.Length == 0 ? "" : $"?{given}";
     }
 
-    private static async Task<byte[]> StandardInput(CancellationToken cancel)
-    {
-        if (!Console.IsInputRedirected)
-            throw new UsageException("VALUE is missing: add it, or send it on standard input.");
-        using var input = Console.OpenStandardInput();
-        using var value = new MemoryStream();
-        var buffer = new byte[64 * 1024];
-        // One byte above the limit is enough to recognise a value that is too large.
-        for (var read = -1; read != 0 && value.Length <= KeyValueLimits.MaxValueBytes;)
-        {
-            read = await input.ReadAsync(buffer, cancel);
-            value.Write(buffer, 0, read);
-        }
-        return value.Length > KeyValueLimits.MaxValueBytes
-            ? throw new UsageException($"The value has more than {KeyValueLimits.MaxValueBytes} bytes.")
-            : value.ToArray();
-    }
+    private static Task<byte[]> StandardInput(CancellationToken cancel) => Console.IsInputRedirected
+        ? TypedText.StandardInput(KeyValueLimits.MaxValueBytes, "value", cancel)
+        : throw new UsageException("VALUE is missing: add it, or send it on standard input.");
 }

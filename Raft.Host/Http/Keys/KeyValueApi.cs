@@ -22,6 +22,8 @@ internal sealed class KeyValueApi(StoreService service, INodeOperations operatio
     private const string BadCondition = "If-Match and If-None-Match must be * or quoted log positions, such as \"17\". "
         + "ifIndex must be a log position, or 0 for a key that must not exist, and it needs no other condition.";
 
+    private readonly KeyDetailsApi _details = new(service, requests);
+
     /// <summary>Serves reads and writes of a key without parameters. They are the most frequent requests.</summary>
     public Task Serve(HttpContext context, RequestDelegate next)
     {
@@ -41,9 +43,9 @@ internal sealed class KeyValueApi(StoreService service, INodeOperations operatio
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapPut(KeyRoute, context => OfKey(context, Put));
-        routes.MapGet(KeyRoute, context => OfKey(context, Get));
+        routes.MapGet(KeyRoute, context => OfKey(context, GetOrDetails));
         routes.MapDelete(KeyRoute, context => OfKey(context, Delete));
-        routes.MapGet("/v1/kv", context => HereOrForwarded(context, List));
+        routes.MapGet("/v1/kv", context => HereOrForwarded(context, ListOrCount));
         routes.MapPost("/v1/sessions", OpenSession);
     }
 
@@ -133,6 +135,14 @@ internal sealed class KeyValueApi(StoreService service, INodeOperations operatio
                 break;
         }
     }
+
+    private Task GetOrDetails(HttpContext context) =>
+        RequestReader.Target(context)[KeyDetailsApi.DetailsParameter] is null
+            ? Get(context)
+            : _details.Details(context, Key(context));
+
+    private Task ListOrCount(HttpContext context) =>
+        RequestReader.Target(context)[KeyDetailsApi.CountParameter] is null ? List(context) : _details.Count(context);
 
     private async Task Get(HttpContext context)
     {

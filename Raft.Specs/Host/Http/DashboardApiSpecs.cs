@@ -60,7 +60,7 @@ public sealed class DashboardApiSpecs : IAsyncLifetime, IDisposable
         Assert.DoesNotContain("style=", html, StringComparison.Ordinal);
         var files = html.Split("\"/dashboard/").Skip(1).Select(
             rest => rest[..rest.IndexOf('"', StringComparison.Ordinal)]).ToHashSet();
-        Assert.Equal(["dashboard.css", "dashboard.js", "icon.svg"], files.Order());
+        Assert.Equal(["dashboard.css", "dashboard.js", "icon.svg", "store.css"], files.Order());
         foreach (var file in files)
             Assert.Equal(HttpStatusCode.OK, (await _client.GetAsync($"/dashboard/{file}")).StatusCode);
     }

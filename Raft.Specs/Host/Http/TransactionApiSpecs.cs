@@ -53,6 +53,24 @@ public class TransactionApiSpecs
     }
 
     [Fact]
+    public async Task Keys_are_counted_and_described_without_their_values()
+    {
+        await using var node = await FakeNode.Start();
+        await node.Set("a/1", "1");
+        await Send(node, HttpMethod.Put, "/v1/kv/a/2?ttl=90s", "1");
+        await node.Set("a/1", "2");
+        await node.Set("b", "1");
+        Task<(HttpStatusCode Status, string Body)> Get(string path) => Send(node, HttpMethod.Get, $"/v1/kv{path}");
+
+        Assert.Equal("""{"count":2}""", (await Get("?prefix=a/&count")).Body);
+        Assert.Equal("""{"count":3}""", (await Get("?count")).Body);
+        Assert.Equal("""{"key":"a/1","index":3,"created":1,"version":2}""", (await Get("/a/1?details")).Body);
+        Assert.Matches("\"lease\":\"0+100\",\"ttlMs\":90000,\"ttlLeftMs\":[0-9]+}", (await Get("/a/2?details")).Body);
+        Assert.Equal(HttpStatusCode.NotFound, (await Get("/c?details")).Status);
+        Assert.Equal(HttpStatusCode.BadRequest, (await Get("?count&limit=1")).Status);
+    }
+
+    [Fact]
     public async Task A_delete_can_have_a_condition()
     {
         await using var node = await FakeNode.Start();

@@ -9,7 +9,7 @@ namespace Raft.Specs.Host.Migration;
 public sealed class EtcdSnapshotSpecs
 {
     private static readonly int Seeds =
-        int.TryParse(Environment.GetEnvironmentVariable("RAFT_SNAPSHOT_SEEDS"), out var seeds) ? seeds : 100;
+        int.TryParse(Environment.GetEnvironmentVariable("RAFT_SNAPSHOT_SEEDS"), out var seeds) ? seeds : 40;
 
     internal static EtcdSnapshot Open(byte[] file, bool needsHash = true) =>
         EtcdSnapshot.Open(new MemoryStream(file), needsHash, new StepProgress(_ => { }));

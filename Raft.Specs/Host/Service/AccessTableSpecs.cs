@@ -55,6 +55,8 @@ public sealed class AccessTableSpecs : ServiceFixture
         ("W", "Txn", Then(new() { RequestTxn = Else(new() { RequestPut = PutOf("b/2") }) }),
             Txn("""{"then":[{"txn":{"else":[{"put":"b/2","value":""}]}}]}""")),
         ("W", "Txn", Else(new() { RequestPut = new PutRequest(PutOf("a/4")) { Lease = LeaseOfB } }), null),
+        ("RW", "Range", Range("b/1"), "GET /v1/kv/b/1?details"),
+        ("RW", "Range", Range("b/1"), "GET /v1/kv?prefix=b/&count"),
         ("W", "Compact", new CompactionRequest { Revision = 1 }, null),
         ("raRW", "Watch", Watching("a/", "a0"), null),
         ("RW", "Watch", Watching("b/1", ""), null),

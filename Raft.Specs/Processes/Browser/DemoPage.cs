@@ -11,14 +11,19 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     // In real time, on machines that may be busy.
     private static readonly TimeSpan MaxWait = ProcessCluster.MaxWait;
 
-    private static readonly string[] Switches =
+    /// <summary>The options of the browser.</summary>
+    internal static readonly string[] Switches =
     [
         "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
         "--disable-component-update", "--disable-sync",
     ];
 
     private static readonly string[] Expected =
-        ["Failed to load resource: net::", "Failed to load resource: the server responded with a status of 503"];
+    [
+        "Failed to load resource: net::", "Failed to load resource: the server responded with a status of 503",
+        // A write that is tried again can find its own value.
+        "Failed to load resource: the server responded with a status of 412",
+    ];
 
     private readonly string _data = Directory.CreateTempSubdirectory("raft-page-").FullName;
     private readonly int _offset = FreePort.Rows() - 8001;

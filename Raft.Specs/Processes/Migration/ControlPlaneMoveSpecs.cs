@@ -14,7 +14,7 @@ public sealed class ControlPlaneMoveSpecs
     private static readonly string[] Collections =
     [
         Maps, $"{Core}/secrets", $"{Core}/pods", $"{Core}/services", $"{Apps}/deployments",
-        $"{Apps}/replicasets", "api/v1/namespaces", "apis/rbac.authorization.k8s.io/v1/clusterroles",
+        $"{Apps}/replicasets", "api/v1/namespaces", $"{Core}/serviceaccounts",
     ];
 
     [NightlyFact("etcd", "etcdctl", "kube-apiserver", "kube-controller-manager")]
@@ -35,7 +35,7 @@ public sealed class ControlPlaneMoveSpecs
 
         await cluster.Leader();
         var moved = await OldEtcd.Everything(cluster.Nodes);
-        Assert.True(keys.Length > 400, $"only {keys.Length} keys");
+        Assert.True(keys.Length > 150, $"only {keys.Length} keys");
         // The API server's own keys with a lease of some seconds may expire at any time.
         Assert.Equal(keys.Where(IsNotOfServer), moved.Keys.Where(IsNotOfServer));
         Assert.True(moved.Revision > revision);

@@ -1,0 +1,46 @@
+using System.Text.Unicode;
+using Raft.Host.Configuration;
+
+namespace Raft.Host.Cli;
+
+/// <summary>Keys and values as a user typed them. .NET replaces bytes that are not UTF-8, without an error.</summary>
+internal static class TypedText
+{
+    private const string Advice = "Convert it to UTF-8, or send the bytes to raft set KEY on standard input.";
+    private const string Arguments = "/proc/self/cmdline";
+
+    /// <summary>Refuses arguments in which bytes were replaced. Only Linux has the original ones.</summary>
+    /// <exception cref="UsageException">An argument was not UTF-8.</exception>
+    public static void CheckArguments(params string?[] arguments)
+    {
+        if (arguments.Any(one => one?.Contains('\uFFFD', StringComparison.Ordinal) == true)
+            && File.Exists(Arguments) && !Utf8.IsValid(File.ReadAllBytes(Arguments)))
+            throw new UsageException($"An argument is not UTF-8. {Advice}");
+    }
+
+    /// <summary>Reads standard input to its end.</summary>
+    /// <param name="maxBytes">The limit.</param>
+    /// <param name="what">The name of the input, for the error.</param>
+    /// <param name="cancel">Cancels the read.</param>
+    /// <exception cref="UsageException">It is above the limit.</exception>
+    public static async Task<byte[]> StandardInput(int maxBytes, string what, CancellationToken cancel)
+    {
+        using var input = Console.OpenStandardInput();
+        using var bytes = new MemoryStream();
+        var buffer = new byte[64 * 1024];
+        for (var read = -1; read != 0 && bytes.Length <= maxBytes;)
+        {
+            read = await input.ReadAsync(buffer, cancel);
+            bytes.Write(buffer, 0, read);
+        }
+
+        return bytes.Length > maxBytes
+            ? throw new UsageException($"The {what} has more than {maxBytes} bytes.")
+            : bytes.ToArray();
+    }
+
+    /// <summary>The text of an input.</summary>
+    /// <exception cref="UsageException">It is not valid.</exception>
+    public static string Of(byte[] input) =>
+        StrictText.Decode(input, line => new UsageException($"Line {line} of the input is not UTF-8. {Advice}"));
+}

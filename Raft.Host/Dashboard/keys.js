@@ -1,0 +1,90 @@
+// Reads keys of the store, and says how the page may show and change them.
+
+import { ask } from "./access.js";
+import { brief, count } from "./dom.js";
+
+export const TIMEOUT_MS = 8000;
+
+/** The address of a key. */
+export const urlOf = (node, key) => `${node.origin}/v1/kv/${encodeURIComponent(key)}`;
+
+/** Why a browser cannot send a request for a key, or null. It would remove these segments from the path. */
+export const keyProblem = (key) => key === "." || key === ".." ? `A browser cannot send the key ${key}.` : null;
+
+/** The JSON of a response; null if there is no such key. Throws an error with the reason of any other refusal. */
+export async function read(url) {
+  const answer = await ask(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+  const body = await answer.json();
+  if (!answer.ok && answer.status !== 404)
+    throw Object.assign(new Error(body.detail ?? `Refused with ${answer.status}.`), { status: answer.status });
+  return answer.ok ? body : null;
+}
+
+/** A key with its value and its details; null if there is none. A node of 0.1.0 has no details. */
+export async function readKey(node, key) {
+  if (keyProblem(key))
+    throw new Error(keyProblem(key));
+  const item = await read(urlOf(node, key));
+  const details = item && await read(`${urlOf(node, key)}?details`).catch(without(400));
+  // If the key changes between the two reads, a write with the index of the value is refused.
+  return item && { ...details, ...item };
+}
+
+/** A page of the keys with a prefix, as this node has them, and their number if the node counts. */
+export async function readPage(node, prefix, after, limit) {
+  const url = `${node.origin}/v1/kv?consistency=stale&prefix=${encodeURIComponent(prefix)}`;
+  const page = await read(`${url}&limit=${limit}${after ? `&after=${encodeURIComponent(after)}` : ""}`);
+  const isAll = !after && !page.more && !page.omitted;
+  const total = isAll ? page.items.length : (await read(`${url}&count`).catch(without(400)))?.count;
+  return { ...page, total };
+}
+
+/** The values of a key before this one, the latest first, and whether the store has dropped earlier ones. */
+export async function readHistory(node, item, most) {
+  const earlier = [];
+  try {
+    for (let last = item; earlier.length < most && last.index > 1;) {
+      last = await read(`${urlOf(node, item.key)}?revision=${last.index - 1}`);
+      if (!last)
+        break;
+      earlier.push(last);
+    }
+    return { earlier, isCompacted: false };
+  } catch (error) {
+    without(410)(error);
+    return { earlier, isCompacted: true };
+  }
+}
+
+/** Whether a field of one line keeps every character of a text. */
+export const fitsField = (text) => text !== undefined && !/(?!\t)\p{Cc}/u.test(text);
+
+/** Why the page does not replace the value of an item, or null. */
+export const whyReadOnly = (item) =>
+  item.value === undefined ? "is not text"
+    : !fitsField(item.value) ? "has several lines or control characters"
+      : item.lease ? "has a TTL, which a write would remove" : null;
+
+/** The beginning of a value. One that is not text is shown in Base64. */
+export const shown = (item, most) =>
+  item.value !== undefined ? brief(item.value, most) : `${brief(item.valueBase64, most)} (Base64)`;
+
+/** How many keys a list shows, of how many. */
+export const howMany = (listed, total, more) =>
+  total === undefined ? `${count(listed)}${more ? " of more" : ""} keys`
+    : `${listed < total ? `${count(listed)} of ` : ""}${count(total)} ${total === 1 ? "key" : "keys"}`;
+
+/** A time, with the two largest units. */
+export function duration(ms) {
+  const seconds = Math.max(0, Math.ceil(ms / 1000));
+  const parts = [[Math.floor(seconds / 86400), "d"], [Math.floor(seconds / 3600) % 24, "h"],
+    [Math.floor(seconds / 60) % 60, "min"], [seconds % 60, "s"]];
+  const first = parts.findIndex(([number]) => number > 0);
+  return first < 0 ? "0 s" : parts.slice(first, first + 2).filter(([number]) => number > 0).map((part) => part.join(" ")).join(" ");
+}
+
+const without = (status) => (error) => {
+  if (error.status !== status)
+    throw error;
+  return null;
+};
