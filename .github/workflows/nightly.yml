@@ -49,6 +49,12 @@ jobs:
           - name: Kubernetes
             verb: test ControlPlaneSpecs
             clients: true
+          - name: Kubernetes moves from etcd
+            verb: test ControlPlaneMoveSpecs EtcdMoveSpecs
+            clients: true
+          - name: snapshots of etcd
+            verb: test EtcdSnapshotSpecs
+            snapshots: 10000
           - name: Patroni
             verb: test PatroniSpecs
             clients: true
@@ -65,7 +71,7 @@ jobs:
         run: |
           sudo apt-get update -qq
           sudo apt-get install -y -qq --no-install-recommends patroni postgresql
-          "$CONDA/bin/conda" create -y -q -p "$HOME/clients" -c conda-forge kubernetes-server
+          "$CONDA/bin/conda" create -y -q -p "$HOME/clients" -c conda-forge kubernetes-server etcd
           ls -d /usr/lib/postgresql/*/bin "$HOME/clients/bin" >> "$GITHUB_PATH"
       - name: Install the etcd to compare with
         if: matrix.etcd
@@ -79,6 +85,8 @@ jobs:
           RAFT_ETCD_SEED: ${{ github.run_number }}000
           RAFT_ETCD_SEEDS: ${{ matrix.seeds }}
           RAFT_LEASES: ${{ matrix.leases }}
+          RAFT_SNAPSHOT_SEEDS: ${{ matrix.snapshots }}
+          RAFT_NIGHTLY: 1
       - name: Keep the history
         if: failure() && hashFiles('history.jsonl') != ''
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
