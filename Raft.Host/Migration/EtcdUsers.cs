@@ -124,6 +124,7 @@ internal sealed class EtcdUsers
         }
 
         Grant[] grants = given.Contains(Root) ? [new Grant(Right.Admin, "")] : [];
-        _users.Add(name, (new User(name, grants, Roles: roles.Count == 0 ? null : roles), hash));
+        var user = new User(name, grants, Roles: roles.Count == 0 ? null : roles, IsCertified: hasNone);
+        _users.Add(name, (user, hash));
     }
 }

@@ -89,7 +89,7 @@ internal sealed class ShellVerb : ClientVerb
         {
             output.Write(prompt);
             await output.FlushAsync(CancellationToken.None);
-            var next = Task.Run(Console.In.ReadLine);
+            var next = Task.Run(TypedText.ReadLine);
             if (await Task.WhenAny(next, stopped) == stopped)
                 return ExitCode.Interrupted;
             if (await next is not { } text)

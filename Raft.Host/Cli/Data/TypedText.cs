@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Unicode;
 using Raft.Host.Configuration;
 
@@ -8,6 +9,13 @@ internal static class TypedText
 {
     private const string Advice = "Convert it to UTF-8, or send the bytes to raft set KEY on standard input.";
     private const string Arguments = "/proc/self/cmdline";
+
+    private static readonly Lazy<TextReader> Lines = new(() =>
+    {
+        if (!Console.IsInputRedirected || Console.InputEncoding.CodePage != Encoding.UTF8.CodePage)
+            return Console.In;
+        return new StreamReader(Console.OpenStandardInput(), new UTF8Encoding(false, true), false);
+    });
 
     /// <summary>Refuses arguments in which bytes were replaced. Only Linux has the original ones.</summary>
     /// <exception cref="UsageException">An argument was not UTF-8.</exception>
@@ -37,6 +45,20 @@ internal static class TypedText
         return bytes.Length > maxBytes
             ? throw new UsageException($"The {what} has more than {maxBytes} bytes.")
             : bytes.ToArray();
+    }
+
+    /// <summary>The next line of standard input, or null at its end.</summary>
+    /// <exception cref="UsageException">This line or one soon after it is not valid text.</exception>
+    public static string? ReadLine()
+    {
+        try
+        {
+            return Lines.Value.ReadLine();
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new UsageException($"The input is not UTF-8, so the rest of it was not run. {Advice}");
+        }
     }
 
     /// <summary>The text of an input.</summary>

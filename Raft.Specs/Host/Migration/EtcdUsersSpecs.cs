@@ -59,6 +59,14 @@ public sealed class EtcdUsersSpecs
     public void Users_without_enabled_authentication_leave_the_cluster_open() =>
         Assert.False(UsersOf(new EtcdModel { Users = { User("ana", Hash) } }).NeedsTokens);
 
+    [Fact]
+    public void Only_users_without_a_password_are_made_for_certificates()
+    {
+        var users = UsersOf(new EtcdModel { Users = { User("ana", Hash), User("bob", "?"), User("server", "") } });
+
+        Assert.Equal(["server"], users.Users.Where(user => user.IsCertified).Select(user => user.Name));
+    }
+
     [Theory]
     [InlineData("plain text")]
     [InlineData("$2a$31$aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
