@@ -16,7 +16,6 @@ internal sealed class UserAdministration(
     private const string TooLarge =
         "The keys of a permission may have 8 KiB, and those of all rights and permissions 8 MiB together.";
 
-    private const int MaxBytesOfOne = 8 << 10, MaxBytes = 8 << 20;
     private const int TokenBytes = 32;
     private const int SaltBytes = 16;
 
@@ -76,7 +75,7 @@ internal sealed class UserAdministration(
             if (Remembered() is { } same)
                 return same;
             Interlocked.Increment(ref _hashed);
-            var token = Password.Token(password, known?.Salt ?? NoSalt, known?.Rounds ?? Password.DefaultRounds);
+            var token = known?.TokenOf(password) ?? Password.Token(password, NoSalt, Password.DefaultRounds);
             if (known is not null && UserList.Hash(list.Salt!, token) == known.TokenHash)
                 _logins.AddOrUpdate(known, new Login(check, token));
             return token;
@@ -106,9 +105,10 @@ internal sealed class UserAdministration(
             UserCommand.Allow allow => allow.Grant.Prefix.Length,
             _ => 0,
         };
-        return bytes == 0 || (bytes <= MaxBytesOfOne && bytes
+        return bytes == 0 || (bytes <= UserRole.MaxBytesOfOne && bytes
             + view.List.Roles.SelectMany(role => role.Permissions).Sum(BytesOf)
-            + view.List.Users.SelectMany(user => user.Grants).Sum(grant => (long)grant.Prefix.Length) <= MaxBytes);
+            + view.List.Users.SelectMany(user => user.Grants).Sum(grant => (long)grant.Prefix.Length)
+            <= UserRole.MaxBytes);
     }
 
     private static long BytesOf(KeyPermission permission) => permission.Key.Length + (permission.End?.Length ?? 0);
