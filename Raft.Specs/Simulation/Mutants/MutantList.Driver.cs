@@ -204,6 +204,6 @@ internal static partial class MutantList
         new("raises the level before the members have answered a new leader", nameof(FeatureLevels),
             "if (isNewLeader && members", "if (needed < 0 && members") { IsForSpecs = true },
         new("takes a silent member for a new one", nameof(FeatureLevels),
-            "out var member) ? member.Level", "out var member) ? 2") { Seed = 25 },
+            "out var member) ? member.Level", "out var member) ? 2") { Seed = 141 },
     ];
 }
