@@ -36,6 +36,7 @@ public sealed class SignInSpecs : IAsyncLifetime
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(
             new() { ExecutablePath = browser, Args = ["--no-sandbox", "--disable-gpu"] });
+        await _node.WaitForOutput("node-1 listens");
         for (var clock = Stopwatch.StartNew(); !_node.Output.Contains("node-1 leads", StringComparison.Ordinal);
             await Task.Delay(20))
             Assert.True(clock.Elapsed < MaxWait && !_node.HasExited, _node.Output + _node.Error);
