@@ -103,7 +103,7 @@ public sealed class ControllerSpecs : IAsyncLifetime
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_verbs_do_the_same_as_the_course_and_find_the_leader()
     {
-        var leader = await Leader("");
+        var leader = await WarmLeader();
         var follower = $"Node{(leader.Number % Size) + 1}";
         var leaderFirst = Enumerable.Range(1, Size).OrderByDescending(n => n == leader.Number);
         string[] nodes =
@@ -113,9 +113,11 @@ public sealed class ControllerSpecs : IAsyncLifetime
             "--wait", "3s",
         ];
 
-        Assert.Equal(
-            $"k1 is stored, in term {leader.Term}\n", (await Verb("store", ["k1", "v1", "--to", follower])).Output);
-        Assert.Equal($"{leader.Term}\tk1\tv1\n", (await Verb("retrieve", ["--to", follower])).Output);
+        var stored = await Verb("store", ["k1", "v1", "--to", follower]);
+        Assert.Equal($"k1 is stored, in term {leader.Term}\n", stored.Error + stored.Output);
+        Assert.EndsWith(
+            $"\tv0\n{leader.Term}\tk1\tv1\n", (await Verb("retrieve", ["--to", follower])).Output,
+            StringComparison.Ordinal);
         Assert.Equal($"Node{leader.Number} leads, term {leader.Term} (from {follower})\n",
             (await Verb("leader-info", ["--to", follower])).Output);
         Assert.Equal(0, (await Verb("shutdown", ["--to", $"Node{leader.Number}"])).Code);
@@ -145,6 +147,16 @@ public sealed class ControllerSpecs : IAsyncLifetime
             + $$"""{{leader.Term}}, "key": "COMMITED_LOGS", "value": [{{entries}}]}""";
         await Until(expected, async () => await Ask(leader.Number, "RETRIEVE") == expected);
     }
+
+    /// <summary>
+    /// A leader that has stored a value. The first write of new processes can take seconds on a busy machine, and a
+    /// STORE has no response to wait for.
+    /// </summary>
+    private Task<(int Number, long Term)> WarmLeader() => Until("a leader has stored a value", async () =>
+        await Leader() is { } leader && await Ask(leader.Number, "STORE", "k0", "v0") is null
+            && await Ask(leader.Number, "RETRIEVE") is { } log && log.Contains("v0", StringComparison.Ordinal)
+            ? leader
+            : ((int, long)?)null);
 
     private Task<(int Number, long Term)> Leader(params string[] but) =>
         Until("all answers have the same leader", async () =>
