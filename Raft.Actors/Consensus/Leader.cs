@@ -373,7 +373,8 @@ internal sealed partial class Leader : Role
         if (!_change.MayContinue)
             return;
         _replication.RemoveFormerMembers();
-        if (!_change.Conclude(turn) || Ledger.Configuration.IsVoter(Replica.Self))
+        _change.Conclude(turn);
+        if (Ledger.Configuration.IsVoter(Replica.Self))
             return;
         AskSuccessor("this node is not a voter any more", turn);
         StepDown(Ledger.Term, null, "it is not a voter any more", turn);

@@ -65,23 +65,21 @@ internal sealed class MembershipChange(
     public ClusterConfiguration? Next(SortedList<NodeId, Progress> peers, TimeSpan now) =>
         MayContinue
             ? Reconfiguration.Next(Configuration, committed: true, node => HasCaughtUp(node, peers, now))
+                ?? NextForOneNode(peers)
             : null;
 
     /// <summary>
     /// Answers each caller whose nodes have their new roles, and ends the change if its last configuration is
-    /// committed. Returns whether it ended.
+    /// committed.
     /// </summary>
-    public bool Conclude(Turn turn)
+    public void Conclude(Turn turn)
     {
         if (!MayContinue || Configuration.IsJoint)
-            return false;
+            return;
         End(
             caller => caller.IsDone(Configuration.Voters),
             new CommandAnswer.Committed(replica.Ledger.ConfigurationIndex, replica.Ledger.Term, default), turn);
-        if (Configuration.Target is not null)
-            return false;
-        IsInProgress = false;
-        return true;
+        IsInProgress = Configuration.Target is not null;
     }
 
     /// <summary>
@@ -110,6 +108,14 @@ internal sealed class MembershipChange(
     /// <summary>This node is not the leader any more: the outcome of the change is unknown.</summary>
     public void Abandon(Turn turn) =>
         End(_ => true, new CommandAnswer.Unknown("the next leader continues the membership change"), turn);
+
+    /// <summary>A request for one voter does not wait for members that another request added, and nobody ran.</summary>
+    private ClusterConfiguration? NextForOneNode(SortedList<NodeId, Progress> peers) => _callers
+        .Select(caller => caller.Change.ChangedNode).OfType<NodeId>()
+        .Select(node => Reconfiguration.Ahead(
+            Configuration, node,
+            member => member.Incarnation != 0 || peers.GetValueOrDefault(member.Node)?.AnsweredAt is not null))
+        .FirstOrDefault(next => next is not null);
 
     private void End(Predicate<Caller> which, CommandAnswer outcome, Turn turn)
     {

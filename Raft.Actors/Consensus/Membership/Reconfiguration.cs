@@ -184,4 +184,22 @@ internal static class Reconfiguration
             ? ClusterConfiguration.Create(current.Members.Values, ready, current.Voters, target)
             : null;
     }
+
+    /// <summary>
+    /// The joint configuration that takes the vote from a node although future voters have not started. They stay
+    /// future voters. Returns null if the change does more than that, or if no other voter could be elected.
+    /// </summary>
+    /// <param name="current">The latest configuration in the log. It is committed and not joint.</param>
+    /// <param name="leaving">The node.</param>
+    /// <param name="hasStarted">Whether a member has ever answered.</param>
+    public static ClusterConfiguration? Ahead(
+        ClusterConfiguration current, NodeId leaving, Func<Member, bool> hasStarted)
+    {
+        var staying = current.Voters.Remove(leaving);
+        return current.Target is { } target && current.Voters.Except(target).SetEquals([leaving])
+            && !target.Except(staying).Any(future => hasStarted(current.Members[future]))
+            && staying.Any(voter => current.Members[voter].Priority > 0)
+            ? ClusterConfiguration.Create(current.Members.Values, staying, current.Voters, target, current.Demoted)
+            : null;
+    }
 }

@@ -133,6 +133,39 @@ public sealed class ReconfigurationSpecs
         Assert.False(Members.IsMember(Fourth));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_voter_is_removed_while_a_future_voter_has_not_started_unless_that_one_replaces_it(bool isAlone)
+    {
+        Change(4, [Me, Other, Third, Fourth], only: Fourth);
+        Commit();
+        var order = Reconfiguration.Without(Members, Third)!;
+
+        Done(_leader.On(new ChangeMembers(++_ticket, isAlone ? order : order with { ChangedNode = null }), Now));
+        var answers = Enumerable.Range(0, 3).SelectMany(_ => Commit().Answers).ToList();
+
+        Assert.Equal(!isAlone, Members.IsMember(Third));
+        Assert.Equal(isAlone ? 1 : 0, answers.Count(answer => answer.Outcome is CommandAnswer.Committed));
+        Assert.Equal([Me, Other, Fourth], Members.Target!);
+    }
+
+    [Fact]
+    public void A_leader_that_is_removed_steps_down_although_a_future_voter_has_not_started()
+    {
+        Change(4, [Me, Other, Third, Fourth], only: Fourth);
+        Commit();
+        Done(_leader.On(new ChangeMembers(++_ticket, Reconfiguration.Without(Members, Me)!), Now));
+        Commit();
+        Commit(Third);
+        Commit();
+        Commit(Third);
+        var turn = Commit();
+
+        Assert.IsType<Follower>(turn.Role);
+        Assert.False(Members.IsMember(Me));
+    }
+
     [Fact]
     public void A_voter_becomes_a_learner_in_one_joint_step()
     {

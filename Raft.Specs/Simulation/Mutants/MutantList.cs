@@ -182,8 +182,7 @@ internal static partial class MutantList
             "!Reconfiguration.MayBegin(Configuration, IsCommitted)",
             "(IsCommitted && !IsCommitted)"),
         new("a removed leader goes on", nameof(Leader),
-            "if (!_change.Conclude(turn) || Ledger.Configuration.IsVoter(Replica.Self))",
-            "if (!_change.Conclude(turn) || Ledger.Term > 0)", "etcd#10563"),
+            "if (Ledger.Configuration.IsVoter(Replica.Self))", "if (Ledger.Term > 0)", "etcd#10563"),
         new("lets newcomers vote before they have caught up", nameof(MembershipChange),
             "progress.Match == 0 || progress.Match < log.BaseIndex\n"
                 + "            || progress.AnsweredAt is not { } answered || now - answered >= most)\n"
