@@ -48,9 +48,12 @@ public sealed class SnapshotDeletionSpecs
         sender.Tell(StepDownNow.Instance);
         cluster.Elect();
         Write(cluster, 30);
+        cluster.Run(TimeSpan.FromMilliseconds(100));
+        var latest = sender.Replica.Snapshot;
 
-        cluster.Run(TimeSpan.FromSeconds(5));
+        cluster.Run(TimeSpan.FromSeconds(15));
         Assert.True(sender.IsUp);
+        Assert.Same(latest, sender.Replica.Snapshot);           // it does not take its latest image for damaged
         Assert.DoesNotContain(image, sender.Disk.Images);
     }
 

@@ -154,7 +154,7 @@ internal static partial class MutantList
         new("a snapshot keeps the members of the log's end", nameof(SnapshotManager),
             "Ledger.ConfigurationAt(index), 0, 0)",
             "Ledger.Configuration, 0, 0)", "openraft#1808"),
-        new("stops when a slow disk opens an image for a follower after it was deleted", nameof(ImageSender),
+        new("sees damage when a slow disk opens an image after it was deleted", nameof(ImageSender),
             "if (ReferenceEquals(whole.Latest, image.Snapshot))", "if (whole.Latest is not null)"),
         new("sends a later state than that of the snapshot", nameof(WholeImages),
             "using var view = state ?? throw closed!;",
