@@ -20,6 +20,9 @@ internal sealed class BackupOptions
         Description = "Accept a snapshot of etcd that has no hash: a copy of its file member/snap/db",
     };
 
+    /// <summary>Whether damage after the data of a backup is an error. Otherwise it is a warning.</summary>
+    public bool IsStrict { get; init; }
+
     public void AddTo(Verb verb)
     {
         verb.Add(_file);
@@ -42,6 +45,11 @@ internal sealed class BackupOptions
             if (!BoltFile.Begins(file))
             {
                 using var backup = Backup.Open(file);
+                backup.Image.Seek(0, SeekOrigin.End);
+                if (BackupEnd.ProblemOf(file) is { } problem)
+                    error.WriteLine(
+                        IsStrict ? throw new InvalidDataException(problem) : $"raft: {FileOf(line)}: {problem}");
+                backup.Image.Position = 0;
                 return await ofBackup(backup, progress);
             }
 

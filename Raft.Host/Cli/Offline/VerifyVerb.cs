@@ -8,7 +8,7 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft verify FILE</c>.</summary>
 internal sealed class VerifyVerb : Verb
 {
-    private readonly BackupOptions _backup = new();
+    private readonly BackupOptions _backup = new() { IsStrict = true };
     private readonly Option<bool> _json = new("--json") { Description = "Print the result in JSON" };
 
     public VerifyVerb()

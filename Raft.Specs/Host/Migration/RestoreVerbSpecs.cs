@@ -55,6 +55,22 @@ public sealed class RestoreVerbSpecs : IDisposable
         Assert.False(Directory.Exists(Data));
     }
 
+    [Fact]
+    public async Task Verify_checks_the_zeros_and_the_hash_that_etcdctl_saves_after_a_backup()
+    {
+        var data = await File.ReadAllBytesAsync(Path.Combine(Released, "backup.raft"));
+        byte[] padded = [.. data, .. new byte[(512 - (data.Length % 512)) % 512]];
+        byte[] whole = [.. padded, .. System.Security.Cryptography.SHA256.HashData(padded)];
+
+        Assert.Equal(0, (await Cli.Run("verify", Save(whole))).Code);
+        foreach (var damaged in (byte[][])[whole[..^1], [.. whole, 0], [.. whole[..^1], (byte)~whole[^1]]])
+        {
+            var done = await Cli.Run("verify", Save(damaged));
+            Assert.Equal(2, done.Code);
+            Assert.Contains("the end of the file is damaged", done.Error, StringComparison.Ordinal);
+        }
+    }
+
     [Theory]
     [InlineData("raft.max-command-size=2KiB", "the key 'large' has 3005 bytes with its value")]
     [InlineData("raft.max-state-size=2KiB", "raft.max-state-size is 2048")]
