@@ -12,7 +12,8 @@ internal sealed class LeaderCheck(EtcdCalls calls)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private static RefusalException NoLeader => RefusalException.Of(new KeyValueReply.Unavailable("No leader."));
+    private RefusalException NoLeader =>
+        calls.Service.NotServing() ?? RefusalException.Of(new KeyValueReply.Unavailable("No leader."));
 
     /// <summary>Refuses a call if the node has no leader.</summary>
     public async Task Before(IMethod method, ServerCallContext call)

@@ -47,7 +47,9 @@ internal sealed class Identities(AccessTokens tokens, UserView users)
 
     /// <summary>Why <see cref="Find"/> found no rights.</summary>
     public RefusalException RefusalOf(Credentials shown) =>
-        shown is (null, null) ? new(Refusal.NoToken, "A token is needed: Authorization: Bearer …")
+        // Without rights in the settings, a later entry may open the cluster again.
+        shown is (null, null) && (HasRightsInSettings || users.IsComplete)
+            ? new(Refusal.NoToken, "A token is needed: Authorization: Bearer …")
         : Problem is { } problem ? new(Refusal.Starting, problem)
         : shown.Token is not null ? new(Refusal.InvalidToken, "The token is not valid.")
         : new(Refusal.NoToken, "A token is needed: Authorization: Bearer … The name in the certificate has no rights "

@@ -38,7 +38,7 @@ internal sealed partial class StoreService
         throw RefusalException.Of(new KeyValueReply.Busy("Other clients add keys to the lease all the time."));
     }
 
-    /// <summary>Reads a lease, and those of its keys that the client may read; null if there is none.</summary>
+    /// <summary>Reads a lease; null if there is none. For its keys the client must be able to read all.</summary>
     public async Task<LeaseState?> ReadLease(Caller caller, long id, bool withKeys, TimeSpan timeout)
     {
         var access = caller.Require(Demand.ReadSome);
@@ -46,9 +46,10 @@ internal sealed partial class StoreService
         if (reply is KeyValueReply.Rejected { Problem: StoreProblem.NoSuchLease })
             return null;
         var lease = Expect<KeyValueReply.Leased>(reply).Lease;
-        var keys = lease.Keys.Where(key => access.May(Right.Read, KeyRange.Of(key))).ToList();
-        caller.Reserve(keys.Sum(key => (long)key.Length + ResultSize.ItemBytes));
-        return lease with { Keys = keys };
+        if (!lease.Keys.All(key => access.May(Right.Read, KeyRange.Of(key))))
+            throw new RefusalException(Refusal.Forbidden, "The lease has keys that this client may not read.");
+        caller.Reserve(lease.Keys.Sum(key => (long)key.Length + ResultSize.ItemBytes));
+        return lease;
     }
 
     /// <summary>The ids of all leases.</summary>

@@ -36,6 +36,19 @@ public sealed class ServingSpecs
     }
 
     [Fact]
+    public async Task A_node_that_has_not_caught_up_does_not_say_that_clients_must_log_in()
+    {
+        await using var node = await Start();
+        node.Node.Users.Add("ana", "a-token-of-ana-that-is-long-enough", "write a/");
+        node.Node.Users.View.IsComplete = false;
+
+        using var watch = await OpenWatch(node, null);
+
+        Assert.Equal((StatusCode.Unavailable, Starting), await Refusal(node.Keys.RangeAsync(Stale)));
+        Assert.Equal((StatusCode.Unavailable, Starting), await End(watch.ResponseStream));
+    }
+
+    [Fact]
     public async Task During_an_election_a_call_with_hasleader_is_refused_and_a_watch_begins()
     {
         await using var node = await Start();
@@ -90,7 +103,10 @@ public sealed class ServingSpecs
         Assert.Equal((StatusCode.Unavailable, Removed), await Refusal(node.Keys.RangeAsync(Stale)));
         using var next = await OpenWatch(node, null);
         Assert.Equal((StatusCode.Unavailable, Removed), await End(next.ResponseStream));
-        foreach (var path in (string[])["/v1/kv/a?consistency=stale", "/v1/watch?from=1"])
+        LoseLeader(node);
+        Assert.Equal((StatusCode.Unavailable, Removed), await Refusal(node.Keys.RangeAsync(Stale, NeedsLeader)));
+        string[] paths = ["/v1/kv/a?consistency=stale", "/v1/watch?from=1", "/health?serializable=true"];
+        foreach (var path in paths)
         {
             using var response = await http.GetAsync(new Uri(path, UriKind.Relative));
             Assert.Equal((path, HttpStatusCode.ServiceUnavailable), (path, response.StatusCode));

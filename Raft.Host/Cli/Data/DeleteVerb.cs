@@ -11,7 +11,7 @@ internal sealed class DeleteVerb : ClientVerb
 
     private readonly Option<bool> _prefix = new("--prefix")
     {
-        Description = "Delete all keys that begin with KEY, together",
+        Description = "Delete all keys that begin with KEY, together. An empty KEY means all keys",
     };
 
     public DeleteVerb()

@@ -21,6 +21,8 @@ internal sealed class ClusterCalls(EtcdCalls calls, ClientUrls clients, string p
 
     public override async Task<MemberListResponse> MemberList(MemberListRequest request, ServerCallContext context)
     {
+        if (request.Linearizable && calls.Service.NotServing() is { Kind: Refusal.Removed } removed)
+            throw removed;
         if (request.Linearizable
             && await calls.Service.CatchUp(calls.Timeout(context), context.CancellationToken) is not null)
             throw EtcdError.NoLeader;

@@ -50,13 +50,16 @@ internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Ident
             reason is null ? """{"health":"true"}""" : $$"""{"health":"false","reason":"{{reason}}"}""");
     }
 
-    private string? Problem(NodeStatus? now) => readiness.Problem(now) ?? identities.Problem;
+    private string? Problem(NodeStatus? now) =>
+        node.IsRemoved ? "The node was removed from the cluster." : readiness.Problem(now) ?? identities.Problem;
 
     /// <summary>Why the node is not healthy, or null. Only its own alarms count: the others serve on.</summary>
     private string? ReasonOf(NodeStatus? now, IQueryCollection query)
     {
         if (now is null)
             return "NO STATUS";
+        if (node.IsRemoved)
+            return "REMOVED";
         if (now.SizeAlarm() is not null && !query["exclude"].Contains(AlarmBody.NoSpace))
             return $"ALARM {AlarmBody.NoSpace}";
         if (now is { Divergence.StopsServing: true } or { AwaitsRepair: true }
