@@ -15,4 +15,7 @@ internal sealed record Mutant(string Name, string Type, string Original, string 
 
     /// <summary>A seed that found it before. It runs first, which saves the others their time. 0: none.</summary>
     public int Seed { get; init; }
+
+    /// <summary>The same for a class of specs, or an empty string.</summary>
+    public string Spec { get; init; } = "";
 }

@@ -13,8 +13,8 @@ public static class MutantEntry
     public static string? Trace(int seed, Action<string> line) =>
         SimulationRun.Run(SimulationPlan.Draw(seed), line).Failure;
 
-    /// <summary>Runs the specs, those of a folder's code first. Returns the failure, or null.</summary>
-    public static string? Check(string folder) => PureSpecs.FirstFailure(folder);
+    /// <summary>Runs the specs, those of a class or a folder first. Returns the failure, or null.</summary>
+    public static string? Check(string first) => PureSpecs.FirstFailure(first);
 
     /// <summary>Runs a scenario. Returns the first difference from its file, or null.</summary>
     public static string? Play(string scenario)

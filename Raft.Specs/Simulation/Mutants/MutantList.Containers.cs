@@ -2,6 +2,7 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Replicated;
+using Raft.Specs.Pure.Driver;
 
 namespace Raft.Specs.Simulation.Mutants;
 
@@ -153,12 +154,13 @@ internal static partial class MutantList
         new("takes a chunk twice", nameof(SnapshotAssembly), "chunk.Offset != NextOffset ||", ""),
         new("a snapshot keeps the members of the log's end", nameof(SnapshotManager),
             "Ledger.ConfigurationAt(index), 0, 0)",
-            "Ledger.Configuration, 0, 0)", "openraft#1808"),
+            "Ledger.Configuration, 0, 0)", "openraft#1808") { Spec = nameof(SnapshotMembersSpecs) },
         new("sees damage when a slow disk opens an image after it was deleted", nameof(ImageSender),
-            "if (ReferenceEquals(whole.Latest, image.Snapshot))", "if (whole.Latest is not null)"),
+            "if (ReferenceEquals(whole.Latest, image.Snapshot))", "if (whole.Latest is not null)")
+        { Spec = nameof(SnapshotDeletionSpecs) },
         new("sends a later state than that of the snapshot", nameof(WholeImages),
             "using var view = state ?? throw closed!;",
-            "using var view = node.Applier.Disk.OpenView();"),
+            "using var view = node.Applier.Disk.OpenView();") { Spec = nameof(StateOnDiskSpecs) },
         new("an unknown outcome is forgotten at the next try", nameof(ClientCalls),
             "if (answer is CommandAnswer.Unknown)", "if (answer is CommandAnswer.NotCommitted)"),
         new("offers leadership to an unreachable voter without a longer pause", nameof(PriorityOffers),
@@ -177,11 +179,12 @@ internal static partial class MutantList
         new("uses a session that the group may have ended", nameof(SessionNumbers),
             "|| now - _usedAt >= idleLimit", ""),
         new("a learner that is added votes", nameof(Reconfiguration),
-            "votes ? voters.Add(wanted.Node) : voters.Remove(wanted.Node)", "voters.Add(wanted.Node)"),
+            "votes ? voters.Add(wanted.Node) : voters.Remove(wanted.Node)", "voters.Add(wanted.Node)")
+        { Spec = nameof(MembershipCallSpecs) },
         new("a change of members is complete while it is joint", nameof(Reconfiguration),
-            "!now.IsJoint && order", "order"),
+            "!now.IsJoint && order", "order") { Spec = nameof(MembershipCallSpecs) },
         new("a change of members is complete while a learner waits", nameof(Reconfiguration),
-            "now.Target is null && now.Voters", "now.Voters"),
+            "now.Target is null && now.Voters", "now.Voters") { Spec = nameof(MembershipCallSpecs) },
         new("a learner that does not answer loses its future vote when another one votes", nameof(Reconfiguration),
             "target: rest", "target: null"),
         new("a learner that does not answer delays all others", nameof(Reconfiguration),
@@ -203,13 +206,13 @@ internal static partial class MutantList
         new("a removed node stays a member", nameof(Reconfiguration),
             "[.. Staying(now).Where(m => m.Node != node)]", "[.. Staying(now)]"),
         new("ignores the configuration index that the caller expects", nameof(MembershipCall),
-            "expected ?? seen.LastIndex", "seen.LastIndex"),
+            "expected ?? seen.LastIndex", "seen.LastIndex") { Spec = nameof(MembershipCallSpecs) },
         new("tries again although the caller expects another configuration", nameof(MembershipCall),
             "answer is CommandAnswer.MembersChanged && expected is null", "answer is CommandAnswer.MembersChanged"),
         new("a membership change in doubt ends as not committed", nameof(MembershipCall),
-            "? last : _doubt ?? last", "? last : last"),
+            "? last : _doubt ?? last", "? last : last") { Spec = nameof(MembershipCallSpecs) },
         new("deletes events once and never again", nameof(EventCleaner),
-            "_isDeleting = false;\n            Step();", "Step();"),
+            "_isDeleting = false;\n            Step();", "Step();") { Spec = nameof(SnapshotDeletionSpecs) },
         new("every answer leaves its call in doubt", nameof(PendingCall), "Unanswered--", "_ = Unanswered"),
         new("a command that the group refuses later was never applied", nameof(ClientCalls),
             "case CommandAnswer.Refused refused when call.IsInDoubt:",

@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Specs.Pure.Driver;
 
 namespace Raft.Specs.Simulation.Mutants;
 
@@ -49,7 +50,8 @@ internal static partial class MutantList
         new("acknowledges the batch that it still writes", nameof(Follower),
             "true, _writesAfter, 0, 0,", "true, Log.LastIndex, 0, 0,"),
         new("answers a round in a term that it still writes", nameof(Role),
-            "{ IsWritingBatch: true, ChangesRole: false }", "{ IsWritingBatch: true }") { IsForSpecs = true },
+            "{ IsWritingBatch: true, ChangesRole: false }", "{ IsWritingBatch: true }")
+        { IsForSpecs = true, Spec = nameof(ReadsDuringAWriteSpecs) },
         new("takes every write for that of a batch", nameof(Turn),
             "(_saved, IsWritingBatch) = (Events.Count, false);", "_saved = Events.Count;"),
         new("counts a round of another term during a write", nameof(Role),
@@ -58,7 +60,8 @@ internal static partial class MutantList
             IsForSpecs = true,
         },
         new("keeps its leadership by reads while its disk hangs", nameof(Role),
-            " && took < Settings.HeartbeatInterval;", ";") { IsForSpecs = true },
+            " && took < Settings.HeartbeatInterval;", ";")
+        { IsForSpecs = true, Spec = nameof(ReadsDuringAWriteSpecs) },
         new("answers a read with a condition before it has applied", nameof(Follower),
             "read is { MaxStalenessMs: 0, MinIndex: null or 0 };", "read is { MaxStalenessMs: 0 };")
         {
@@ -131,11 +134,12 @@ internal static partial class MutantList
             "_isWritingImage || _saving is not null || Replica.Installing") { Seed = 106 },
         new("sends the state before the last snapshot", nameof(WholeImages),
             "if (_writing is not null || changes.IsBusy || latestSnapshot",
-            "if (_writing is not null || latestSnapshot") { Seed = 197 },
+            "if (_writing is not null || latestSnapshot") { Seed = 333 },
 
         new("a restart deletes the leader's image that is in force", nameof(SnapshotManager),
             "_numbers.Found(snapshot.ImageNumber, snapshot.PreviousImage);",
-            "_numbers.Found(snapshot.PreviousImage);") { IsForSpecs = true },
+            "_numbers.Found(snapshot.PreviousImage);")
+        { IsForSpecs = true, Spec = nameof(ReadsDuringAWriteSpecs) },
         new("deletes more events than its snapshots stand for", nameof(EventCleaner),
             "Math.Min(DeletedUpTo + EventsPerStep, _target)",
             "DeletedUpTo + EventsPerStep") { Seed = 11 },
@@ -202,7 +206,8 @@ internal static partial class MutantList
             IsForSpecs = true,
         },
         new("raises the level before the members have answered a new leader", nameof(FeatureLevels),
-            "if (isNewLeader && members", "if (needed < 0 && members") { IsForSpecs = true },
+            "if (isNewLeader && members", "if (needed < 0 && members")
+        { IsForSpecs = true, Spec = nameof(ReadsDuringAWriteSpecs) },
         new("takes a silent member for a new one", nameof(FeatureLevels),
             "out var member) ? member.Level", "out var member) ? 2") { Seed = 141 },
     ];

@@ -6,6 +6,8 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Store;
+using Raft.Specs.Pure.Driver;
+using Raft.Specs.Pure.KeyValue;
 
 namespace Raft.Specs.Simulation.Mutants;
 
@@ -74,20 +76,24 @@ internal static partial class MutantList
         new("a delete frees less than its write used", nameof(ItemPages),
             "Bytes -= item.SizeBytes + ItemOverhead;", "Bytes -= item.SizeBytes;"),
         new("sorts keys as UTF-8 bytes and not as text", nameof(TextOrder),
-            "value is >= Low and < High ? value + 0x10 : value", "value"),
+            "value is >= Low and < High ? value + 0x10 : value", "value") { Spec = nameof(KeyValueOracleSpecs) },
         new("a key equals its own beginning", nameof(TextOrder), "one.Length - other.Length", "0"),
         new("a conditional write replaces a later write", nameof(StoreCommands),
-            "current != expected", "current > expected"),
+            "current != expected", "current > expected") { Spec = nameof(KeyValueMachineSpecs) },
         new("a page of a list has no limit in bytes", nameof(StoreQueries),
             "|| bytes > KeyValueMachine.MaxListBytes", ""),
         new("a full state refuses deletes", nameof(KeyValueMachine),
-            "|| write.Value is not null", "|| write.Key.Length > 0"),
+            "|| write.Value is not null", "|| write.Key.Length > 0") { Spec = nameof(KeyValueMachineSpecs) },
         new("reads a command that has more bytes after its end", nameof(KeyValueCodec),
-            "if (isKnown && reader.Complete)", "if (isKnown && !reader.Broken)"),
-        new("reads a command of a later format", nameof(KeyValueCodec), "problem.Length == 0 ? kind : default", "kind"),
+            "if (isKnown && reader.Complete)", "if (isKnown && !reader.Broken)")
+        { Spec = nameof(KeyValueMachineSpecs) },
+        new("reads a command of a later format", nameof(KeyValueCodec), "problem.Length == 0 ? kind : default", "kind")
+        { Spec = nameof(KeyValueMachineSpecs) },
         new("reads a text that is not UTF-8", nameof(CompactReader),
-            "Utf8.IsValid(text.Span) ? text : Break<ReadOnlyMemory<byte>>()", "text"),
-        new("reads any byte as a flag", nameof(CompactReader), "1 => true,", "1 or 2 => true,"),
+            "Utf8.IsValid(text.Span) ? text : Break<ReadOnlyMemory<byte>>()", "text")
+        { Spec = nameof(KeyValueMachineSpecs) },
+        new("reads any byte as a flag", nameof(CompactReader), "1 => true,", "1 or 2 => true,")
+        { Spec = nameof(KeyValueMachineSpecs) },
         new("restores an image with more bytes after its end", nameof(KeyValueImageReader),
             "return reader.IsAtEnd()", "return reader.IsAtEnd() || revision >= 0"),
         new("restores an image whose keys are not in order", nameof(KeyValueImageReader),
@@ -109,13 +115,14 @@ internal static partial class MutantList
         new("recovers a cluster without the node that has its log", nameof(RecoveryEvents),
             "if (members.All(m => m.Node != self))", "if (members.Count == 0)"),
         new("sends entries from before a recovery", nameof(Replication),
-            " || progress.Next <= _replica.Ledger.EpochStart", ""),
+            " || progress.Next <= _replica.Ledger.EpochStart", "") { Spec = nameof(RecoveredClusterSpecs) },
         new("takes no snapshot after a recovery", nameof(SnapshotManager),
             "if (LacksEpoch && !_node.IsWriting && _node.Now >= _savingSince + RetryDelay)",
             "if (RetryDelay < TimeSpan.Zero)"),
         new("takes no snapshot after a recovery if the first one was not saved", nameof(SnapshotManager),
             "if (LacksEpoch && !_node.IsWriting && _node.Now >= _savingSince + RetryDelay)",
-            "if (LacksEpoch && !_node.IsWriting && _savingSince == TimeSpan.MinValue)"),
+            "if (LacksEpoch && !_node.IsWriting && _savingSince == TimeSpan.MinValue)")
+        { Spec = nameof(RecoveredClusterSpecs) },
         new("a backup lacks the last writes", nameof(SnapshotCallers),
             "failure is not null || waits.UpTo <= Covered", "true"),
         new("skips an entry that is applied", nameof(RecoveryEvents),

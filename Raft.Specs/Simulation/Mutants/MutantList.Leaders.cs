@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Specs.Pure.Driver;
 
 namespace Raft.Specs.Simulation.Mutants;
 
@@ -32,6 +33,6 @@ internal static partial class MutantList
             "_transfer.IsInProgress ? TimeSpan.MaxValue : _proposals.BatchAt;", "_proposals.BatchAt;"),
         new("a node that stops stands for election", nameof(Role), "replica.IsStopping = true;", ""),
         new("keeps any number of bytes while the disk writes", nameof(InputQueue),
-            "_clientBytes + others >= maxBytes", "_clientBytes < 0"),
+            "_clientBytes + others >= maxBytes", "_clientBytes < 0") { Spec = nameof(PendingBytesDuringAWriteSpecs) },
     ];
 }

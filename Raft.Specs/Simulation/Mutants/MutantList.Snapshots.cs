@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Specs.Pure.Driver;
 
 namespace Raft.Specs.Simulation.Mutants;
 
@@ -16,12 +17,16 @@ internal static partial class MutantList
             "index >= part.After && index < part.Last", "index < 0"),
         new("accepts any log while the disk lacks the last changes", nameof(SnapshotPace),
             "isCommitting ? _bytesSinceCapture : 0", "isCommitting ? 0 : 0"),
-        new("keeps any archive for a follower", nameof(LogArchive), " && bytes < most;", ";"),
+        new("keeps any archive for a follower", nameof(LogArchive), " && bytes < most;", ";")
+        { Spec = nameof(LogArchiveSpecs) },
         new("sends a damaged archive for ever", nameof(LogArchive),
-            "later.After >= part.Last", "later.After >= 0"),
-        new("uses the archive of another disk", nameof(ArchiveFiles), " && NameOf(part) == name ?", " ?"),
-        new("uses an archive with a gap", nameof(ArchiveFiles), "(part.Last, part.Term) != end", "part.Last < 0"),
-        new("takes a snapshot for each entry after deletes", nameof(ShrinkPace), "_largest = stateBytes;", ""),
+            "later.After >= part.Last", "later.After >= 0") { Spec = nameof(LogArchiveSpecs) },
+        new("uses the archive of another disk", nameof(ArchiveFiles), " && NameOf(part) == name ?", " ?")
+        { Spec = nameof(LogArchiveSpecs) },
+        new("uses an archive with a gap", nameof(ArchiveFiles), "(part.Last, part.Term) != end", "part.Last < 0")
+        { Spec = nameof(LogArchiveSpecs) },
+        new("takes a snapshot for each entry after deletes", nameof(ShrinkPace), "_largest = stateBytes;", "")
+        { Spec = nameof(ShrinkPaceSpecs) },
         new("uses an image without its checksum", nameof(IImageStore),
             "checksum != header.Checksum", "header.SizeBytes < 0"),
         new("saves a leader's snapshot with events that are not durable", nameof(SnapshotManager),
@@ -31,8 +36,9 @@ internal static partial class MutantList
         new("a voter with priority 0 does not help a node that lost entries", nameof(Role),
             "replica.HasNewerLog |= !", "_ = !"),
         new("forgets at a restart which entries it gave up for a repair", nameof(SnapshotManager),
-            "Replica.Lost.LacksState ? Replica.Lost.State!", "Ledger.Term < 0 ? Replica.Lost.State!"),
+            "Replica.Lost.LacksState ? Replica.Lost.State!", "Ledger.Term < 0 ? Replica.Lost.State!")
+        { Spec = nameof(StateRepairSpecs) },
         new("takes a damaged voter for one that never had the entries", nameof(Role),
-            "replica.Lost.LacksState ? replica.LostEnd : Log.End", "Log.End"),
+            "replica.Lost.LacksState ? replica.LostEnd : Log.End", "Log.End") { Spec = nameof(StateRepairSpecs) },
     ];
 }

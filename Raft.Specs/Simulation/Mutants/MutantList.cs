@@ -167,7 +167,7 @@ internal static partial class MutantList
                 + ": ClusterConfiguration.Empty;"),
         new("keeps members that were truncated", nameof(Ledger),
             "while (_configurations.Count > 0 && _configurations[^1].Index > appended.After)",
-            "while (_configurations.Count > 99)", "openraft#1808") { Seed = 185 },
+            "while (_configurations.Count > 99)", "openraft#1808") { Seed = 264 },
         new("a snapshot keeps the members from before it", nameof(Ledger),
             "        _configurations.Clear();\n"
                 + "        _configurations.Add((snapshot.Index, snapshot.Configuration));\n",

@@ -158,11 +158,11 @@ internal sealed class MutantRunner
     }
 
     private Verdict Kill(Mutant mutant, CompiledCore core, int seeds) => mutant.IsForSpecs
-        ? BySpecs(mutant, core, PlaceOf(mutant).File.Split('/')[1])
+        ? BySpecs(mutant, core, mutant.Spec.Length > 0 ? mutant.Spec : PlaceOf(mutant).File.Split('/')[1])
         : BySimulation(mutant, core, seeds);
 
-    private static Verdict BySpecs(Mutant mutant, CompiledCore core, string folder) =>
-        new(mutant, core.Check(folder), 0);
+    private static Verdict BySpecs(Mutant mutant, CompiledCore core, string first) =>
+        new(mutant, core.Check(first), 0);
 
     /// <summary>
     /// A few seeds first, because they find most mutants. Then the scenarios, which take little time. Then the other
@@ -226,8 +226,8 @@ internal sealed class MutantRunner
         /// <summary>Runs a scenario. Returns the first difference from its file, or null.</summary>
         public string? Play(string scenario) => Chosen(_play, scenario);
 
-        /// <summary>Runs the specs of a folder's code. Returns a failure, or null.</summary>
-        public string? Check(string folder) => Chosen(_check, folder);
+        /// <summary>Runs the specs, those of a class or a folder first. Returns a failure, or null.</summary>
+        public string? Check(string first) => Chosen(_check, first);
 
         public static T Entry<T>(Assembly assembly, string method)
             where T : Delegate =>

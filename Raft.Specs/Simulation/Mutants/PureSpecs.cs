@@ -9,15 +9,15 @@ namespace Raft.Specs.Simulation.Mutants;
 /// </summary>
 internal static class PureSpecs
 {
-    /// <summary>Runs the specs, those of a folder's code first.</summary>
-    /// <param name="folder">X for the specs of <c>Raft.Actors/X</c>.</param>
+    /// <summary>Runs the specs.</summary>
+    /// <param name="first">Those that run first: the name of a class, or X for <c>Raft.Actors/X</c>.</param>
     /// <returns>The first spec that failed, and its message; null if none failed.</returns>
-    public static string? FirstFailure(string folder)
+    public static string? FirstFailure(string first)
     {
         // A mutant is found in each run or in none.
         SpecRun.IsWhole = false;
         return (from type in typeof(PureSpecs).Assembly.GetTypes()
-                orderby type.Namespace == $"Raft.Specs.Pure.{folder}" descending,
+                orderby type.Name == first || type.Namespace == $"Raft.Specs.Pure.{first}" descending,
                     type.IsDefined(typeof(LargeDataAttribute))
                 from spec in type.GetMethods()
                 where spec.IsDefined(typeof(FactAttribute))
