@@ -28,7 +28,7 @@ public sealed class AuditSpecs : IDisposable
             await server.Send("PUT", "/v1/kv/a?ifIndex=77", Admin);
         });
 
-        Assert.Equal(
+        AreInAnyOrder(
             [
                 "ana 127.0.0.1 PUT /v1/kv/orders/ana/1 200 done put orders/ana/1",
                 "ana 127.0.0.1 GET /v1/kv/orders/ana/1 200 done",
@@ -52,7 +52,7 @@ public sealed class AuditSpecs : IDisposable
             await server.Send("PUT", "/v1/kv/a", Admin);
         });
 
-        Assert.Equal(
+        AreInAnyOrder(
             ["GET /v1/kv/none", "GET /v1/users", "PUT /v1/kv/a"],
             records.Select(line => $"{line.Method} {line.Path}"));
     }
@@ -121,8 +121,15 @@ public sealed class AuditSpecs : IDisposable
             await server.Send("PUT", "/v1/kv/orders/ana/1", Admin);
             await use(server);
         }
-        return Lines("audit.jsonl")[1..];
+        var lines = Lines("audit.jsonl").ToList();
+        lines.RemoveAt(lines.FindIndex(line => Text(line).StartsWith("admin", StringComparison.Ordinal)
+            && line.Path == "/v1/kv/orders/ana/1" && line.Method == "PUT"));
+        return lines;
     }
+
+    // A line is written after its response, so the next request can overtake it.
+    private static void AreInAnyOrder(string[] expected, IEnumerable<string> lines) =>
+        Assert.Equal(expected.Order(StringComparer.Ordinal), lines.Order(StringComparer.Ordinal));
 
     private AuditLine[] Lines(string file) =>
     [
