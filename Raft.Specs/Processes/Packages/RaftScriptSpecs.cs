@@ -46,7 +46,7 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
     [Fact]
     public async Task A_member_that_nobody_can_reach_is_added_as_a_learner_and_status_shows_it()
     {
-        var added = await Run("add", "node-4", "127.0.0.1:1");
+        var added = await Answer("add", "node-4", "127.0.0.1:1");
 
         Assert.Equal((4, ""), (added.Code, added.Output));
         Assert.Contains("cannot reach it at 127.0.0.1:1", added.Error, StringComparison.Ordinal);
