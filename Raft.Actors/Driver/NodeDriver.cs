@@ -24,6 +24,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private IReadOnlyList<RaftEvent> _unsaved = [];
     private ClusterConfiguration? _members;
     private TimeSpan? _writingSince;            // null: the journal has answered every write
+    private StorageDeadline _writeDeadline;
     private TimeSpan _wakeAt = TimeSpan.MaxValue;
     private bool _isWorking;
     private bool _isStopped;
@@ -111,7 +112,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         if (!_isSuspended)
             _scrubber.CheckDeadline(now);
         _requests.RefuseOverdue(now);
-        if (now - _writingSince >= Settings.JournalDeadline)
+        if (_writingSince is not null && _writeDeadline.HasPassed(now))
             Stop($"the journal has not responded to a write for {Settings.JournalDeadline.TotalSeconds:0.#} s", null);
         else if (_writing is null && !_isSuspended && Role is { } role && role.Wake.At <= now)
             Take(NodeInput.Of(role.Wake.Signal));
@@ -262,7 +263,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     private void Write(IReadOnlyList<RaftEvent> events)
     {
-        (_unsaved, _writingSince) = (events, Now);
+        var now = Now;
+        (_unsaved, _writingSince, _writeDeadline) = (events, now, new(Settings.JournalDeadline, now));
         _effects.Write(events);
         Arm();
     }
@@ -341,8 +343,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public void Arm()
     {
         var at = _requests.DueAt;
-        if (_writingSince is { } since)
-            at = Earlier(at, since + Settings.JournalDeadline);
+        if (_writingSince is not null)
+            at = Earlier(at, _writeDeadline.DueAt);
         else if (Role is not null && !_isSuspended)
             at = Earlier(at, Role.Wake.At);
         at = Earlier(at, Earlier(_snapshots.DueAt, _mark.DueAt));

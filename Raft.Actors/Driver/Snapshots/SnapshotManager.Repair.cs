@@ -30,15 +30,13 @@ internal sealed partial class SnapshotManager
     public void SaveEmpty(Func<Exception?, Signal?> next)
     {
         var empty = Describe(new SnapshotHeader(0, 0, 0, Ledger.ConfigurationAt(0), 0, 0), [], 0);
-        (_saving, _savingSince) = (empty, _node.Now);
-        _effects.SaveSnapshot(empty.Snapshot, empty.Position, _thread.Then(failure =>
+        Request(empty, failure =>
         {
             (_saving, _savingSince) = (null, TimeSpan.MinValue);
             if (failure is null)
                 Replace(empty);
             return next(failure);
-        }));
-        _thread.Arm();
+        });
     }
 
     /// <summary>The latest image is damaged. The state itself is sound, so a new snapshot is the repair.</summary>

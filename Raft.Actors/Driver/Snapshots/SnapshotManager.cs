@@ -36,7 +36,6 @@ internal sealed partial class SnapshotManager
     private (long Image, long Position) _previous;
     private PositionedSnapshot? _saving;
     private Install? _installNext;
-    private TimeSpan _savingSince = TimeSpan.MinValue;
     private bool _isWritingImage;
 
     public SnapshotManager(
@@ -75,12 +74,6 @@ internal sealed partial class SnapshotManager
             return SaveDueAt < others ? SaveDueAt : others;
         }
     }
-
-    /// <summary>The deadline of the present save, or the time to save a leader's snapshot between turns.</summary>
-    private TimeSpan SaveDueAt =>
-        _saving is not null ? _savingSince + _node.Settings.SnapshotDeadline
-        : _installNext is not null && !_changes.IsBusy && !_node.IsWriting ? _savingSince + RetryDelay
-        : TimeSpan.MaxValue;
 
     private Ledger Ledger => _node.Ledger;
 
@@ -207,7 +200,7 @@ internal sealed partial class SnapshotManager
             return;
         if (_saving is null)
             BeginNext();
-        else
+        else if (_saveDeadline.HasPassed(now))
             _thread.Stop(
                 $"the snapshot store has not responded for {_node.Settings.SnapshotDeadline.TotalSeconds:0.#} s",
                 null);
@@ -300,14 +293,6 @@ internal sealed partial class SnapshotManager
             return;
         _installNext = null;
         Begin(next);
-    }
-
-    private void Save(PositionedSnapshot snapshot, Install? install)
-    {
-        (_saving, _savingSince) = (snapshot, _node.Now);
-        _effects.SaveSnapshot(
-            snapshot.Snapshot, snapshot.Position, _thread.Then(failure => Saved(snapshot, install, failure)));
-        _thread.Arm();
     }
 
     private Signal? Saved(PositionedSnapshot saved, Install? install, Exception? failure)
