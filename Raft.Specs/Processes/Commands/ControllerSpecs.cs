@@ -18,6 +18,9 @@ public sealed class ControllerSpecs : IAsyncLifetime
     private readonly List<HostProcess> _processes = [];
     private readonly ControllerClient _controller = new(TimeSpan.FromMilliseconds(500));
 
+    // For a request that must get a response. A new process on a busy machine can need seconds for its first ones.
+    private readonly ControllerClient _patient = new(ProcessCluster.MaxWait);
+
     public Task InitializeAsync()
     {
         for (var n = 1; n <= Size; n++)
@@ -50,13 +53,14 @@ public sealed class ControllerSpecs : IAsyncLifetime
         // If a node knows the leader over HTTP, it also answers its first datagram.
         await Until("the first node knows a leader", async () =>
             (await Cli.Run("status", "--nodes", $"127.0.0.1:{_httpPorts[0]}")).Code == 0);
-        Assert.DoesNotContain("null", await Ask(1, "LEADER_INFO"), StringComparison.Ordinal);
+        Assert.DoesNotContain("null", await Ask(1, "LEADER_INFO", by: _patient), StringComparison.Ordinal);
 
+        await AllAnswer();
         var first = await Leader("");
         var follower = Enumerable.Range(1, Size).First(n => n != first.Number);
-        Assert.Equal(LeaderInfo(follower, first), await Ask(follower, "LEADER_INFO"));
-        Assert.Equal(LeaderInfo(follower, first), await Ask(follower, "STORE", "k0", "v0"));
-        Assert.Equal(LeaderInfo(follower, first), await Ask(follower, "RETRIEVE"));
+        Assert.Equal(LeaderInfo(follower, first), await Ask(follower, "LEADER_INFO", by: _patient));
+        Assert.Equal(LeaderInfo(follower, first), await Ask(follower, "STORE", "k0", "v0", _patient));
+        Assert.Equal(LeaderInfo(follower, first), await Ask(follower, "RETRIEVE", by: _patient));
 
         Assert.Null(await Ask(first.Number, "STORE", "k1", "v1"));
         await Retrieved(first, (first.Term, 1));
@@ -103,6 +107,7 @@ public sealed class ControllerSpecs : IAsyncLifetime
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_verbs_do_the_same_as_the_course_and_find_the_leader()
     {
+        await AllAnswer();
         var leader = await WarmLeader();
         var follower = $"Node{(leader.Number % Size) + 1}";
         var leaderFirst = Enumerable.Range(1, Size).OrderByDescending(n => n == leader.Number);
@@ -148,6 +153,16 @@ public sealed class ControllerSpecs : IAsyncLifetime
         await Until(expected, async () => await Ask(leader.Number, "RETRIEVE") == expected);
     }
 
+    /// <summary>A majority has a leader before the slowest process listens.</summary>
+    private async Task AllAnswer()
+    {
+        foreach (var node in Enumerable.Range(1, Size))
+        {
+            await Until($"Node{node} knows a leader", async () =>
+                await Ask(node, "LEADER_INFO") is { } answer && !answer.Contains("null", StringComparison.Ordinal));
+        }
+    }
+
     /// <summary>
     /// A leader that has stored a value. The first write of new processes can take seconds on a busy machine, and a
     /// STORE has no response to wait for.
@@ -174,9 +189,10 @@ public sealed class ControllerSpecs : IAsyncLifetime
             : null;
     }
 
-    private async Task<string?> Ask(int node, string request, string? key = null, string? value = null)
+    private async Task<string?> Ask(
+        int node, string request, string? key = null, string? value = null, ControllerClient? by = null)
     {
-        var (answer, _) = await _controller.Ask(
+        var (answer, _) = await (by ?? _controller).Ask(
             new IPEndPoint(IPAddress.Loopback, _controllerPorts[node - 1]), request, key, value,
             CancellationToken.None);
         return answer is null ? null : Encoding.UTF8.GetString(answer);
