@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.Loader;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Text;
@@ -57,12 +56,9 @@ internal sealed class MutantRunner
     public Verdict TryHealthy(int seeds)
     {
         var healthy = new Mutant("the unchanged code", "", "", "");
-        return With(healthy, _healthy, assembly =>
-        {
-            var core = new CompiledCore(assembly, null);
-            var bySimulation = BySimulation(healthy, core, seeds);
-            return bySimulation.KilledBy is null ? BySpecs(healthy, core, "") : bySimulation;
-        });
+        var core = new CompiledCore(Load(_healthy), null);
+        var bySimulation = BySimulation(healthy, core, seeds);
+        return bySimulation.KilledBy is null ? BySpecs(healthy, core, "") : bySimulation;
     }
 
     /// <summary>
@@ -85,8 +81,7 @@ internal sealed class MutantRunner
 
     /// <summary>Compiles one mutant alone and runs the proofs.</summary>
     /// <exception cref="InvalidOperationException">The mutant is out of date, or does not compile.</exception>
-    public Verdict Try(Mutant mutant, int seeds) =>
-        With(mutant, Mutate(mutant), assembly => Kill(mutant, new CompiledCore(assembly, null), seeds));
+    public Verdict Try(Mutant mutant, int seeds) => Kill(mutant, new CompiledCore(Load(Mutate(mutant)), null), seeds);
 
     /// <summary>
     /// Runs the proofs against many mutants, on all processors. The verdicts have the order of the list. Most mutants
@@ -96,7 +91,7 @@ internal sealed class MutantRunner
     public IEnumerable<Verdict> TryAll(IReadOnlyList<Mutant> mutants, int seeds)
     {
         var woven = new HashSet<int>();
-        var together = mutants.Count > 1 ? Assembly.Load(Compile(Weave(mutants, woven)).ToArray()) : null;
+        var together = mutants.Count > 1 ? Load(Weave(mutants, woven)) : null;
         return Enumerable.Range(1, mutants.Count).AsParallel().AsOrdered()
             .WithMergeOptions(ParallelMergeOptions.NotBuffered)
             .Select(number => mutants[number - 1] is var mutant && together is not null && woven.Contains(number)
@@ -105,8 +100,8 @@ internal sealed class MutantRunner
     }
 
     /// <summary>Runs a seed with a mutant and writes its trace. Returns whether no proof failed.</summary>
-    public bool Trace(Mutant mutant, int seed, Action<string> line) => With(mutant, Mutate(mutant), assembly =>
-        CompiledCore.Entry<Func<int, Action<string>, string?>>(assembly, "Trace")(seed, line) is null);
+    public bool Trace(Mutant mutant, int seed, Action<string> line) =>
+        CompiledCore.Entry<Func<int, Action<string>, string?>>(Load(Mutate(mutant)), "Trace")(seed, line) is null;
 
     /// <summary>Finds the place of a mutant.</summary>
     /// <exception cref="InvalidOperationException">The mutant is out of date.</exception>
@@ -132,29 +127,14 @@ internal sealed class MutantRunner
         return _healthy.ReplaceSyntaxTree(place.Tree, place.Tree.WithChangedText(changed));
     }
 
-    private static MemoryStream Compile(CSharpCompilation compilation)
+    private static Assembly Load(CSharpCompilation compilation)
     {
-        var image = new MemoryStream();
+        using var image = new MemoryStream();
         var emitted = compilation.Emit(image);
         if (!emitted.Success)
             throw new InvalidOperationException("a mutant does not compile: " + string.Join(
                 '\n', emitted.Diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error).Take(20)));
-        image.Position = 0;
-        return image;
-    }
-
-    private static T With<T>(Mutant mutant, CSharpCompilation compilation, Func<Assembly, T> use)
-    {
-        using var image = Compile(compilation);
-        var context = new AssemblyLoadContext(mutant.Name, isCollectible: true);
-        try
-        {
-            return use(context.LoadFromStream(image));
-        }
-        finally
-        {
-            context.Unload();
-        }
+        return Assembly.Load(image.ToArray());
     }
 
     private Verdict Kill(Mutant mutant, CompiledCore core, int seeds) => mutant.IsForSpecs

@@ -28,7 +28,12 @@ public class MutantSpecs(ITestOutputHelper output)
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public void The_unchanged_core_passes_every_proof() => Assert.Null(Lab.TryHealthy(100).KilledBy);
+    public void The_unchanged_core_passes_every_proof()
+    {
+        var failure = Lab.TryHealthy(100).KilledBy;
+
+        Assert.True(failure is null, failure);
+    }
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
