@@ -80,7 +80,7 @@ export class KeyBrowser {
         el("tr", {}, el("td", {}, shown(one, IN_TABLE)), el("td", { class: "number" }, count(one.index)))));
       setText(byId("history-end"), isCompacted ? "The store keeps no earlier values."
         : earlier.length === EARLIER ? `These are the last ${EARLIER}.`
-          : earlier.length === 0 ? "This is the first value of the key." : "");
+          : earlier.length === 0 ? "The key has had no other value since it was created." : "");
       byId("detail-edit").hidden = !fitsField(key) || whyReadOnly(item) !== null;
       byId("detail").hidden = false;
     });

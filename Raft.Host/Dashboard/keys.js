@@ -8,8 +8,9 @@ export const TIMEOUT_MS = 8000;
 /** The address of a key. */
 export const urlOf = (node, key) => `${node.origin}/v1/kv/${encodeURIComponent(key)}`;
 
-/** Why a browser cannot send a request for a key, or null. It would remove these segments from the path. */
-export const keyProblem = (key) => key === "." || key === ".." ? `A browser cannot send the key ${key}.` : null;
+/** Why there is no request for a key, or null. A browser removes dots from the path, and the web server refuses NUL. */
+export const keyProblem = (key) => key === "." || key === ".." ? `A browser cannot send the key ${key}.`
+  : key.includes("\0") ? "A path cannot have a key with a NUL byte. Use a client of etcd for it." : null;
 
 /** The JSON of a response; null if there is no such key. Throws an error with the reason of any other refusal. */
 export async function read(url) {

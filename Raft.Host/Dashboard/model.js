@@ -104,7 +104,7 @@ export class Model {
     return this.#latest?.state.autopilot ?? null;
   }
 
-  /** The nodes that vote. The others are learners, or wait to become members. */
+  /** The nodes that vote. The others are learners, were removed, or wait to become members. */
   get voters() {
     const names = this.#latest?.state.voters ?? [];
     const all = [...this.nodes.values()];
@@ -114,7 +114,7 @@ export class Model {
 
   /** The role of a node that answers. */
   roleOf(node) {
-    return node.state.role === "follower" && !this.voters.includes(node) ? "learner" : node.state.role;
+    return node.state.role === "follower" && !this.voters.includes(node) ? "non-voter" : node.state.role;
   }
 
   get term() {

@@ -18,10 +18,11 @@ export class Store {
    * @param {() => number} slow how many times slower the demo is
    */
   constructor(alive, take, slow) {
-    // known: the item that the page has shown last. mayDelete: the user has written it, or was asked about it.
-    Object.assign(this, { alive, take, slow, seen: null, asking: false, known: null, mayDelete: false });
+    // known: the item that the page has shown last. allowed: the writes of it that need no further question.
+    Object.assign(this, { alive, take, slow, seen: null, asking: false, known: null, allowed: [], problem: null });
+    this.serving = null;
     this.work = Promise.resolve();
-    this.browser = new KeyBrowser(() => alive()[0], (item) => this.#pick(item));
+    this.browser = new KeyBrowser(() => this.#node(), (item) => this.#pick(item));
     byId("browse").addEventListener("click", () => this.browser.open(this.known?.key));
     byId("key").addEventListener("input", () => {
       if (byId("value").readOnly)
@@ -36,6 +37,15 @@ export class Store {
       this.isBusy = true;
       this.#next((node) => this.#submit(node, verb, key, value)).finally(() => this.isBusy = false);
     });
+    // A field of one line would store spaces instead.
+    for (const field of [byId("key"), byId("value")]) {
+      field.addEventListener("paste", (event) => {
+        if (!/[\r\n]/.test(event.clipboardData.getData("text").replace(/[\r\n]+$/, "")))
+          return;
+        event.preventDefault();
+        this.#showResult("Nothing was pasted: the text has several lines. Store it with raft set.", false);
+      });
+    }
     for (const button of byId("form").querySelectorAll("button"))
       button.addEventListener("click", (event) => event.detail > 1 && this.isAsking && event.preventDefault());
     byId("form").addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault());
@@ -43,31 +53,39 @@ export class Store {
 
   /** Reads the list again when the node has applied more entries. */
   async refresh() {
-    const [node] = this.alive();
-    const now = node && `${node.name} ${node.applied}`;
-    if (this.asking || !node || now === this.seen)
+    const nodes = this.alive();
+    const now = nodes.map((node) => `${node.name} ${node.applied}`).join();
+    if (this.asking || nodes.length === 0 || now === this.seen)
       return;
     this.asking = true;
-    try {
-      const { items, total, more } = await readPage(node, "", "", LISTED);
-      this.take({ items, total, more });
-      this.seen = now;
-    } catch {
-      // The node has just stopped: the next refresh uses another one.
-    } finally {
-      this.asking = false;
+    // A node that has just stopped, starts, or was removed has no keys, but another one may have them.
+    for (const node of nodes) {
+      try {
+        const { items, total, more } = await readPage(node, "", "", LISTED);
+        Object.assign(this, { seen: now, serving: node.name, problem: null });
+        this.take({ items, total, more });
+        break;
+      } catch (error) {
+        this.problem = error.status ? error.message : "No node responds.";
+      }
     }
+    this.asking = false;
+  }
+
+  /** The node for a request: the one that has given the list. */
+  #node() {
+    return this.alive().find((node) => node.name === this.serving) ?? this.alive()[0];
   }
 
   /** Draws the table. */
   show({ items, total, more }) {
-    setText(byId("listed"), howMany(items.length, total, more));
+    setText(byId("listed"), this.problem && items.length === 0 ? this.problem : howMany(items.length, total, more));
+    byId("empty").hidden = items.length > 0 || this.problem !== null;
     if (this.shown === items)
       return;
     const before = new Map((this.shown ?? []).map((item) => [item.key, item.index]));
     const known = this.shown !== undefined;
     this.shown = items;
-    byId("empty").hidden = items.length > 0;
     byId("items").replaceChildren(...items.map((item) => el("tr", { class: known && before.get(item.key) !== item.index ? "fresh" : null },
       el("td", {}, el("button", { type: "button", class: "link", onclick: () => this.#pick(item) },
         brief(item.key, IN_TABLE))),
@@ -78,7 +96,7 @@ export class Store {
   /** Runs one request after the other, so that a write knows what the read before it has found. */
   #next(request) {
     return this.work = this.work.then(async () => {
-      const [node] = this.alive();
+      const node = this.#node();
       try {
         await (node ? request(node) : this.#showResult("No node responds.", false));
       } catch (error) {
@@ -114,8 +132,8 @@ export class Store {
     byId("value").value = fitsField(item.value) ? item.value : shown(item, IN_TABLE).replace(/\p{Cc}/gu, "␣");
   }
 
-  #know(item, mayDelete = false) {
-    Object.assign(this, { known: item, mayDelete });
+  #know(item, allowed = ["set"]) {
+    Object.assign(this, { known: item, allowed });
   }
 
   async #submit(node, verb, key, value) {
@@ -125,8 +143,8 @@ export class Store {
       this.#showResult(keyProblem(key), false);
     else if (verb === "get")
       await this.#get(node, key, "");
-    else if (verb === "delete" && !(known && this.mayDelete))
-      await this.#get(node, key, "delete");
+    else if (known ? !this.allowed.includes(verb) : verb === "delete")
+      await this.#get(node, key, verb);
     else if (verb === "set" && known && whyReadOnly(known))
       this.#showResult(`Nothing was written. ${described(known)}`, false);
     else if (verb === "set" && byId("value").readOnly)
@@ -139,7 +157,8 @@ export class Store {
   async #get(node, key, before) {
     this.#showResult(`Asking ${node.name}…`, null);
     const item = await readKey(node, key);
-    this.#know(item, before === "delete");
+    // The question about one kind of write does not confirm the other.
+    this.#know(item, [before || "set"]);
     this.isAsking = before !== "";
     // A Set after a Get replaces the value by the field, so the field has that value.
     if (byId("key").value === key && (before === "" ? item || byId("value").readOnly : item && whyReadOnly(item)))
@@ -175,7 +194,7 @@ export class Store {
       return;
     }
     if (answer.ok) {
-      this.#know(verb === "set" ? { key, value, index: body.index } : null, true);
+      this.#know(verb === "set" ? { key, value, index: body.index } : null, ["set", "delete"]);
       if (byId("value").readOnly)
         this.#fill({ value: "" });
     }
@@ -200,7 +219,8 @@ const missing = (key) => `There is no key ${brief(key, IN_SENTENCE)}.`;
 function described(item) {
   const [key, why] = [brief(item.key, IN_SENTENCE), whyReadOnly(item)];
   const expires = item.ttlLeftMs === undefined ? "" : `, expires in ${duration(item.ttlLeftMs)}`;
-  const position = `written at index ${count(item.index)}${expires}`;
+  const rest = item.value?.length > IN_SENTENCE ? ". Browse shows more of the value" : "";
+  const position = `written at index ${count(item.index)}${expires}${rest}`;
   return why ? `${key} is read-only here: it ${why}. It was ${position}` : `${key} = ${shown(item, IN_SENTENCE)}, ${position}`;
 }
 

@@ -22,8 +22,8 @@ public sealed class AutopilotPageSpecs : IAsyncLifetime, IDisposable
         await _demo.Start("node-4");
 
         await DemoPage.Until("it is shown", async () => await DemoPage.Text(page, "#fact-up") == "4 of 4");
-        await DemoPage.Until("it is called a learner", async () =>
-            await DemoPage.Text(page, "#rows [data-node='node-4'] h3 .role") == "learner");
+        await DemoPage.Until("it is called a non-voter", async () =>
+            await DemoPage.Text(page, "#rows [data-node='node-4'] h3 .role") == "non-voter");
         await DemoPage.Until("it stands by", async () => (await DemoPage.Text(page, "#autopilot")).EndsWith(
             "node-4 can replace a failed one", StringComparison.Ordinal));
         await DemoPage.Shoot(page, "autopilot");

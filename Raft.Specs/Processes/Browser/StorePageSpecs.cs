@@ -59,9 +59,32 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
         await node.Put("b", "3"u8.ToArray());
         await page.ClickAsync("button[value=delete]");
         await Shows(page, "#result", "Press Delete again to delete it: b = 3,");
+        await page.PressAsync("#key", "Enter");
+        await Shows(page, "#result", "Nothing was written. Press Set again to replace it: b = 3,");
+        await page.ClickAsync("button[value=delete]");
+        await Shows(page, "#result", "Press Delete again to delete it: b = 3,");
         Assert.Equal("3"u8.ToArray(), await node.Get("b"));
         await page.ClickAsync("button[value=delete]");
         await Shows(page, "#result", "b is deleted");
+    }
+
+    [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_paste_of_several_lines_and_a_key_with_a_NUL_byte_are_refused_with_the_reason()
+    {
+        var page = await node.Open();
+        await page.Context.GrantPermissionsAsync(["clipboard-read", "clipboard-write"]);
+        await page.EvaluateAsync(@"() => navigator.clipboard.writeText('one\ntwo')");
+
+        await page.PressAsync("#value", "ControlOrMeta+V");
+
+        await Shows(page, "#result", "Nothing was pasted");
+        Assert.Equal("", await page.InputValueAsync("#value"));
+
+        await page.EvaluateAsync(@"() => document.getElementById('key').value = 'k\0z'");
+        await page.ClickAsync("button[value=get]");
+
+        await Shows(page, "#result", "A path cannot have a key with a NUL byte");
     }
 
     [BrowserFact]
