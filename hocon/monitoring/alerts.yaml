@@ -1,10 +1,10 @@
-# Alert rules for Prometheus, for a scrape job named raft. `promtool check rules alerts.yaml` reads them, and
-# `promtool test rules alerts.test.yaml` tries them.
+# Alert rules for Prometheus. Each cluster has a scrape job of its own, whose name begins with raft.
+# `promtool check rules alerts.yaml` reads them, and `promtool test rules alerts.test.yaml` tries them.
 groups:
   - name: raft
     rules:
       - alert: RaftNoLeader
-        expr: sum by (group) (raft_role == bool 2) == 0
+        expr: sum by (job, group) (raft_role == bool 2) == 0
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -13,7 +13,7 @@ groups:
 
       # If no node responds there is no raft_role, and the rule above has nothing to add up.
       - alert: RaftDown
-        expr: (sum(up{job="raft"}) or vector(0)) == 0
+        expr: sum by (job) (up{job=~"raft.*"}) == 0 or absent(up{job=~"raft.*"})
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -22,14 +22,14 @@ groups:
 
       # The value 2 marks the nodes that differ from the majority, or all that differ if there is none.
       - alert: RaftStateDiverged
-        expr: max by (group) (raft_state_diverged) > 0
+        expr: max by (job, group) (raft_state_diverged) > 0
         labels: { severity: critical }
         annotations:
           summary: "The nodes of {{ $labels.group }} have different states"
           action: "Run raft status and raft hash. Find out which state is right, and run raft reset for each other node."
 
       - alert: RaftStateFull
-        expr: max by (group) (raft_state_full) > 0
+        expr: max by (job, group) (raft_state_full) > 0
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -37,7 +37,7 @@ groups:
           action: "Delete keys, or raise raft.max-state-size on all nodes."
 
       - alert: RaftStateAlmostFull
-        expr: max by (group) (raft_state_size_bytes / ignoring (group) group_left raft_state_quota_bytes) > 0.8
+        expr: max by (job, group) (raft_state_size_bytes / ignoring (group) group_left raft_state_quota_bytes) > 0.8
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -45,15 +45,26 @@ groups:
           action: "Delete keys, or raise raft.max-state-size on all nodes."
 
       - alert: RaftNodeDown
-        expr: up{job="raft"} == 0
+        expr: up{job=~"raft.*"} == 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} does not respond"
           action: "Read the node's last log lines. After exit code 2 correct a setting and start the node yourself."
 
+      # Such a node is up, but does not count for the majority.
+      - alert: RaftNodeWithoutLeader
+        expr: etcd_server_has_leader{job=~"raft.*"} == 0 and on (job) max by (job) (etcd_server_is_leader) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} runs, but does not hear the leader of its cluster"
+          action: "Read its log. Check its secret, its certificates and its peer port. If it was removed, stop it."
+
       - alert: RaftOneFailureFromStop
-        expr: sum(up{job="raft"}) < count(up{job="raft"}) and sum(up{job="raft"}) == floor(count(up{job="raft"}) / 2) + 1
+        expr: >-
+          sum by (job) (up{job=~"raft.*"}) < count by (job) (up{job=~"raft.*"})
+          and sum by (job) (up{job=~"raft.*"}) == floor(count by (job) (up{job=~"raft.*"}) / 2) + 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -61,14 +72,14 @@ groups:
           action: "Start the nodes that are down, or replace them with raft remove and raft add."
 
       - alert: RaftManyElections
-        expr: max by (group) (increase(raft_leader_changes_total[10m])) > 5
+        expr: max by (job, group) (increase(raft_leader_changes_total[10m])) > 5
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.group }} changed its leader more than 5 times in 10 minutes"
           action: "Look for a slow disk, a busy machine or a bad network. If all are slow, raise raft.election-timeout."
 
       - alert: RaftSlowDisk
-        expr: histogram_quantile(0.99, sum by (node, le) (rate(raft_journal_write_duration_seconds_bucket[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (job, node, le) (rate(raft_journal_write_duration_seconds_bucket[5m]))) > 0.25
         for: 5m
         labels: { severity: warning }
         annotations:
