@@ -15,6 +15,7 @@ internal static class WrittenPaths
         {
             _ when path.Any(char.IsControl) => $@"has a control character, such as \n or \t: {Backslashes}",
             ['\'', .., '\''] => "HOCON has no single quotes: use double quotes",
+            ['\\', not '\\', ..] => @"begins with one \: write a share as //server/share, and a folder with its drive",
             "~" or ['~', '/' or '\\', ..] => "~ is not replaced by the home folder: write the whole path",
             _ => null,
         };

@@ -18,6 +18,7 @@ public sealed class MisreadHoconSpecs : IDisposable
     [InlineData(@"raft.data-dir = ""data\node-1""", Paths)]
     [InlineData(@"raft.data-dir = ""D:\data\node-1""", Paths)]
     [InlineData(@"raft.data-dir = ""C:\users""", Paths)]
+    [InlineData("raft.data-dir = \"\\\\nas\\\\raft\"", "write a share as //server/share")]
     [InlineData(@"raft.data-dir = ""C:\\data\""", Paths)]
     [InlineData(@"raft.data-dir = C:\raft\node-1", Paths)]
     [InlineData(@"raft.host.audit.folder = ""C:\temp""", Paths)]
