@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Machines;
@@ -108,9 +109,10 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     private void Accept(object message)
     {
         var problem = "the state machine of this group is no TypedMachine: send a ClientCommand or a ClientRead";
+        // Akka's JSON needs the JIT, so a native program leaves out the check of its members.
         if (_requests?.Wrap(message, out problem) is not { } request)
             Refuse(problem);
-        else if (_local is not null && Sender.IsRemote()
+        else if (RuntimeFeature.IsDynamicCodeSupported && _local is not null && Sender.IsRemote()
             && AkkaFormat.Of(Context.System).DoubtfulMemberOf(TypedRequests.ContentOf(request)) is { } member)
             Refuse($"{member} is zero, as it is from a sender with an older version, because Akka's JSON knows no "
                 + "defaults. Send this message with TypedClient.ProxyProps");

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
 using Akka.Actor;
 using Akka.Coordination;
 using Raft.Actors.Configuration;
@@ -132,8 +131,7 @@ public sealed class RaftLease : Lease
     {
         var client = _source.Client(_system);
         var containers = new ContainerClient(
-            client, Settings.TimeoutSettings.OperationTimeout, JsonSerializerOptions.Default, LockRenewer.Of(client),
-            _source.MaxClockDrift);
+            client, Settings.TimeoutSettings.OperationTimeout, json: null, LockRenewer.Of(client), _source.MaxClockDrift);
         return new ReplicatedLock(containers, Settings.LeaseName, Settings.OwnerName, _source.MaxClockDrift);
     }
 

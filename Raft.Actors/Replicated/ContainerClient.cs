@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 
@@ -9,11 +10,11 @@ namespace Raft.Actors.Replicated;
 /// </summary>
 /// <param name="client">The client of the group.</param>
 /// <param name="timeout">The time limit of an operation.</param>
-/// <param name="json">The options for the JSON of keys and values.</param>
+/// <param name="json">The options for the JSON of keys and values; null for the default ones.</param>
 /// <param name="locks">Renews the locks of this client, and has its clock.</param>
 /// <param name="maxClockDrift">The largest difference between the speeds of two clocks, as a fraction.</param>
 internal sealed class ContainerClient(
-    RaftClient client, TimeSpan timeout, JsonSerializerOptions json, LockRenewer locks, double maxClockDrift)
+    RaftClient client, TimeSpan timeout, JsonSerializerOptions? json, LockRenewer locks, double maxClockDrift)
 {
     // If a container changes while it is read page by page, the read starts again, at most this many times.
     private const int MaxReadings = 16;
@@ -35,11 +36,11 @@ internal sealed class ContainerClient(
     public ReadOnlyMemory<byte> Write<T>(T value)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return JsonSerializer.SerializeToUtf8Bytes(value, json);
+        return JsonSerializer.SerializeToUtf8Bytes(value, Contract<T>());
     }
 
     public T Read<T>(ReadOnlyMemory<byte> bytes) =>
-        JsonSerializer.Deserialize<T>(bytes.Span, json) ?? throw new JsonException("it is null");
+        JsonSerializer.Deserialize(bytes.Span, Contract<T>()) ?? throw new JsonException("it is null");
 
     public Stored<T> Stored<T>(ContainerFrame answer) => answer is { Blobs: [var bytes], Numbers: [var index] }
         ? new Stored<T>(true, Read<T>(bytes), index)
@@ -134,6 +135,17 @@ internal sealed class ContainerClient(
 
         return new TypedReadAnswer<IReadOnlyList<T>>(
             new ReadAnswer.Unavailable($"other clients change {name} faster than it can be read"), null);
+    }
+
+    // An application without reflection (Native AOT) passes options that have the contracts of its types.
+    private JsonTypeInfo<T> Contract<T>()
+    {
+        var options = json;
+        if (JsonSerializer.IsReflectionEnabledByDefault)
+            (options ??= JsonSerializerOptions.Default).MakeReadOnly(populateMissingResolver: true);
+        return (JsonTypeInfo<T>)(options ?? throw new InvalidOperationException(
+            "reflection is off for JSON: pass the options of a JsonSerializerContext to ReplicatedContainers"))
+            .GetTypeInfo(typeof(T));
     }
 
     private Task<ReadAnswer> Read(ContainerFrame query, CancellationToken cancel) =>

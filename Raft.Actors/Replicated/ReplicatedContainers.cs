@@ -23,9 +23,7 @@ public sealed class ReplicatedContainers(
     RaftClient client, TimeSpan? timeout = null, JsonSerializerOptions? json = null, double maxClockDrift = 0.1)
 {
     private readonly ContainerClient _client =
-        new(
-            client, timeout ?? TimeSpan.FromSeconds(5), json ?? JsonSerializerOptions.Default, LockRenewer.Of(client),
-            maxClockDrift);
+        new(client, timeout ?? TimeSpan.FromSeconds(5), json, LockRenewer.Of(client), maxClockDrift);
 
     /// <summary>A value.</summary>
     /// <typeparam name="T">The type of the value. System.Text.Json must be able to write and read it.</typeparam>

@@ -31,12 +31,6 @@ internal static class CheckedFiles
     private static byte[]? _page;
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate nint FindCall(nint name);
-
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate int RegisterCall(nint system, int isDefault);
-
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate int OpenCall(nint system, nint name, nint file, int flags, nint flagsOut);
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
@@ -49,7 +43,7 @@ internal static class CheckedFiles
     private delegate int TruncateCall(nint file, long length);
 
     /// <summary>
-    /// Opens a connection. If the application has linked SQLite in a way that hides its functions, the pages are not
+    /// Opens a connection. If the application has chosen another SQLite, and that hides its functions, the pages are not
     /// checked.
     /// </summary>
     public static int Connect(string file, int flags, DatabaseChecksums checksums, out sqlite3 handle)
@@ -67,12 +61,9 @@ internal static class CheckedFiles
 
     private static Library? Register()
     {
-        if (!NativeLibrary.TryLoad(raw.GetNativeLibraryName(), typeof(raw).Assembly, null, out var library)
-            || !NativeLibrary.TryGetExport(library, "sqlite3_vfs_find", out var find)
-            || !NativeLibrary.TryGetExport(library, "sqlite3_vfs_register", out var register)
-            || !NativeLibrary.TryGetExport(library, "sqlite3_database_file_object", out var databaseOf))
+        if (SqliteFunctions.OfProcess() is not { } sqlite)
             return null;
-        var usual = Call<FindCall>(find)(0);
+        var usual = sqlite.FindSystem(0);
         if (usual == 0 || Marshal.ReadInt32(usual) < Version)
             return null;
         // Three numbers, then the next system, the name, the system's own data, and the functions.
@@ -81,8 +72,8 @@ internal static class CheckedFiles
         // A process can load this assembly several times. With one name, the last copy would get the files of all.
         var name = $"raft-checked-{own:x}";
         Marshal.WriteIntPtr(own, (next + 1) * nint.Size, Marshal.StringToCoTaskMemUTF8(name));
-        var found = new Library(name, usual, Swap(own, next + 3, OnOpen), Call<FindCall>(databaseOf));
-        return Call<RegisterCall>(register)(own, 0) == raw.SQLITE_OK ? found : null;
+        var found = new Library(name, usual, Swap(own, next + 3, OnOpen), sqlite.DatabaseOf);
+        return sqlite.RegisterSystem(own, 0) == raw.SQLITE_OK ? found : null;
     }
 
     private static int Open(nint system, nint name, nint file, int flags, nint flagsOut)
@@ -185,7 +176,7 @@ internal static class CheckedFiles
         return before;
     }
 
-    private sealed record Library(string Name, nint Usual, OpenCall Open, FindCall DatabaseOf);
+    private sealed record Library(string Name, nint Usual, OpenCall Open, SqliteFunctions.FindCall DatabaseOf);
 
     private sealed record OpenFile(Methods Usual, DatabaseChecksums Database, PageChecksums Pages);
 

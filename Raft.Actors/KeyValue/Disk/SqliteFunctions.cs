@@ -1,0 +1,46 @@
+using System.Runtime.InteropServices;
+using SQLitePCL;
+
+namespace Raft.Actors.Store.Disk;
+
+/// <summary>The functions of SQLite that <see cref="CheckedFiles"/> needs, and SQLitePCL does not have.</summary>
+internal sealed record SqliteFunctions(
+    SqliteFunctions.FindCall FindSystem, SqliteFunctions.RegisterCall RegisterSystem,
+    SqliteFunctions.FindCall DatabaseOf)
+{
+    private const string Shipped = "e_sqlite3";
+    private const string Find = "sqlite3_vfs_find", Register = "sqlite3_vfs_register";
+    private const string Database = "sqlite3_database_file_object";
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    public delegate nint FindCall(nint name);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    public delegate int RegisterCall(nint system, int isDefault);
+
+    /// <summary>Those of the SQLite that this process uses, or null if it hides them.</summary>
+    public static SqliteFunctions? OfProcess()
+    {
+        // A native program contains this library and exports nothing of it. Only an import finds its functions.
+        if (raw.GetNativeLibraryName() == Shipped)
+            return new(FindShipped, RegisterShipped, DatabaseOfShipped);
+        return NativeLibrary.TryLoad(raw.GetNativeLibraryName(), typeof(raw).Assembly, null, out var library)
+            && NativeLibrary.TryGetExport(library, Find, out var find)
+            && NativeLibrary.TryGetExport(library, Register, out var register)
+            && NativeLibrary.TryGetExport(library, Database, out var database)
+            ? new(
+                Marshal.GetDelegateForFunctionPointer<FindCall>(find),
+                Marshal.GetDelegateForFunctionPointer<RegisterCall>(register),
+                Marshal.GetDelegateForFunctionPointer<FindCall>(database))
+            : null;
+    }
+
+    [DllImport(Shipped, EntryPoint = Find, CallingConvention = CallingConvention.Cdecl)]
+    private static extern nint FindShipped(nint name);
+
+    [DllImport(Shipped, EntryPoint = Register, CallingConvention = CallingConvention.Cdecl)]
+    private static extern int RegisterShipped(nint system, int isDefault);
+
+    [DllImport(Shipped, EntryPoint = Database, CallingConvention = CallingConvention.Cdecl)]
+    private static extern nint DatabaseOfShipped(nint name);
+}
