@@ -16,6 +16,10 @@ set "VERB=%~1"
 if "%VERB%"=="" set "VERB=help"
 if /i "%~2"=="--help" goto own_help
 if /i "%VERB%"=="build" goto build_verb
+if /i "%VERB%"=="publish" (
+  echo raft: the native program is for Linux. On this system use the JIT build: see Raft.Host/docs/operate.md 1>&2
+  exit /b 3
+)
 if /i "%VERB%"=="format" goto format_verb
 if /i "%VERB%"=="help" goto help_verb
 set "PROJECT=Raft.Host"

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Reflection;
 using Raft.Host.Api;
 using Raft.Host.Live;
 
@@ -115,7 +114,7 @@ internal sealed class DemoNode
             RedirectStandardError = true,
         };
         if (Path.GetFileNameWithoutExtension(program) == "dotnet")
-            start.ArgumentList.Add(Assembly.GetEntryAssembly()!.Location);
+            start.ArgumentList.Add(Environment.GetCommandLineArgs()[0]);
         foreach (var argument in Arguments.Append("--stop-with-parent"))
             start.ArgumentList.Add(argument);
         if (control is not null)

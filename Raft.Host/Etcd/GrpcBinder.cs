@@ -35,7 +35,7 @@ internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, 
     /// <summary>A message that cannot be read, such as one nested too deeply, would get the code Unknown.</summary>
     private Method<TRequest, TResponse> Strict<TRequest, TResponse>(Method<TRequest, TResponse> method)
     {
-        var type = ((IMessage)Activator.CreateInstance<TRequest>()!).Descriptor;
+        var type = ((IMessage)EmptyRequest.Of(method)!).Descriptor;
         // A field that this version does not know would stay in memory as an object, as long as the call.
         var parser = type.Parser.WithDiscardUnknownFields(true);
         var requests = Marshallers.Create(method.RequestMarshaller.ContextualSerializer, bytes =>

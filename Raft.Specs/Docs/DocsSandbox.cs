@@ -41,7 +41,7 @@ internal sealed partial class DocsSandbox : IAsyncDisposable
                 demo) shift; set -- demo --port-offset {{_offset}} "$@" ;;
                 simulate | chaos | check-history) exec dotnet '{{typeof(DocsSandbox).Assembly.Location}}' "$@" ;;
             esac
-            exec dotnet '{{typeof(Raft.Host.Cli.CommandLine).Assembly.Location}}' "$@"
+            exec {{TestedProgram.Quoted}} "$@"
 
             """);
         if (!OperatingSystem.IsWindows())

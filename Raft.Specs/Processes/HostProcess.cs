@@ -48,11 +48,11 @@ internal sealed class HostProcess : IAsyncDisposable
 
     /// <summary>Starts the process with more environment variables.</summary>
     public static HostProcess StartWith(Dictionary<string, string> variables, params string[] arguments) =>
-        StartProgram(["dotnet", typeof(Raft.Host.Cli.CommandLine).Assembly.Location], variables, arguments);
+        StartProgram(TestedProgram.Command, variables, arguments);
 
     /// <summary>Starts the process with another command before it, such as <c>nsenter</c>.</summary>
     public static HostProcess StartAfter(string[] command, params string[] arguments) =>
-        StartProgram([.. command, "dotnet", typeof(Raft.Host.Cli.CommandLine).Assembly.Location], [], arguments);
+        StartProgram([.. command, .. TestedProgram.Command], [], arguments);
 
     private static HostProcess StartProgram(
         string[] program, Dictionary<string, string> variables, string[] arguments)

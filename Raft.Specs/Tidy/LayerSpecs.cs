@@ -5,8 +5,8 @@ namespace Raft.Specs.Tidy;
 /// <summary>The protocols of Raft.Host only translate: the service below them decides.</summary>
 public sealed partial class LayerSpecs
 {
-    // These two put a server together, and give the store to its service.
-    private static readonly string[] Builders = ["HttpServer.cs", "WarmUp.cs"];
+    // It puts a server together, and gives the store to its service.
+    private static readonly string[] Builders = ["HttpServer.cs"];
 
     [Theory]
     [InlineData("Http", "Etcd|Course")]

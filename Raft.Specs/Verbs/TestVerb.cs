@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Raft.Host.Output;
+using Raft.Specs.Processes;
 using Spectre.Console;
 
 namespace Raft.Specs.Verbs;
@@ -71,6 +72,7 @@ internal static class TestVerb
             WorkingDirectory = AppContext.BaseDirectory,
         };
         start.Environment.Remove("RAFT_COMMAND");
+        start.Environment[TestedProgram.Variable] = TestedProgram.Native;       // the specs run in another folder
         start.Environment[SpecRun.Variable] = isWhole ? "1" : "0";
         start.Environment["DOTNET_TieredPGO"] = "0";            // as in quick.runsettings
         using var test = Process.Start(start)!;

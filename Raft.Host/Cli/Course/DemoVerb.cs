@@ -77,9 +77,9 @@ internal sealed class DemoVerb : Verb
         var (count, data, offset) = (line.GetValue(_nodes), line.GetValue(_data)!, line.GetValue(_portOffset));
         if (offset is < -7000 or > 50_000)
             throw new UsageException($"--port-offset {offset}: must be from -7000 to 50000");
-        var hocon = HoconFolder();
         if (line.GetValue(_cluster) && count < 3)
             throw new UsageException($"--nodes {count}: must be at least 3 with --cluster");
+        var hocon = DemoFiles.Folder(data);
         var nodes = line.GetValue(_cluster)
             ? Enumerable.Range(1, DemoNode.Most).Select(n => DemoNode.InCluster(n, offset, hocon, data)).ToList()
             : Enumerable.Range(1, count).Select(n => new DemoNode(n, count, offset, hocon, data)).ToList();
@@ -94,12 +94,5 @@ internal sealed class DemoVerb : Verb
         if (line.GetValue(_stopWithParent))
             stop.StopWithParent();
         return await cluster.Run(stop.Token);
-    }
-
-    // The folder of the clone in the current folder, so that the hints fit it; otherwise the one of the program.
-    public static string HoconFolder()
-    {
-        const string here = "hocon";
-        return File.Exists(Path.Combine(here, "common.conf")) ? here : Path.Combine(AppContext.BaseDirectory, here);
     }
 }

@@ -23,6 +23,8 @@ internal sealed class CloneVerb : Verb
     public static Verb[] All() =>
     [
         new CloneVerb("build", "Build what changed.", [], ["raft build"]),
+        new CloneVerb("publish", "Build artifacts/raft: the program as one native file, on Linux.", [],
+            ["raft publish"]),
         new CloneVerb("test", "Run the specs in a few minutes. A NAME selects those whose full name contains it.",
             [("--all", null, "Run all specs, also the long ones")],
             ["raft test", "raft test --all", "raft test DocsSpecs CommandLineSpecs"])
@@ -51,8 +53,12 @@ internal sealed class CloneVerb : Verb
             [
                 ("--entries", "N", "How many log entries"), ("--value-bytes", "B", "The size of each value"),
                 ("--groups", "N", "How many groups"), ("--memory", "MIB", "The memory of the store, or of a node"),
+                ("--program", "FILE", "The native program to measure, as the last option (default: the JIT build)"),
             ],
-            ["raft measure start-up", "raft measure catch-up --entries 200000", "raft measure etcd"]).With("WHAT"),
+            [
+                "raft measure start-up", "raft measure catch-up --entries 200000",
+                "raft measure etcd --program artifacts/raft",
+            ]).With("WHAT"),
         new CloneVerb("trace", "Run a scenario in virtual time and print the hash of its trace.", [],
             ["raft trace faults 7"]).With("SCENARIO", "SEED"),
     ];

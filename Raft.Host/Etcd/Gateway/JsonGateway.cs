@@ -33,7 +33,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
     {
         var serve = edge.Around(method, handler!);
-        Map<TRequest>(method, async (requests, call, context) =>
+        Map(method, async (requests, call, context) =>
         {
             var response = (IMessage)await serve(requests[0], call);
             context.Response.ContentType = Json;
@@ -45,7 +45,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
     {
         var serve = edge.Around(method, handler!);
-        Map<TRequest>(method, (requests, call, context) => serve(requests[0], new Results<TResponse>(context), call));
+        Map(method, (requests, call, context) => serve(requests[0], new Results<TResponse>(context), call));
     }
 
     /// <summary>The body has all requests of the client, one after the other.</summary>
@@ -53,14 +53,15 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         Method<TRequest, TResponse> method, DuplexStreamingServerMethod<TRequest, TResponse>? handler)
     {
         var serve = edge.Around(method, handler!);
-        Map<TRequest>(method, (requests, call, context) =>
+        Map(method, (requests, call, context) =>
         {
             edge.Hold(requests.Sum(request => ((IMessage)request).CalculateSize()), call);
             return serve(new Requests<TRequest>(requests), new Results<TResponse>(context), call);
         });
     }
 
-    private void Map<TRequest>(IMethod method, Func<List<TRequest>, ServerCallContext, HttpContext, Task> serve)
+    private void Map<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, Func<List<TRequest>, ServerCallContext, HttpContext, Task> serve)
     {
         foreach (var path in GatewayPaths.Of(method))
         {
@@ -68,7 +69,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
             {
                 try
                 {
-                    await serve(await Read<TRequest>(method, context), new GatewayCall(context, path), context);
+                    await serve(await Read(method, context), new GatewayCall(context, path), context);
                 }
                 catch (RpcException refused)
                 {
@@ -78,7 +79,8 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         }
     }
 
-    private async Task<List<TRequest>> Read<TRequest>(IMethod method, HttpContext context)
+    private async Task<List<TRequest>> Read<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, HttpContext context)
     {
         if (context.Request.ContentLength > EtcdApi.MaxBodyBytes)
             throw EtcdError.TooLarge;
@@ -96,7 +98,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         if (RequestSize.HasMoreFields(bytes, edge.MaxFields))
             throw EtcdError.TooLarge;
         var json = bytes.AsSpan(bytes.AsSpan().StartsWith("\uFEFF"u8) ? "\uFEFF"u8.Length : 0);
-        var empty = Activator.CreateInstance<TRequest>();
+        var empty = EmptyRequest.Of(method);
         try
         {
             var texts = method.Type == MethodType.DuplexStreaming ? Split(json) : [Encoding.UTF8.GetString(json)];

@@ -20,7 +20,7 @@ public sealed class CompletionSpecs : IDisposable
     {
         var program = Path.Combine(_folder, "raft");
         File.WriteAllText(
-            program, $"#!/bin/sh\nexec dotnet '{typeof(Raft.Host.Cli.CommandLine).Assembly.Location}' \"$@\"\n");
+            program, $"#!/bin/sh\nexec {TestedProgram.Quoted} \"$@\"\n");
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         File.WriteAllText(Path.Combine(_folder, "script"), (await Cli.Run("completion", "bash")).Output);
         var words = string.Join(' ', typed.Split(' ').Select(word => $"'{word}'"));

@@ -1,0 +1,52 @@
+using System.Runtime.CompilerServices;
+using OpenTelemetry;
+using OpenTelemetry.Resources;
+using OpenTelemetry.Trace;
+using Raft.Actors.Tracing;
+using Raft.Host.Http;
+
+namespace Raft.Host.Nodes;
+
+/// <summary>Sends a node's traces to a collector. OpenTelemetry's SDK reads its own <c>OTEL_*</c> variables.</summary>
+internal static class TraceExport
+{
+    private const string Exporter = "OTEL_TRACES_EXPORTER";
+
+    /// <summary>Starts the export if the variables ask for it. Disposing it sends what is left.</summary>
+    /// <param name="node">The name of the node.</param>
+    /// <param name="warn">Gets a message about a variable that has no effect.</param>
+    public static IDisposable? Start(string node, Action<string> warn) =>
+        IsWanted(Environment.GetEnvironmentVariable, RuntimeFeature.IsDynamicCodeSupported, warn) ? Build(node) : null;
+
+    /// <param name="variable">Returns a variable of the environment.</param>
+    /// <param name="hasJit">Whether the program can load assemblies.</param>
+    /// <param name="warn">Gets a message about a variable that has no effect.</param>
+    public static bool IsWanted(Func<string, string?> variable, bool hasJit, Action<string> warn)
+    {
+        bool Has(string name) => !string.IsNullOrWhiteSpace(variable(name));
+        if (!hasJit && Has("DOTNET_STARTUP_HOOKS"))
+        {
+            warn("DOTNET_STARTUP_HOOKS has no effect, because the native program loads no assemblies: for traces set "
+                + "OTEL_EXPORTER_OTLP_ENDPOINT, for other hooks run the JIT build");
+        }
+
+        // The automatic instrumentation has an SDK of its own, and each span would be sent twice.
+        if (hasJit && Has("DOTNET_STARTUP_HOOKS") && Has("OTEL_DOTNET_AUTO_HOME"))
+            return false;
+        if (!Has(Exporter))
+            return Has("OTEL_EXPORTER_OTLP_ENDPOINT") || Has("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT");
+        var named = variable(Exporter)!.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries);
+        foreach (var other in named.Except(["otlp", "none"]))
+            warn($"{Exporter} names '{other}', which this program does not have: use otlp");
+        return named.Contains("otlp");
+    }
+
+    private static TracerProvider Build(string node) => Sdk.CreateTracerProviderBuilder()
+        .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddTelemetrySdk()
+            .AddService("raft", serviceVersion: NodeVersion, serviceInstanceId: node).AddEnvironmentVariableDetector())
+        .AddSource(RequestTracing.SourceName, RaftTracing.SourceName)
+        .AddOtlpExporter()
+        .Build();
+
+    private static string NodeVersion => typeof(TraceExport).Assembly.GetName().Version!.ToString(3);
+}
