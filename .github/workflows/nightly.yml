@@ -44,6 +44,10 @@ jobs:
           - name: 10,000 leases
             verb: test ManyLeasesSpecs
             leases: 10000
+          - name: all specs with the native program
+            verb: test --all
+            program: artifacts/raft
+            clients: true
           - name: upgrades
             verb: measure released
           - name: Kubernetes
@@ -78,6 +82,8 @@ jobs:
         run: |
           "$CONDA/bin/conda" create -y -q -p "$HOME/compared" -c conda-forge etcd
           echo "$HOME/compared/bin" >> "$GITHUB_PATH"
+      - if: matrix.program
+        run: ./raft publish
       - name: ./raft ${{ matrix.verb }}
         run: ./raft ${{ matrix.verb }}
         env:
@@ -86,6 +92,7 @@ jobs:
           RAFT_ETCD_SEEDS: ${{ matrix.seeds }}
           RAFT_LEASES: ${{ matrix.leases }}
           RAFT_SNAPSHOT_SEEDS: ${{ matrix.snapshots }}
+          RAFT_PROGRAM: ${{ matrix.program }}
           RAFT_NIGHTLY: 1
       - name: Keep the history
         if: failure() && hashFiles('history.jsonl') != ''

@@ -1,4 +1,4 @@
-# Creates a release from a tag such as v0.1.0: the packages, the program for four systems, and the section of CHANGELOG.md for this version.
+# Creates a release from a tag such as v0.1.0: the packages, the program for four systems (native for Linux), and the section of CHANGELOG.md for this version.
 name: release
 
 on:
@@ -36,7 +36,7 @@ jobs:
           dotnet pack Raft.Actors -c Release -o packages -p:ContinuousIntegrationBuild=true
           dotnet pack Raft.Specs/TestKit -c Release -o packages -p:ContinuousIntegrationBuild=true
           dotnet pack Raft.Host -c Release -o packages -p:ContinuousIntegrationBuild=true -p:PackForEachSystem=true
-      - name: Publish the program for machines without .NET
+      - name: Publish the JIT build for machines without .NET
         run: |
           for system in linux-x64 linux-arm64 osx-arm64 win-x64; do
             dotnet publish Raft.Host -c Release -r "$system" --self-contained -p:PublishReadyToRun=true -o "raft-$system"
@@ -49,8 +49,32 @@ jobs:
             packages
             notes.md
 
+  native:
+    # Each kind of machine needs its own build. It runs on the glibc of this system and on later ones.
+    strategy:
+      matrix:
+        include:
+          - { system: linux-x64, runner: ubuntu-22.04 }
+          - { system: linux-arm64, runner: ubuntu-22.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@67a3573c9a986a3f9c594539f4ab511d57bb3ce9 # v4.3.1
+        with:
+          global-json-file: global.json
+      - run: ./raft publish
+      - run: RAFT_PROGRAM=artifacts/raft ./raft test Raft.Specs.Processes
+      - run: tar -czf raft-native-${{ matrix.system }}.tar.gz -C artifacts raft
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: native-${{ matrix.system }}
+          path: raft-native-*.tar.gz
+
   publish:
-    needs: packages
+    needs: [packages, native]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     # The maintainers approve this step. Only this step has the key for the registry.
@@ -60,9 +84,9 @@ jobs:
     steps:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
-          name: release
+          merge-multiple: true
       - name: Create the release
-        run: gh release create "$GITHUB_REF_NAME" packages/* --repo "$GITHUB_REPOSITORY" --title "$GITHUB_REF_NAME" --notes-file notes.md
+        run: gh release create "$GITHUB_REF_NAME" packages/* raft-native-*.tar.gz --repo "$GITHUB_REPOSITORY" --title "$GITHUB_REF_NAME" --notes-file notes.md
         env:
           GH_TOKEN: ${{ github.token }}
       - name: Publish the packages

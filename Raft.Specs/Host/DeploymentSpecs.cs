@@ -59,6 +59,6 @@ public sealed partial class DeploymentSpecs
     [GeneratedRegex(@"\braft_[a-z_]+")]
     private static partial Regex Metric();
 
-    [GeneratedRegex(@"^ExecStart=/opt/raft/Raft\.Host (.+)$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^ExecStart=/opt/raft/raft (.+)$", RegexOptions.Multiline)]
     private static partial Regex Start();
 }

@@ -3,21 +3,20 @@
 #   docker build --file hocon/docker/Dockerfile --tag raft-host:0.2.0 .
 
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+RUN apt-get update && apt-get install -y --no-install-recommends clang && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY .editorconfig Directory.Build.props Directory.Packages.props global.json ./
 COPY Raft.Actors/ Raft.Actors/
 COPY Raft.Host/ Raft.Host/
 COPY hocon/ hocon/
-RUN dotnet publish Raft.Host --configuration Release --use-current-runtime --self-contained false \
-    -p:PublishReadyToRun=true -p:UseAppHost=false --output /app
+RUN sh Raft.Host/Native/publish.sh
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS node
-WORKDIR /app
-COPY --from=build /app ./
+# This image has OpenSSL and a user that is not root, and no .NET.
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0 AS node
+COPY --from=build /source/artifacts/raft /usr/local/bin/raft
 COPY hocon/ /etc/raft/
-# The image's user is not root. It writes only to /data. A shell in the container has the command `raft`.
-RUN mkdir /data && chown "$APP_UID" /data && \
-    printf '#!/bin/sh\nexec dotnet /app/Raft.Host.dll "$@"\n' > /usr/local/bin/raft && chmod 755 /usr/local/bin/raft
+# The node writes only to /data.
+RUN mkdir /data && chown "$APP_UID" /data
 USER $APP_UID
 VOLUME /data
 EXPOSE 8001 9001 5555/udp
@@ -26,5 +25,5 @@ ENV RAFT_COMMAND=raft
 HEALTHCHECK --interval=5s --timeout=3s --start-period=30s --retries=3 \
     CMD ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8001 && printf 'GET /health/ready HTTP/1.1\\r\\nHost: 127.0.0.1\\r\\nConnection: close\\r\\n\\r\\n' >&3 && read -r line <&3 && [[ $line == *' 200 '* ]]"]
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["dotnet", "Raft.Host.dll"]
+ENTRYPOINT ["raft"]
 CMD ["node", "--config", "/etc/raft/docker/cluster.conf", "--data", "/data"]

@@ -46,7 +46,7 @@ public sealed partial class DeployedFilesSpecs : IDisposable
         // The program is not installed here.
         Assert.DoesNotContain(
             printed.Split('\n', StringSplitOptions.RemoveEmptyEntries),
-            line => !line.Contains("Command /opt/raft/Raft.Host is not executable", StringComparison.Ordinal));
+            line => !line.Contains("Command /opt/raft/raft is not executable", StringComparison.Ordinal));
     }
 
     [ProgramFact("docker-compose")]

@@ -13,7 +13,7 @@ internal sealed class ServiceUnit(string name, string folder)
     // One case for each restriction. An unknown one is an error, so that the specs learn it together with the unit.
     private const string Script = """
         set -eu
-        files=$1; program=$2; state=/var/lib/$3; variables=$4; shift 4
+        files=$1; program=$2; state=/var/lib/$3; variables=$4; native=$5; shift 5
         read_only() { mount --bind "$1" "$1"; mount -o remount,bind,ro "$1"; }
         cp -a /etc "$files/etc"
         cp -r "$files/raft" "$files/etc/raft"
@@ -23,7 +23,8 @@ internal sealed class ServiceUnit(string name, string folder)
         chown -R 990:990 "$files/etc/raft"
         mkdir -m 700 "$files/state"; chown 990:990 "$files/state"
         mount --bind "$files/etc" /etc
-        mount -t tmpfs tmpfs /opt; mkdir /opt/raft; mount --bind "$program" /opt/raft
+        mount -t tmpfs tmpfs /opt; mkdir /opt/raft /opt/jit; mount --bind "$program" /opt/jit
+        if [ -n "$native" ]; then cp "$native" /opt/raft/raft; else ln -s /opt/jit/Raft.Host /opt/raft/raft; fi
         mount -t tmpfs tmpfs /var/lib; mkdir $state
         if [ -n "${SMALL_DISK:-}" ]; then mount -t tmpfs -o size=16k,uid=990,mode=700 tmpfs $state
         else mount --bind "$files/state" $state; fi
@@ -51,7 +52,7 @@ internal sealed class ServiceUnit(string name, string folder)
         cd /
         families=$1; shift
         filter=
-        [ -z "$families" ] || filter='dotnet /opt/raft/Raft.Specs.dll restrict-sockets'
+        [ -z "$families" ] || filter='dotnet /opt/jit/Raft.Specs.dll restrict-sockets'
         exec env -i PATH="$PATH" HOME=/home/raft USER=raft DOTNET_TieredPGO=0 $variables \
             $filter ${families:+"$families"} \
             setpriv --reuid=990 --regid=990 --clear-groups $privileges "$@"
@@ -101,7 +102,8 @@ internal sealed class ServiceUnit(string name, string folder)
             "env",
             [
                 hasSmallDisk ? "SMALL_DISK=1" : "SMALL_DISK=", "unshare", "--mount", "sh", "-c", Script, "unit",
-                folder, AppContext.BaseDirectory, Of("StateDirectory"), variables, .. restrictions, "--", Of(Families),
+                folder, AppContext.BaseDirectory, Of("StateDirectory"), variables, TestedProgram.Native ?? "",
+                .. restrictions, "--", Of(Families),
                 .. Of("ExecStart").Replace("%i", "node-1", StringComparison.Ordinal).Split(' '),
             ]);
     }
