@@ -7,19 +7,26 @@ namespace Raft.Specs.Measure;
 
 /// <summary>
 /// <c>./raft measure etcd</c>: three nodes and three members of etcd get the same loads by turns. It needs the programs
-/// <c>etcd</c> and <c>h2load</c>, and a machine that does nothing else.
+/// <c>etcd</c>, <c>etcdctl</c> and <c>h2load</c>, and a machine that does nothing else.
 /// </summary>
 internal static class BesideEtcd
 {
-    public const string Usage = "etcd [start|rates|pages|watchers|memory…]: three nodes beside three members of etcd";
+    public const string Usage =
+        "etcd [start|rates|http|get|pages|watchers|memory…]: three nodes beside three members of etcd";
 
     private const int Rounds = 5;
-    private const int Keys = 100_000;
+    private const int Keys = GrpcLoad.Keys;
 
     private static readonly Dictionary<string, Func<Task>> Parts = new()
     {
         ["start"] = ShowStart,
-        ["rates"] = ShowRates,
+        ["rates"] = () => ShowRates(
+            ("puts", GrpcLoad.Put, GrpcLoad.Put, [1, 64, 256]),
+            ("linearizable reads", GrpcLoad.Range, GrpcLoad.Range, [64])),
+        ["http"] = () => ShowRates(
+            ("writes by HTTP/2", GrpcLoad.Put, H2Load.Http2, [64]),
+            ("writes by HTTP/1.1", GrpcLoad.Put, H2Load.Http1, [64])),
+        ["get"] = ShowGet,
         ["pages"] = () => ForEach(ShowPages),
         ["watchers"] = () => ForEach(ShowWatchers),
         ["memory"] = () => ForEach(ShowMemory),
@@ -42,7 +49,7 @@ internal static class BesideEtcd
         }
         catch (Win32Exception missing)
         {
-            Console.Error.WriteLine($"raft: measure etcd needs the programs etcd and h2load: {missing.Message}");
+            Console.Error.WriteLine($"raft: measure etcd needs etcd, etcdctl and h2load: {missing.Message}");
             return 3;
         }
     }
@@ -59,23 +66,18 @@ internal static class BesideEtcd
     private static async Task ShowStart()
     {
         var rates = new List<Rate>();
-        for (var round = 0; round < 3; round++)
-            await ForEach(async target => rates.Add(await H2Load.Put.Run(target, 64, seconds: 6)));
+        for (var round = 0; round < Rounds; round++)
+            await ForEach(async target => rates.Add(await GrpcLoad.Put.Run(target, 64, seconds: 6)));
         Show("64 clients, puts, the first 6 s", [.. rates.Chunk(2).Select(pair => (pair[0], pair[1]))]);
     }
 
-    private static async Task ShowRates()
+    private static async Task ShowRates(params (string Name, ILoad Theirs, ILoad Ours, int[] Sizes)[] loads)
     {
         await using var etcd = await Contender.StartEtcd();
         await using var raft = await Contender.StartRaft();
-        await H2Load.Put.Run(raft, 64, seconds: 8);
-        foreach (var (name, theirs, ours, sizes) in new (string, H2Load, H2Load, int[])[]
-        {
-            ("puts", H2Load.Put, H2Load.Put, [1, 64, 256]),
-            ("linearizable ranges", H2Load.Range, H2Load.Range, [64, 256]),
-            ("writes by HTTP/2", H2Load.Put, H2Load.Http2, [1, 64, 256]),
-            ("writes by HTTP/1.1", H2Load.Put, H2Load.Http1, [64, 256]),
-        })
+        GrpcLoad.Fill(etcd);
+        GrpcLoad.Fill(raft);
+        foreach (var (name, theirs, ours, sizes) in loads)
         {
             await ours.Run(raft, 64, seconds: 2);
             foreach (var clients in sizes)
@@ -95,6 +97,34 @@ internal static class BesideEtcd
         Console.WriteLine($"{load} | etcd {Rate.Median(pairs.ConvertAll(pair => pair.Etcd))} | raft "
             + $"{Rate.Median(pairs.ConvertAll(pair => pair.Raft))} | {Rate.Median(ratios):F2} times "
             + $"({ratios.Min():F2} to {ratios.Max():F2})");
+    }
+
+    private static async Task ShowGet()
+    {
+        await using var etcd = await Contender.StartEtcd();
+        await using var raft = await Contender.StartRaft();
+        var (theirs, ours) = ($"{etcd.Leader}", $"{raft.Leader}");
+        await Time(() => HostProcess.StartFile("etcdctl", "--endpoints", theirs, "put", "ana", "4"));
+        await Time(() => HostProcess.Start("set", "ana", "4", "--nodes", ours));
+        var pairs = new List<(double Etcd, double Raft)>();
+        for (var round = 0; round < 3 * Rounds; round++)
+        {
+            pairs.Add((
+                await Time(() => HostProcess.StartFile("etcdctl", "--endpoints", theirs, "get", "ana")),
+                await Time(() => HostProcess.Start("get", "ana", "--nodes", ours))));
+        }
+
+        Console.WriteLine($"a get by the command line | etcdctl {Rate.Median(pairs.Select(p => p.Etcd)):F0} ms | raft "
+            + $"{Rate.Median(pairs.Select(p => p.Raft)):F0} ms | {Rate.Median(pairs.Select(p => p.Raft / p.Etcd)):F2} "
+            + "times as long");
+
+        static async Task<double> Time(Func<HostProcess> start)
+        {
+            var clock = Stopwatch.StartNew();
+            await using var command = start();
+            Assert.Equal(0, await command.Exit(ProcessCluster.MaxWait));
+            return clock.Elapsed.TotalMilliseconds;
+        }
     }
 
     private static async Task ShowPages(Contender target)
@@ -124,18 +154,18 @@ internal static class BesideEtcd
 
     private static async Task ShowWatchers(Contender target)
     {
-        await H2Load.Put.Run(target, 64, seconds: 6);
+        await GrpcLoad.Put.Run(target, 64, seconds: 6);
         var nodes = await new Watchers().Run(target);
         Console.WriteLine($"{target.Name}: {Watchers.Count:N0} watchers, {Watchers.PutsPerSecond:N0} puts/s: p99 "
             + string.Join(", ", nodes.Select(times => $"{times.Percentile(99).TotalMilliseconds:N0}")) + " ms");
     }
 
-    private static async Task ShowMemory(Contender target)
+    private static Task ShowMemory(Contender target)
     {
-        await using var writer = new EtcdTarget(target.Leader, Load.Writers, ProcessCluster.MaxWait);
         for (var round = 0; round < 5; round++)
-            await Load.Write(writer, 0, Keys, 128, () => { });
+            GrpcLoad.Fill(target);
         Console.WriteLine($"{target.Name}: after {5 * Keys:N0} puts of {Keys:N0} keys: "
             + string.Join(", ", target.Processes.Select(process => MeasureVerb.MiB(process.Memory.Now))));
+        return Task.CompletedTask;
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Raft.Host.Output;
+using Raft.Specs.Processes;
 using Raft.Specs.Released;
 using Spectre.Console;
 
@@ -13,7 +14,8 @@ internal static class MeasureVerb
         + "[--memory MIB]: what a restart, a long absence, a large state, a long history and many groups cost, and the "
         + "key-value store alone; growth: writes to larger clusters and of larger values; "
         + EmbeddedWrites.Usage + "; " + BesideEtcd.Usage + "; " + ReleasedVerb.Usage
-        + "; " + KeyRates.Usage + "; steps [NAME…]: time and garbage of each step of a write";
+        + "; " + KeyRates.Usage + "; steps [NAME…]: time and garbage of each step of a write. "
+        + "--program FILE at the end: a native program, which must exist";
 
     private const int FullLoad = 64;
     private const double MostTimesAsLong = 2;
@@ -26,6 +28,12 @@ internal static class MeasureVerb
     public static int Run(string[] arguments)
     {
         CultureInfo.CurrentCulture = CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
+        if (arguments is [.. var others, "--program", var program] && File.Exists(program))
+        {
+            Environment.SetEnvironmentVariable(TestedProgram.Variable, program);
+            arguments = others;
+        }
+
         if (arguments is ["steps", .. var names])
             return WriteStepsRun.Run(names);
         if (arguments is ["released", .. var versions])
