@@ -131,7 +131,8 @@ public sealed class RaftLease : Lease
     {
         var client = _source.Client(_system);
         var containers = new ContainerClient(
-            client, Settings.TimeoutSettings.OperationTimeout, json: null, LockRenewer.Of(client), _source.MaxClockDrift);
+            client, Settings.TimeoutSettings.OperationTimeout, json: null, LockRenewer.Of(client),
+            _source.MaxClockDrift);
         return new ReplicatedLock(containers, Settings.LeaseName, Settings.OwnerName, _source.MaxClockDrift);
     }
 

@@ -43,8 +43,8 @@ internal static class CheckedFiles
     private delegate int TruncateCall(nint file, long length);
 
     /// <summary>
-    /// Opens a connection. If the application has chosen another SQLite, and that hides its functions, the pages are not
-    /// checked.
+    /// Opens a connection. If the application has chosen another SQLite, and that hides its functions, the pages are
+    /// not checked.
     /// </summary>
     public static int Connect(string file, int flags, DatabaseChecksums checksums, out sqlite3 handle)
     {
