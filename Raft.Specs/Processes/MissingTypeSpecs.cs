@@ -1,0 +1,21 @@
+namespace Raft.Specs.Processes;
+
+/// <summary>A setting of Akka.NET names a type of an assembly that the program does not have.</summary>
+public sealed class MissingTypeSpecs
+{
+    [Theory]
+    [InlineData("akka.loggers=[\"Other.Logger, Other\"]")]
+    [InlineData("akka.scheduler.implementation=\"Other.Scheduler, Other\"")]
+    [InlineData("akka.remote.dot-netty.tcp.transport-class=\"Other.Transport, Other\"")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_node_ends_with_one_line_and_the_exit_code_of_a_wrong_setting(string setting)
+    {
+        await using var cluster = ProcessCluster.Prepare(1);
+
+        cluster.Start(1, "--set", setting);
+
+        Assert.Equal(2, await cluster[1].Exit(ProcessCluster.MaxWait));
+        Assert.Matches(
+            @"\Araft: Akka.NET cannot start with the settings below akka: .*JIT build.*\n\z", cluster[1].Error);
+    }
+}
