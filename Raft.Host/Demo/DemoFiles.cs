@@ -9,10 +9,11 @@ internal static class DemoFiles
     /// The folder of a clone, if it is in the current folder, so that the hints fit it. Otherwise this writes the files
     /// below the data folder.
     /// </summary>
-    public static string Folder(string data)
+    public static string Folder(string data) => File.Exists(Path.Combine(Name, "common.conf")) ? Name : WriteTo(data);
+
+    /// <summary>Writes the files below a folder, and returns the folder that has them.</summary>
+    public static string WriteTo(string data)
     {
-        if (File.Exists(Path.Combine(Name, "common.conf")))
-            return Name;
         var program = typeof(DemoFiles).Assembly;
         Directory.CreateDirectory(Path.Combine(data, Name));
         foreach (var file in program.GetManifestResourceNames()

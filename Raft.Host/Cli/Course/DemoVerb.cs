@@ -79,7 +79,7 @@ internal sealed class DemoVerb : Verb
             throw new UsageException($"--port-offset {offset}: must be from -7000 to 50000");
         if (line.GetValue(_cluster) && count < 3)
             throw new UsageException($"--nodes {count}: must be at least 3 with --cluster");
-        var hocon = DemoFiles.Folder(data);
+        var hocon = Prepare(data);
         var nodes = line.GetValue(_cluster)
             ? Enumerable.Range(1, DemoNode.Most).Select(n => DemoNode.InCluster(n, offset, hocon, data)).ToList()
             : Enumerable.Range(1, count).Select(n => new DemoNode(n, count, offset, hocon, data)).ToList();
@@ -94,5 +94,19 @@ internal sealed class DemoVerb : Verb
         if (line.GetValue(_stopWithParent))
             stop.StopWithParent();
         return await cluster.Run(stop.Token);
+    }
+
+    /// <summary>Creates the data folder. Returns the folder of the configurations.</summary>
+    private static string Prepare(string data)
+    {
+        try
+        {
+            Directory.CreateDirectory(data);
+            return DemoFiles.Folder(data);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            throw new UsageException($"--data {data}: {refused.Message} Use a folder that you may write.");
+        }
     }
 }
