@@ -3,6 +3,7 @@ using Akka.Actor;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors;
 
@@ -113,7 +114,10 @@ public sealed class RaftGroup : IClientSource
     {
         await TransferLeadership(transferLimit, cancel).ConfigureAwait(false);
         Node.Tell(PoisonPill.Instance, ActorRefs.NoSender);
-        await Task.WhenAny(Stopped).WaitAsync(cancel).ConfigureAwait(false);
+        if (Stopped.IsCompleted)
+            return;
+        await Link.Stopped.WaitAsync(cancel).ConfigureAwait(false);
+        await Time.Resume();
     }
 
     /// <summary>

@@ -9,6 +9,7 @@ internal sealed class NodeLink(TimeProvider time)
 {
     private readonly TaskCompletionSource<IStateMachine?> _created = Timing.SystemTime.NewSource<IStateMachine?>(time);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<bool> _stopped = Timing.SystemTime.NewSource<bool>(time);
     private volatile string? _snapshotProblem;
     private volatile Protocol.Divergence? _divergence;
     private volatile bool _isBehind;
@@ -18,6 +19,9 @@ internal sealed class NodeLink(TimeProvider time)
 
     /// <summary>Completes when the node has read its disk. It never completes if the node cannot.</summary>
     public Task Started => _started.Task;
+
+    /// <summary>Completes after <see cref="RaftGroup.Stopped"/>. In virtual time it needs no thread pool.</summary>
+    public Task Stopped => _stopped.Task;
 
     /// <summary>Why the last snapshot could not replace the log, or null.</summary>
     public string? SnapshotProblem
@@ -52,7 +56,11 @@ internal sealed class NodeLink(TimeProvider time)
         return machine;
     }
 
-    public void HasStopped() => _created.TrySetResult(null);
+    public void HasStopped()
+    {
+        _created.TrySetResult(null);
+        _stopped.TrySetResult(true);
+    }
 
     public void HasStarted() => _started.TrySetResult();
 }

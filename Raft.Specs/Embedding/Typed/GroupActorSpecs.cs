@@ -160,6 +160,20 @@ public sealed class GroupActorSpecs : TestKit
         }
     }
 
+    [Fact]
+    public void The_stop_of_a_node_does_not_depend_on_the_thread_pool()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("bank", () => new Bank()), nodes: 1);
+        var group = cluster.WaitForLeader().Group();
+
+        var thread = group.Stop().ContinueWith(
+            _ => Environment.CurrentManagedThreadId, CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+
+        Assert.Equal(Environment.CurrentManagedThreadId, cluster.Wait(thread));
+        Assert.True(group.Stopped.IsCompletedSuccessfully);
+    }
+
     private static RaftTestCluster Banks(string hocon = "") =>
         new(node => node.Start("bank", () => new Bank()), hocon: hocon);
 
