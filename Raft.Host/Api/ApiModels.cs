@@ -127,7 +127,7 @@ public sealed record StatusBody(
     };
 
     // After the + comes the commit.
-    private static string OwnVersion { get; } = typeof(StatusBody).Assembly
+    internal static string OwnVersion { get; } = typeof(StatusBody).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
 }
 

@@ -3,6 +3,7 @@ using OpenTelemetry;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Raft.Actors.Tracing;
+using Raft.Host.Api;
 using Raft.Host.Http;
 
 namespace Raft.Host.Nodes;
@@ -43,10 +44,9 @@ internal static class TraceExport
 
     private static TracerProvider Build(string node) => Sdk.CreateTracerProviderBuilder()
         .SetResourceBuilder(ResourceBuilder.CreateEmpty().AddTelemetrySdk()
-            .AddService("raft", serviceVersion: NodeVersion, serviceInstanceId: node).AddEnvironmentVariableDetector())
+            .AddService("raft", serviceVersion: StatusBody.OwnVersion, serviceInstanceId: node)
+            .AddEnvironmentVariableDetector())
         .AddSource(RequestTracing.SourceName, RaftTracing.SourceName)
         .AddOtlpExporter()
         .Build();
-
-    private static string NodeVersion => typeof(TraceExport).Assembly.GetName().Version!.ToString(3);
 }
