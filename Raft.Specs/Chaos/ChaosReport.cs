@@ -84,7 +84,7 @@ internal sealed class ChaosReport
             yield return Line("acknowledged writes", Missing.Count == 0
                 ? $"{History.Acknowledged(ChaosClientState.OwnPrefix).Count():N0} to keys of one client, all found"
                 : $"{Missing.Count:N0} LOST");
-            yield return Line("data folders", $"{Folders}{(Folders!.AreSmall ? "" : ": TOO LARGE")}");
+            yield return Line("data folders", $"{Folders}{(Folders!.AreSmall ? "" : $": TOO LARGE: {Folders.Files}")}");
         }
 
         yield return Line("locks", $"granted {Locks:N0} times");

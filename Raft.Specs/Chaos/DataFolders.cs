@@ -19,6 +19,9 @@ internal sealed record DataFolders(long StateBytes, IReadOnlyList<long> Folders)
     /// <summary>Whether each folder has at most three times the state.</summary>
     public bool AreSmall => Folders.All(size => size <= MostTimes * StateBytes);
 
+    /// <summary>The large files of all nodes with their sizes, if a folder is too large.</summary>
+    public string Files { get; private init; } = "";
+
     /// <summary>
     /// Writes 8 MiB that stay until the end. So a copy of the state that a node forgets to delete is large.
     /// </summary>
@@ -46,14 +49,20 @@ internal sealed record DataFolders(long StateBytes, IReadOnlyList<long> Folders)
             var seen = new DataFolders(
                 await StateOf(cluster, http),
                 [.. cluster.Nodes.Select(node => cluster.DataBytesOf(node) - cluster.ArchiveBytesOf(node))]);
-            if (seen.AreSmall || tries * 100 > ProcessCluster.MaxWait.TotalMilliseconds / 10)
+            if (seen.AreSmall)
                 return seen;
+            if (tries * 100 > ProcessCluster.MaxWait.TotalMilliseconds / 10)
+                return seen with { Files = LargeFilesIn(cluster.Folder) };
             await Task.Delay(100);
         }
     }
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
         $"{string.Join(", ", Folders.Select(MiB))} MiB for a state of {MiB(StateBytes)} MiB");
+
+    private static string LargeFilesIn(string folder) => string.Join(", ",
+        new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Where(file => file.Length > 1 << 20)
+            .Select(file => $"{Path.GetRelativePath(folder, file.FullName)} {MiB(file.Length)} MiB"));
 
     private static string MiB(long bytes) => (bytes / 1048576.0).ToString("F0", CultureInfo.InvariantCulture);
 

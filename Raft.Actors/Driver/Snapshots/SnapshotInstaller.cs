@@ -13,6 +13,7 @@ internal sealed class SnapshotInstaller(
 {
     private List<ImagePart> _parts = [];
     private Stream? _image;                     // only the thread that writes uses it
+    private long _index;                        // of the snapshot that the node is receiving
     private int _transfer;
     private bool _isWriting;
 
@@ -35,7 +36,7 @@ internal sealed class SnapshotInstaller(
             return null;
         }
 
-        (Number, _image) = (number, written);
+        (Number, _image, _index) = (number, written, header.Index);
         numbers.Found(number);
         written.Position = 0;
         return new SnapshotAssembly(header, written.Length, Crc32C.Of(written));
@@ -47,6 +48,7 @@ internal sealed class SnapshotInstaller(
         if (part.Offset == 0)
         {
             _transfer++;
+            _index = part.Header!.Index;
             _parts.Clear();                     // of another image
         }
 
@@ -55,12 +57,24 @@ internal sealed class SnapshotInstaller(
             Write();
     }
 
-    /// <summary>The image belongs to a durable snapshot now.</summary>
+    /// <summary>Ends the transfer, and keeps the image.</summary>
     public void Finish()
     {
         _image?.Dispose();
         (_image, Number) = (null, 0);
         _transfer++;                            // the leader may have repeated the end of the image
+    }
+
+    /// <summary>
+    /// Deletes the part of an image that the node no longer needs, because a new leader has sent the entries instead.
+    /// </summary>
+    public void DeleteIfCovered(long commitIndex)
+    {
+        if (Number == 0 || _isWriting || _index > commitIndex)
+            return;
+        var number = Number;
+        Finish();
+        numbers.Delete(number);
     }
 
     private void Write()

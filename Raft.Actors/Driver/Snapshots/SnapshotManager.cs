@@ -179,6 +179,8 @@ internal sealed partial class SnapshotManager
             _installer.Add(part);
         if (turn.Install is { } install)
             Begin(install);
+        if (!Replica.Installing)
+            _installer.DeleteIfCovered(Replica.CommitIndex);
         if (turn.WantsImage)
             Whole.Want();
         if (LacksEpoch && !_node.IsWriting && _node.Now >= _savingSince + RetryDelay)

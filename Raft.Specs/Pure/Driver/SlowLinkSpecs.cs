@@ -81,6 +81,24 @@ public sealed class SlowLinkSpecs
         Assert.Equal(0, next.Crashes);
     }
 
+    [Fact]
+    public void A_part_of_an_image_is_deleted_when_the_next_leader_sends_entries_instead()
+    {
+        _leader.TakeImage();
+        _cluster.Run(TimeSpan.FromSeconds(1));
+        var missed = _leader.AppliedIndex;
+        _cluster.Faults = new FaultMix { BytesPerSecond = ImageBytes / 3, Reorders = false };
+        _cluster.Restart(_follower);
+        Assert.True(_cluster.RunUntil(() => _follower.Disk.Images.Any(), TimeSpan.FromSeconds(5)));
+
+        _leader.Crash();
+
+        Assert.True(_cluster.RunUntil(() => _follower.AppliedIndex >= missed, TimeSpan.FromSeconds(10)));
+        _cluster.Run(TimeSpan.FromSeconds(1));
+        Assert.Null(_follower.Replica.Snapshot);
+        Assert.Empty(_follower.Disk.Images);
+    }
+
     private void CatchUp(Trouble trouble)
     {
         _cluster.Faults = new FaultMix { BytesPerSecond = ImageBytes / 3, Reorders = false };
