@@ -1,20 +1,26 @@
+using System.Runtime.InteropServices;
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Store;
 
 /// <summary>
 /// The changed keys in their order, each with its last change. So a page of a read in the past costs its own keys, and
-/// not all changes since its revision.
+/// not all changes since its revision. A write finds its key by a hash, and adds a new one at the end of its page: to
+/// compare keys, it would have to read memory that is not in the processor's cache.
 /// </summary>
 internal sealed partial class ChangeLog
 {
     private const int PageKeys = 128;
 
     private readonly List<KeyPage> _pages = [];     // in order, and none is empty
+    private readonly List<PageStart> _starts = [];
 
     /// <summary>The keys of a range that changed after a revision, as they were at it.</summary>
     public IEnumerable<KeyState> ChangedAfter(long revision, KeyRange keys, bool isBackwards)
     {
         foreach (var (page, first, end) in PagesOf(keys, revision, isBackwards))
         {
+            Sort(page);
             for (var step = 0; step < end - first; step++)
             {
                 var id = page.Ids[isBackwards ? end - 1 - step : first + step];
@@ -75,8 +81,8 @@ internal sealed partial class ChangeLog
             var number = isBackwards ? high - step : low + step;
             if (_pages[number] is var page && page.LastIndex > revision)
                 yield return (
-                    page, number == low ? PlaceOf(page, keys.Start.Span, out _) : 0,
-                    number == high && !after.IsEmpty ? PlaceOf(page, after.Span, out _) : page.Ids.Count);
+                    page, number == low ? PlaceOf(page, keys.Start.Span) : 0,
+                    number == high && !after.IsEmpty ? PlaceOf(page, after.Span) : page.Ids.Count);
         }
     }
 
@@ -85,23 +91,40 @@ internal sealed partial class ChangeLog
         ref var slot = ref SlotOf(id);
         var key = slot.Change.Either.Key;
         if (_pages.Count == 0)
-            _pages.Add(new KeyPage(new PageStart([])));
-        var number = PageOf(key);
+            AddPage(0, []);
+        var (number, hash) = (PageOf(key), Crc32C.Of(key));
         var page = _pages[number];
-        var at = PlaceOf(page, key, out var isKnown);
-        if (isKnown)
+        if (Find(page, key, hash) is >= 0 and var at)
             (slot.Earlier, SlotOf(page.Ids[at]).Page, page.Ids[at]) = (page.Ids[at], null, id);
         else
-            page.Ids.Insert(at, id);
+            page.Insert(page.Ids.Count, id, hash);
         (slot.Page, page.LastIndex, page.Counted) = (page, slot.Change.At.Index, null);
-        if (page.Ids.Count < PageKeys)
-            return;
-        var next = new KeyPage(new PageStart(SlotOf(page.Ids[PageKeys / 2]).Change.Either.Key));
-        next.Ids.AddRange(page.Ids[(PageKeys / 2)..]);
-        page.Ids.RemoveRange(PageKeys / 2, PageKeys / 2);
-        foreach (var moved in next.Ids)
-            (SlotOf(moved).Page, next.LastIndex) = (next, Math.Max(next.LastIndex, SlotOf(moved).Change.At.Index));
-        _pages.Insert(number + 1, next);
+        if (page.Ids.Count == PageKeys)
+            Split(number);
+    }
+
+    private void Split(int number)
+    {
+        const int half = PageKeys / 2;
+        var page = _pages[number];
+        Sort(page);
+        var next = AddPage(number + 1, KeyOf(page.Ids[half]));
+        for (var at = half; at < PageKeys; at++)
+        {
+            ref var moved = ref SlotOf(page.Ids[at]);
+            next.Insert(at - half, page.Ids[at], page.Hashes[at]);
+            (moved.Page, next.LastIndex) = (next, Math.Max(next.LastIndex, moved.Change.At.Index));
+        }
+
+        page.Remove(half, half);
+        next.Sorted = half;
+    }
+
+    private KeyPage AddPage(int number, ReadOnlySpan<byte> start)
+    {
+        _pages.Insert(number, new KeyPage());
+        _starts.Insert(number, new PageStart(start));
+        return _pages[number];
     }
 
     // No read is older than a dropped change, so the counts of its page stay right.
@@ -109,51 +132,84 @@ internal sealed partial class ChangeLog
     {
         if (SlotOf(id).Page is not { } page)
             return;
-        if (page.Ids.Count == 1)
-            _pages.RemoveAt(PageOf(SlotOf(id).Change.Either.Key));
-        page.Ids.Remove(id);
+        page.Remove(page.Ids.IndexOf(id), 1);
+        if (page.Ids.Count > 0)
+            return;
+        var number = PageOf(KeyOf(id));
+        _pages.RemoveAt(number);
+        _starts.RemoveAt(number);
     }
 
-    /// <summary>The page of a key: the last one that begins at the key or before it, or else the first one.</summary>
-    private int PageOf(ReadOnlySpan<byte> key)
+    private ReadOnlySpan<byte> KeyOf(long id) => SlotOf(id).Change.Either.Key;
+
+    private int PageOf(ReadOnlySpan<byte> key) => PageStart.Find(CollectionsMarshal.AsSpan(_starts), key);
+
+    /// <summary>The index of a key in a page, or -1.</summary>
+    private int Find(KeyPage page, ReadOnlySpan<byte> key, uint hash)
     {
-        var (low, high, prefix) = (1, _pages.Count, PageStart.PrefixOf(key));
-        while (low < high)
+        var at = page.Hashes.IndexOf(hash);
+        while (at >= 0 && !KeyOf(page.Ids[at]).SequenceEqual(key))
+            at = page.Hashes.IndexOf(hash, at + 1);
+        return at;
+    }
+
+    /// <summary>Sorts a page, and returns the number of its keys that are before a key.</summary>
+    private int PlaceOf(KeyPage page, ReadOnlySpan<byte> key)
+    {
+        Sort(page);
+        return PlaceAmongSorted(page, key);
+    }
+
+    private void Sort(KeyPage page)
+    {
+        for (; page.Sorted < page.Ids.Count; page.Sorted++)
         {
-            var middle = (low + high) >>> 1;
-            (low, high) = _pages[middle].Start.IsAfter(key, prefix) ? (low, middle) : (middle + 1, high);
+            var (id, hash) = (page.Ids[page.Sorted], page.Hashes[page.Sorted]);
+            page.Remove(page.Sorted, 1);
+            page.Insert(PlaceAmongSorted(page, KeyOf(id)), id, hash);
         }
-
-        return low - 1;
     }
 
-    /// <summary>The number of keys in a page that are before a key.</summary>
-    private int PlaceOf(KeyPage page, ReadOnlySpan<byte> key, out bool isKnown)
+    private int PlaceAmongSorted(KeyPage page, ReadOnlySpan<byte> key)
     {
-        var (low, high) = (0, page.Ids.Count);
-        isKnown = false;
+        var (low, high) = (0, page.Sorted);
         while (low < high)
         {
             var middle = (low + high) >>> 1;
-            var order = SlotOf(page.Ids[middle]).Change.Either.Key.SequenceCompareTo(key);
-            isKnown |= order == 0;
-            (low, high) = order < 0 ? (middle + 1, high) : (low, middle);
+            (low, high) = KeyOf(page.Ids[middle]).SequenceCompareTo(key) < 0 ? (middle + 1, high) : (low, middle);
         }
 
         return low;
     }
 
-    private sealed class KeyPage(PageStart start)
+    private sealed class KeyPage
     {
-        public PageStart Start => start;
-
         /// <summary>The last change of each key.</summary>
         public List<long> Ids { get; } = new(PageKeys);
+
+        /// <summary>The hash of each key.</summary>
+        public List<uint> Hashes { get; } = new(PageKeys);
+
+        /// <summary>The number of keys at the beginning that are in order.</summary>
+        public int Sorted { get; set; }
 
         /// <summary>None of these changes is after this position.</summary>
         public long LastIndex { get; set; }
 
         /// <summary>The last result of <see cref="MoreKeysAt(long, KeyRange)"/> for the whole page, or null.</summary>
         public (long Revision, int More)? Counted { get; set; }
+
+        public void Insert(int at, long id, uint hash)
+        {
+            Ids.Insert(at, id);
+            Hashes.Insert(at, hash);
+        }
+
+        public void Remove(int at, int count)
+        {
+            Ids.RemoveRange(at, count);
+            Hashes.RemoveRange(at, count);
+            Sorted -= Math.Clamp(Sorted - at, 0, count);
+        }
     }
 }

@@ -43,6 +43,7 @@ internal sealed partial class ChangeLog
     {
         _slots = new Slot[LeastSlots];
         _pages.Clear();
+        _starts.Clear();
         (Count, Bytes) = (0, 0);
     }
 

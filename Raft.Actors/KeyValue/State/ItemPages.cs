@@ -148,21 +148,7 @@ internal sealed class ItemPages : IItems
         }
     }
 
-    /// <summary>Finds the page of a key: the last one that begins at the key or before it.</summary>
-    private int PageOf(ReadOnlySpan<byte> key)
-    {
-        var (low, high, prefix) = (1, _used, PageStart.PrefixOf(key));
-        while (low < high)
-        {
-            var middle = (low + high) >>> 1;
-            if (_starts[middle].IsAfter(key, prefix))
-                high = middle;
-            else
-                low = middle + 1;
-        }
-
-        return low - 1;
-    }
+    private int PageOf(ReadOnlySpan<byte> key) => PageStart.Find(_starts.AsSpan(0, _used), key);
 
     /// <summary>
     /// Returns the index of a key in a page. If the page does not have it, returns the complement of the index at which

@@ -13,8 +13,21 @@ internal readonly struct PageStart(ReadOnlySpan<byte> key)
     private readonly UInt128 _prefix = PrefixOf(key);
     private readonly byte[] _key = key.ToArray();
 
+    /// <summary>The page of a key: the last one that begins at the key or before it, or else the first one.</summary>
+    public static int Find(ReadOnlySpan<PageStart> starts, ReadOnlySpan<byte> key)
+    {
+        var (low, high, prefix) = (1, starts.Length, PrefixOf(key));
+        while (low < high)
+        {
+            var middle = (low + high) >>> 1;
+            (low, high) = starts[middle].IsAfter(key, prefix) ? (low, middle) : (middle + 1, high);
+        }
+
+        return low - 1;
+    }
+
     /// <summary>The beginning of a key as a number. Keys with different numbers are in the order of these.</summary>
-    public static UInt128 PrefixOf(ReadOnlySpan<byte> key)
+    private static UInt128 PrefixOf(ReadOnlySpan<byte> key)
     {
         Span<byte> padded = stackalloc byte[PrefixBytes];
         padded.Clear();
@@ -25,6 +38,6 @@ internal readonly struct PageStart(ReadOnlySpan<byte> key)
     /// <summary>Whether the page begins after a key.</summary>
     /// <param name="key">The key.</param>
     /// <param name="prefix">Its <see cref="PrefixOf"/>.</param>
-    public bool IsAfter(ReadOnlySpan<byte> key, UInt128 prefix) =>
+    private bool IsAfter(ReadOnlySpan<byte> key, UInt128 prefix) =>
         _prefix == prefix ? _key.AsSpan().SequenceCompareTo(key) > 0 : _prefix > prefix;
 }

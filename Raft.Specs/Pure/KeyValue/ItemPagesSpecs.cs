@@ -60,7 +60,7 @@ public sealed class ItemPagesSpecs
 
         foreach (var (start, key) in keys.SelectMany(start => keys.Select(key => (start, key))))
             Assert.Equal(
-                start.AsSpan().SequenceCompareTo(key) > 0, new PageStart(start).IsAfter(key, PageStart.PrefixOf(key)));
+                start.AsSpan().SequenceCompareTo(key) > 0 ? 0 : 1, PageStart.Find([new([]), new(start)], key));
     }
 
     private static StoredItem ItemOf(int number) =>
