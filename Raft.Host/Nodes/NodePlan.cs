@@ -96,7 +96,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
           port = {{Host.Listening.Port}}
           public-hostname = {{Text(Host.Remoting.Host)}}
           public-port = {{Host.Remoting.Port}}
-          {{(Security?.Peers is null ? "" : PeerTransport.Config)}}
+          {{PeerTcpTransport.SettingsFor(Config.GetConfig("akka.remote.dot-netty.tcp"), Security?.Peers is not null)}}
         }
         {{(Autopilot is null ? "" : ClusterConfig(folder))}}
         """).WithFallback(Config);

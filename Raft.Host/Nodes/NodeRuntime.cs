@@ -1,5 +1,3 @@
-using DotNetty.Common;
-
 namespace Raft.Host.Nodes;
 
 /// <summary>The settings of a node's process for which <c>Raft.Host.csproj</c> has no place.</summary>
@@ -10,11 +8,8 @@ internal static class NodeRuntime
     /// <summary>Call it before the first socket.</summary>
     public static void Configure()
     {
-        // Otherwise the threads of Akka.Remote take a stack trace for every 128th buffer.
-        ResourceLeakDetector.Level = ResourceLeakDetector.DetectionLevel.Disabled;
-
-        // Kestrel and DotNetty pass what a socket receives to other threads, so the pool need not be between them. All
-        // other code that awaits a socket must yield too: until then it holds up the messages of the peers.
+        // Kestrel and the peers' transport pass on what a socket receives, so the pool need not be between them. All
+        // other code that awaits a socket must yield: until then it holds up the messages of the peers.
         if (Environment.GetEnvironmentVariable(InlineCompletions) is null)
             Environment.SetEnvironmentVariable(InlineCompletions, "1");
     }

@@ -1,0 +1,184 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Pipelines;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Remote.Transport;
+using Google.Protobuf;
+
+namespace Raft.Host.Peers;
+
+/// <summary>
+/// A connection of Akka.Remote. Each message is a frame: its length in four bytes, and its bytes. The sender's thread
+/// writes to the socket, and the thread that waits for sockets passes a message to Akka.Remote.
+/// </summary>
+internal sealed class PeerConnection : AssociationHandle
+{
+    private const int LengthBytes = sizeof(int), ChunkBytes = 64 << 10;
+
+    // Akka.Remote would queue a refused message too. Raft's windows and the budget of responses limit what waits.
+    private readonly Queue<ByteString> _waiting = [];
+    private readonly Stream _stream;
+    private readonly PeerSockets _settings;
+    private readonly ILoggingAdapter _log;
+    private readonly Action _close;
+    private ReadOnlyMemory<byte> _rest;         // of the frame that is being sent
+    private bool _isSending, _isClosing;
+
+    /// <param name="local">The address of this actor system.</param>
+    /// <param name="remote">The other end.</param>
+    /// <param name="stream">The socket, with or without TLS.</param>
+    /// <param name="settings">The format of frames, and the time limit.</param>
+    /// <param name="log">The log of the transport.</param>
+    /// <param name="close">Closes the stream. It may be called more than once.</param>
+    public PeerConnection(
+        Address local, Address remote, Stream stream, PeerSockets settings, ILoggingAdapter log, Action close)
+        : base(local, remote)
+    {
+        (_stream, _settings, _log, _close) = (stream, settings, log, close);
+        _ = Receive();
+    }
+
+    /// <summary>It never waits. Returns false only if the connection is closed.</summary>
+    public override bool Write(ByteString payload)
+    {
+        lock (_waiting)
+        {
+            if (_isClosing)
+                return false;
+            _waiting.Enqueue(payload);
+            if (_isSending)
+                return true;
+            _isSending = true;
+        }
+
+        _ = Send();
+        return true;
+    }
+
+    /// <summary>Closes the connection after the waiting messages, or at the time limit.</summary>
+    [Obsolete("As in the base class: use the method with a reason.")]
+    public override void Disassociate()
+    {
+        bool isSending;
+        lock (_waiting)
+            (_isClosing, isSending) = (true, _isSending);
+        if (isSending)
+            _ = Task.Delay(_settings.Timeout).ContinueWith(_ => Close(), TaskScheduler.Default);
+        else
+            Close();
+    }
+
+    private void Close()
+    {
+        lock (_waiting)
+        {
+            _isClosing = true;
+            _waiting.Clear();
+        }
+
+        _close();
+    }
+
+    private async Task Send()
+    {
+        var chunk = ArrayPool<byte>.Shared.Rent(ChunkBytes);
+        try
+        {
+            bool isLast;
+            while (Fill(chunk, out isLast) is > 0 and var count)
+                await _stream.WriteAsync(chunk.AsMemory(0, count)).ConfigureAwait(false);
+            if (isLast)
+                Close();
+        }
+        catch (Exception)
+        {
+            Close();                            // then Receive reports the end
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(chunk);
+        }
+    }
+
+    /// <summary>Copies the next bytes to send. If there are none, the next <see cref="Write"/> starts again.</summary>
+    private int Fill(Span<byte> chunk, out bool isClosing)
+    {
+        lock (_waiting)
+        {
+            var at = 0;
+            while (true)
+            {
+                var part = Math.Min(_rest.Length, chunk.Length - at);
+                _rest.Span[..part].CopyTo(chunk[at..]);
+                (_rest, at) = (part < _rest.Length ? _rest[part..] : default, at + part);
+                if (chunk.Length - at < LengthBytes || !_waiting.TryDequeue(out var next))
+                    break;
+                BinaryPrimitives.WriteInt32LittleEndian(chunk[at..], InByteOrder(next.Length));
+                (_rest, at) = (next.Memory, at + LengthBytes);
+            }
+
+            (_isSending, isClosing) = (at > 0, _isClosing);
+            return at;
+        }
+    }
+
+    private async Task Receive()
+    {
+        // It is set in an actor, whose thread must not read the socket.
+        var listener = await ReadHandlerSource.Task.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        // The buffer grows with the bytes that arrive, and not with the length that a frame announces.
+        var reader = PipeReader.Create(_stream, new StreamPipeReaderOptions(bufferSize: ChunkBytes, leaveOpen: true));
+        try
+        {
+            for (var (isOpen, inARow) = (true, 0); isOpen;)
+            {
+                var reading = reader.ReadAsync();
+                // A fast sender must not keep the thread from the other sockets.
+                if ((inARow = reading.IsCompleted ? inARow + 1 : 0) % 8 == 7)
+                    await Task.Yield();
+                var read = await reading;
+                var rest = read.Buffer;
+                isOpen = Deliver(ref rest, listener) && !read.IsCompleted;
+                reader.AdvanceTo(rest.Start, rest.End);
+            }
+        }
+        catch (Exception)
+        {
+            // The connection is lost. NodeReporter logs that if it belongs to a member.
+        }
+
+        await reader.CompleteAsync();
+        Close();
+        listener.Notify(new Disassociated(DisassociateInfo.Unknown));
+    }
+
+    /// <summary>Passes on the complete frames. Returns false after an invalid length.</summary>
+    private bool Deliver(ref ReadOnlySequence<byte> rest, IHandleEventListener listener)
+    {
+        for (SequenceReader<byte> bytes = new(rest); bytes.TryReadLittleEndian(out int written); bytes = new(rest))
+        {
+            var length = (uint)InByteOrder(written);
+            if (length > _settings.FrameBytes)
+            {
+                // Log errors: the console does not show warnings about connections.
+                _log.Error(
+                    "{0}:{1} sent a frame of {2} bytes, so the connection is closed. If that is a node, give it the "
+                    + "same raft.host.peers.tls and akka.remote.dot-netty.tcp.maximum-frame-size as this one",
+                    RemoteAddress.Host, RemoteAddress.Port, length);
+                return false;
+            }
+
+            if (rest.Length - LengthBytes < length)
+                break;
+            if (length > 0)
+                listener.Notify(new InboundPayload(
+                    UnsafeByteOperations.UnsafeWrap(rest.Slice(LengthBytes, length).ToArray())));
+            rest = rest.Slice(LengthBytes + length);
+        }
+
+        return true;
+    }
+
+    private int InByteOrder(int length) => _settings.IsBigEndian ? BinaryPrimitives.ReverseEndianness(length) : length;
+}
