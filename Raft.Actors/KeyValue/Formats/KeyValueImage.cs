@@ -2,6 +2,7 @@ using System.Collections;
 using System.ComponentModel;
 using System.Text;
 using System.Text.Unicode;
+using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Store;
 
 namespace Raft.Actors.Machines;
@@ -82,9 +83,7 @@ public sealed class KeyValueImage : IMachineView, IReadOnlyCollection<KeyValueIt
         writer.Write7BitEncodedInt64(history.Count);
         foreach (var change in history.Changes)
         {
-            writer.Write7BitEncodedInt64(change.At.Index);
-            writer.Write7BitEncodedInt64(change.At.Term);
-            writer.Write7BitEncodedInt64(change.At.ClockMs);
+            writer.WriteNumbers(change.At.Index, change.At.Term, change.At.ClockMs);
             writer.Write(change.Before is null ? KeyValueImageReader.Created : KeyValueImageReader.Replaced);
             if (change.Before is { } before)
             {

@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Store;
 
@@ -35,9 +36,7 @@ internal readonly record struct ItemChange(StoredItem? Before, StoredItem? After
     /// <summary>Writes the change with both items.</summary>
     public void WriteTo(BinaryWriter writer)
     {
-        writer.Write7BitEncodedInt64(At.Index);
-        writer.Write7BitEncodedInt64(At.Term);
-        writer.Write7BitEncodedInt64(At.ClockMs);
+        writer.WriteNumbers(At.Index, At.Term, At.ClockMs);
         writer.Write(Before is not null);
         Before?.WriteTo(writer);
         writer.Write(After is not null);

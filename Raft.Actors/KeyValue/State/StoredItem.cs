@@ -1,6 +1,7 @@
-using System.Numerics;
 using System.Runtime.InteropServices;
 using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
+using static Raft.Actors.Protocol.Serialization.Varint;
 
 namespace Raft.Actors.Store;
 
@@ -11,18 +12,24 @@ namespace Raft.Actors.Store;
 /// </summary>
 internal class StoredItem
 {
-    private const int LongestNumber = 9;
-
     // An item keeps its whole array in memory. So it may use an array only if at most this part of it is not the item.
     private const int UnusedShare = 8;
 
+    // Or this many bytes: an array of its own would need as much for its header.
+    private const int UnusedBytes = 24;
+
     private readonly ArraySegment<byte> _bytes;     // the key and the value, each after its length
+    private readonly int _keyLength, _valueLength;  // so that a size does not read the array
 
     private StoredItem(
         ArraySegment<byte> bytes, long index, long term, long created, long version, long lease)
     {
         (_bytes, Index, Term) = (bytes, index, term);
         (Created, Version, Lease) = (created, version, lease);
+        var at = 0;
+        _keyLength = Read(bytes, ref at);
+        at += _keyLength;
+        _valueLength = Read(bytes, ref at);
     }
 
     /// <summary>The position of the item's last write.</summary>
@@ -53,36 +60,16 @@ internal class StoredItem
     public int SizeBytes => _bytes.Count + SizeOf(Index) + SizeOf(Term);
 
     /// <summary>The bytes of the key and the value.</summary>
-    public int DataBytes => Key.Length + Value.Length;
+    public int DataBytes => _keyLength + _valueLength;
 
     /// <summary>The approximate memory of the item, as limits count it.</summary>
     public long MemoryBytes => DataBytes + ItemPages.ItemOverhead;
 
     /// <summary>The key.</summary>
-    public ReadOnlySpan<byte> Key
-    {
-        get
-        {
-            var bytes = _bytes.AsSpan();
-            if (bytes[0] < 0x80)
-                return bytes.Slice(1, bytes[0]);
-            var at = 0;
-            var length = Read(bytes, ref at);
-            return bytes.Slice(at, length);
-        }
-    }
+    public ReadOnlySpan<byte> Key => new(_bytes.Array, _bytes.Offset + SizeOf(_keyLength), _keyLength);
 
     /// <summary>The value. It uses the item's memory.</summary>
-    public ReadOnlyMemory<byte> Value
-    {
-        get
-        {
-            var key = Key.Length;
-            var at = SizeOf(key) + key;
-            var length = Read(_bytes, ref at);
-            return _bytes.Slice(at, length);
-        }
-    }
+    public ReadOnlyMemory<byte> Value => new(_bytes.Array, _bytes.Offset + _bytes.Count - _valueLength, _valueLength);
 
     /// <summary>
     /// Creates an item after the one that it replaces. It uses the memory of the command if that has its own array.
@@ -130,16 +117,15 @@ internal class StoredItem
     /// Converts the item. With its value it uses the same memory. Without, it does not keep the value in memory.
     /// </summary>
     public KeyVersion ToVersion(bool withValue = true) => new(
-        withValue ? _bytes.Slice(SizeOf(Key.Length), Key.Length) : Key.ToArray(), withValue ? Value : default, Created,
+        withValue ? _bytes.Slice(SizeOf(_keyLength), _keyLength) : Key.ToArray(), withValue ? Value : default, Created,
         Index, Term, Version, Lease);
 
     /// <summary>Writes the item in the format of images and answers.</summary>
     public void WriteTo(Stream target)
     {
-        Span<byte> position = stackalloc byte[2 * LongestNumber];
-        var at = 0;
-        Write(position, ref at, Index);
-        Write(position, ref at, Term);
+        Span<byte> position = stackalloc byte[2 * MaxBytes];
+        var at = Varint.Write(position, Index);
+        at += Varint.Write(position[at..], Term);
         target.Write(_bytes);
         target.Write(position[..at]);
     }
@@ -147,10 +133,9 @@ internal class StoredItem
     /// <summary>Writes the item with all its fields.</summary>
     public void WriteTo(BinaryWriter writer)
     {
-        WriteTo(writer.BaseStream);
-        writer.Write7BitEncodedInt64(Created);
-        writer.Write7BitEncodedInt64(Version);
-        writer.Write7BitEncodedInt64(Lease);
+        // Not with the writer's BaseStream: that property flushes, which would be a system call for each item.
+        writer.Write(_bytes.AsSpan());
+        writer.WriteNumbers(Index, Term, Created, Version, Lease);
     }
 
     /// <summary>The checksum of all fields.</summary>
@@ -176,7 +161,8 @@ internal class StoredItem
         var start = first.Offset - SizeOf(first.Count);
         var size = second.Offset + second.Count - start;
         var at = start;
-        if (first.Array!.Length - size > size / UnusedShare || Read(first.Array, ref at) != first.Count)
+        if (first.Array!.Length - size > Math.Max(UnusedBytes, size / UnusedShare)
+            || Read(first.Array, ref at) != first.Count)
             return null;
         return new ArraySegment<byte>(first.Array, start, size);
     }
@@ -196,20 +182,10 @@ internal class StoredItem
 
     private static void Write(byte[] item, ref int at, ReadOnlySpan<byte> part)
     {
-        Write(item, ref at, part.Length);
+        at += Varint.Write(item.AsSpan(at), part.Length);
         part.CopyTo(item.AsSpan(at));
         at += part.Length;
     }
-
-    // Seven bits per byte, the lowest first.
-    private static void Write(Span<byte> item, ref int at, long number)
-    {
-        for (; number >= 0x80; number >>= 7)
-            item[at++] = (byte)(number | 0x80);
-        item[at++] = (byte)number;
-    }
-
-    private static int SizeOf(long number) => (BitOperations.Log2((ulong)number) / 7) + 1;
 
     private static int Read(ReadOnlySpan<byte> item, ref int at)
     {

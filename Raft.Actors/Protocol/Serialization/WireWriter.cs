@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Numerics;
 using System.Text;
 
 namespace Raft.Actors.Protocol.Serialization;
@@ -11,8 +10,6 @@ namespace Raft.Actors.Protocol.Serialization;
 /// </summary>
 internal sealed class WireWriter : IDisposable
 {
-    private const int LongestVarint = 10;
-
     // The pool would keep the buffers of a large snapshot record in memory.
     private const int LargestPooled = 4 << 20;
 
@@ -43,7 +40,7 @@ internal sealed class WireWriter : IDisposable
         if (value is null)
             return;
         Tag(field, WireKind.Varint);
-        Varint((ulong)value);
+        Write(value.Value);
     }
 
     /// <summary>Writes a fixed32.</summary>
@@ -71,7 +68,7 @@ internal sealed class WireWriter : IDisposable
             return;
         var length = Encoding.UTF8.GetByteCount(value);
         Tag(field, WireKind.Delimited);
-        Varint((ulong)length);
+        Write(length);
         Encoding.UTF8.GetBytes(value, Take(length));
     }
 
@@ -90,7 +87,7 @@ internal sealed class WireWriter : IDisposable
         if (value.IsEmpty)
             return;
         Tag(field, WireKind.Delimited);
-        Varint((ulong)value.Length);
+        Write(value.Length);
         value.Span.CopyTo(Take(value.Length));
     }
 
@@ -109,7 +106,7 @@ internal sealed class WireWriter : IDisposable
         if (length == 0)
             return;
         Tag(field, WireKind.Delimited);
-        Varint((ulong)length);
+        Write(length);
     }
 
     /// <summary>Starts to write a message within the message.</summary>
@@ -125,14 +122,14 @@ internal sealed class WireWriter : IDisposable
     public void Close(int start)
     {
         var length = _length - start;
-        var more = VarintLength((ulong)length) - 1;
+        var more = Varint.SizeOf(length) - 1;
         if (more > 0)
         {
             Take(more);
             _buffer.AsSpan(start, length).CopyTo(_buffer.AsSpan(start + more));
         }
 
-        WriteVarint(_buffer.AsSpan(start - 1), (ulong)length);
+        Varint.Write(_buffer.AsSpan(start - 1), length);
     }
 
     /// <summary>Returns the written bytes, after <paramref name="room"/> free bytes for a header.</summary>
@@ -150,23 +147,12 @@ internal sealed class WireWriter : IDisposable
         _buffer = [];
     }
 
-    private static int VarintLength(ulong value) => (BitOperations.Log2(value | 1) / 7) + 1;
+    private void Tag(int field, WireKind kind) => Write(((long)field << 3) | (uint)kind);
 
-    private static int WriteVarint(Span<byte> target, ulong value)
+    private void Write(long number)
     {
-        var at = 0;
-        for (; value >= 0x80; value >>= 7)
-            target[at++] = (byte)(value | 0x80);
-        target[at++] = (byte)value;
-        return at;
-    }
-
-    private void Tag(int field, WireKind kind) => Varint(((ulong)field << 3) | (uint)kind);
-
-    private void Varint(ulong value)
-    {
-        Reserve(LongestVarint);
-        _length += WriteVarint(_buffer.AsSpan(_length), value);
+        Reserve(Varint.MaxBytes);
+        _length += Varint.Write(_buffer.AsSpan(_length), number);
     }
 
     private Span<byte> Take(int count)

@@ -32,6 +32,22 @@ public sealed class KeyValueImageSpecs
         Assert.Equal(Image(plain), Image(eventful));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_image_does_not_flush_its_file_for_each_item(bool isOnDisk)
+    {
+        using var store = new TestStore(isOnDisk);
+        store.Fill("key", 1000);
+        store.Fill("key", 1000);
+        using var file = new FlushCounter();
+
+        (isOnDisk ? store.Machine.CaptureChanges(store.Index)! : (IMachineImage)store.Machine.Capture()).WriteTo(file);
+
+        Assert.InRange(file.Length, 20_000, 200_000);
+        Assert.InRange(file.Flushes, 0, 3);
+    }
+
     [Fact]
     public void A_capture_does_not_change_with_later_commands()
     {
@@ -82,5 +98,12 @@ public sealed class KeyValueImageSpecs
         using var bytes = new MemoryStream();
         image.WriteTo(bytes);
         return bytes.ToArray();
+    }
+
+    private sealed class FlushCounter : MemoryStream
+    {
+        public int Flushes { get; private set; }
+
+        public override void Flush() => Flushes++;
     }
 }
