@@ -130,7 +130,7 @@ internal static class KeyValueCodec
     };
 
     /// <summary>Begins the answer to a transaction. <see cref="ResultWriter"/> writes the rest.</summary>
-    public static CompactWriter BeginExecuted() => Begin(Kind.Executed);
+    public static CompactWriter BeginExecuted() => Begin(Kind.Executed, isExtended: false);
 
     /// <summary>
     /// Reads a command. If the bytes are not a command, returns null and the reason in <paramref name="problem"/>.
@@ -275,8 +275,11 @@ internal static class KeyValueCodec
     private static CompactWriter Begin(Kind kind, int payload = 0) =>
         new CompactWriter(payload + 64).Byte(Version).Byte((byte)kind);
 
-    private static CompactWriter Begin(Kind kind, bool isExtended, int payload = 0) =>
-        isExtended ? Begin(Kind.Extended, payload).Byte((byte)kind) : Begin(kind, payload);
+    private static CompactWriter Begin(Kind kind, bool isExtended, int fieldBytes = 24)
+    {
+        var to = new CompactWriter(fieldBytes + (isExtended ? 3 : 2)).Byte(Version);
+        return (isExtended ? to.Byte((byte)Kind.Extended) : to).Byte((byte)kind);
+    }
 
     private static Kind Open(ReadOnlyMemory<byte> bytes, out CompactReader reader, out string problem)
     {

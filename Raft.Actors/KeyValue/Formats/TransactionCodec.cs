@@ -10,6 +10,8 @@ internal static class TransactionCodec
     // A nested transaction has fewer operations than its parent, so no valid one is nested deeper.
     private const int MaxDepth = Transaction.MaxOperations;
 
+    private static readonly Reader<Operation> UsualOperations = OperationsAt(isExtended: false, MaxDepth);
+
     public enum Kind : byte
     {
         Read = 1,
@@ -45,18 +47,18 @@ internal static class TransactionCodec
         .Number(item.Version).Signed(item.Lease);
 
     /// <summary>Writes the number of some items, and then the items.</summary>
-    public static CompactWriter All<T>(
-        this CompactWriter to, IReadOnlyCollection<T> items, Action<T, CompactWriter> write)
+    public static CompactWriter All<T>(this CompactWriter to, IReadOnlyList<T> items, Action<T, CompactWriter> write)
     {
-        to.Number(items.Count);
-        foreach (var item in items)
-            write(item, to);
+        var count = items.Count;
+        to.Number(count);
+        for (var i = 0; i < count; i++)
+            write(items[i], to);
         return to;
     }
 
     public static Transaction ReadTransaction(ref CompactReader from, bool isExtended, int depth = MaxDepth)
     {
-        Reader<Operation> read = (ref CompactReader inner) => ReadOperation(ref inner, isExtended, depth);
+        var read = depth == MaxDepth && !isExtended ? UsualOperations : OperationsAt(isExtended, depth);
         return new Transaction(All(ref from, ReadCondition), All(ref from, read), All(ref from, read));
     }
 
@@ -85,13 +87,22 @@ internal static class TransactionCodec
         new(from.Flag(), All(ref from, ReadOperationResult), from.Number());
 
     /// <summary>Reads items. A damaged number of items cannot reserve memory.</summary>
-    public static List<T> All<T>(ref CompactReader from, Reader<T> read)
+    public static T[] All<T>(ref CompactReader from, Reader<T> read)
     {
-        var items = new List<T>();
-        for (var left = from.Number(); left > 0 && !from.Broken; left--)
-            items.Add(read(ref from));
-        return items;
+        var (count, at) = (from.Number(), 0);
+        var items = count == 0 ? [] : new T[Math.Min(count, Transaction.MaxOperations)];
+        for (; at < count && !from.Broken; at++)
+        {
+            if (at == items.Length)
+                Array.Resize(ref items, (int)Math.Min(count, 2L * at));
+            items[at] = read(ref from);
+        }
+
+        return at == items.Length ? items : items[..at];
     }
+
+    private static Reader<Operation> OperationsAt(bool isExtended, int depth) =>
+        (ref CompactReader from) => ReadOperation(ref from, isExtended, depth);
 
     private static CompactWriter Write(this CompactWriter to, KeyRange keys) =>
         to.Blob(keys.Start.Span).Flag(keys.End is not null).Blob(keys.End.GetValueOrDefault().Span);

@@ -20,40 +20,69 @@ public sealed record Transaction(
     public const int MaxOperations = 128;
 
     /// <summary>Whether a branch stores a value.</summary>
-    internal bool HasPut => Then.Concat(Else).Any(
-        operation => operation is Operation.Put or Operation.Nested { Inner.HasPut: true });
+    internal bool HasPut => Has(
+        static operation => operation is Operation.Put or Operation.Nested { Inner.HasPut: true });
 
     /// <summary>Whether a branch stores or deletes. Otherwise the transaction is a read.</summary>
-    internal bool HasWrites => Then.Concat(Else).Any(
-        operation => operation is Operation.Put or Operation.Delete or Operation.Nested { Inner.HasWrites: true });
+    internal bool HasWrites => Has(static operation =>
+        operation is Operation.Put or Operation.Delete or Operation.Nested { Inner.HasWrites: true });
 
     /// <summary>Whether a branch sorts or filters, or has a negative lease. That needs feature level 4.</summary>
-    internal bool IsExtended => Extends(Then) || Extends(Else);
+    internal bool IsExtended => Has(static operation => operation is Operation.Read { Range.IsPlain: false }
+        or Operation.Put { Lease: < 0 } or Operation.Nested { Inner.IsExtended: true });
 
-    /// <summary>The approximate size of its keys and values.</summary>
-    internal int SizeBytes => Then.Concat(Else).Sum(operation => operation switch
+    /// <summary>The size of its bytes, or a little more. It can be less if the numbers are large.</summary>
+    internal int SizeBytes
     {
-        Operation.Put put => put.Key.Length + put.Value.Length,
-        Operation.Nested nested => nested.Inner.SizeBytes,
-        _ => 0,
-    });
+        get
+        {
+            const int counts = 3, ofCondition = 20;
+            var bytes = counts + SizeOf(Then) + SizeOf(Else);
+            for (var i = 0; i < If.Count; i++)
+                bytes += ofCondition + SizeOf(If[i].Keys) + If[i].Value.Length;
+            return bytes;
+        }
+    }
 
     /// <summary>The transaction as text, for logs.</summary>
     internal string Text() =>
         $"{(If.Count == 0 ? "" : "if … ")}{Text(Then)}{(Else.Count == 0 ? "" : $", else {Text(Else)}")}";
 
+    /// <summary>Whether a branch has such an operation. It does not look into nested ones.</summary>
+    internal bool Has(Func<Operation, bool> wanted) => Has(Then, wanted) || Has(Else, wanted);
+
     // Each node asks this for each transaction, so it has a loop and no query.
-    private static bool Extends(IReadOnlyList<Operation> operations)
+    private static bool Has(IReadOnlyList<Operation> operations, Func<Operation, bool> wanted)
     {
-        for (var i = 0; i < operations.Count; i++)
+        for (var i = operations.Count - 1; i >= 0; i--)
         {
-            if (operations[i] is Operation.Read { Range.IsPlain: false } or Operation.Put { Lease: < 0 }
-                or Operation.Nested { Inner.IsExtended: true })
+            if (wanted(operations[i]))
                 return true;
         }
 
         return false;
     }
+
+    private static int SizeOf(IReadOnlyList<Operation> operations)
+    {
+        const int ofPut = 20, ofOthers = 32;
+        var bytes = 0;
+        for (var i = operations.Count - 1; i >= 0; i--)
+        {
+            bytes += operations[i] switch
+            {
+                Operation.Put put => ofPut + put.Key.Length + put.Value.Length,
+                Operation.Delete delete => ofOthers + SizeOf(delete.Keys),
+                Operation.Read read => ofOthers + SizeOf(read.Range.Keys),
+                Operation.Nested nested => 1 + nested.Inner.SizeBytes,
+                _ => 0,
+            };
+        }
+
+        return bytes;
+    }
+
+    private static int SizeOf(KeyRange keys) => keys.Start.Length + (keys.End?.Length ?? 0);
 
     private static string Text(IReadOnlyList<Operation> operations) =>
         operations.Count == 0 ? "nothing" : string.Join(", ", operations.Select(operation => operation.Text()));

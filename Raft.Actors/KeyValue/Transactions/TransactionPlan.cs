@@ -54,7 +54,7 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
             Operation.Put { KeepValue: false } put =>
                 [KeyGrowth.OfPut(put.Key.Span, put.Value.Length, store.Find(put.Key.Span))],
             Operation.Delete delete => store.In(delete.Keys).Select(item => new KeyGrowth(item, null)),
-            Operation.Nested => Estimate(branch.Nested[number]!),
+            Operation.Nested => Estimate(branch.Nested![number]!),
             _ => [],
         });
 
@@ -65,9 +65,13 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
         for (var i = 0; succeeds && i < transaction.If.Count; i++)
             succeeds = budget.Problem is null && Holds(transaction.If[i]);
         var operations = succeeds ? transaction.Then : transaction.Else;
-        var inner = new Branch?[operations.Count];
-        for (var i = 0; i < inner.Length; i++)
-            inner[i] = operations[i] is Operation.Nested nested ? Choose(nested.Inner) : null;
+        Branch?[]? inner = null;
+        for (var i = 0; i < operations.Count; i++)
+        {
+            if (operations[i] is Operation.Nested nested)
+                (inner ??= new Branch?[operations.Count])[i] = Choose(nested.Inner);
+        }
+
         return new Branch(succeeds, operations, inner);
     }
 
@@ -88,7 +92,7 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
     private bool Check(Branch branch)
     {
         for (var i = 0; budget.Problem is null && i < branch.Operations.Count; i++)
-            Check(branch.Operations[i], branch.Nested[i]);
+            Check(branch.Operations[i], branch.Nested?[i]);
         return budget.Problem is null;
     }
 
@@ -127,7 +131,7 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
                 case Operation.Put put: Plan(put); break;
                 case Operation.Delete delete: Plan(delete); break;
                 case Operation.Read read: Plan(read.Range); break;
-                default: Plan(branch.Nested[i]!); break;
+                default: Plan(branch.Nested![i]!); break;
             }
 
             Changes.FitIntoMemory();
@@ -224,6 +228,6 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
     /// <summary>The operations that run.</summary>
     /// <param name="Succeeded">Whether the conditions held.</param>
     /// <param name="Operations">The operations.</param>
-    /// <param name="Nested">For each operation: the branch of a nested transaction, or null.</param>
-    private sealed record Branch(bool Succeeded, IReadOnlyList<Operation> Operations, Branch?[] Nested);
+    /// <param name="Nested">For each operation: the branch of a nested transaction. Null if there is none.</param>
+    private sealed record Branch(bool Succeeded, IReadOnlyList<Operation> Operations, Branch?[]? Nested);
 }

@@ -1,27 +1,25 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.Unicode;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Machines;
 
 /// <summary>Writes the fields of commands and answers: bytes, variable-length integers, texts and blobs.</summary>
-internal sealed class CompactWriter
+/// <param name="capacity">The expected number of bytes. The buffer grows if it needs more.</param>
+internal sealed class CompactWriter(int capacity = 64)
 {
-    private readonly ArrayBufferWriter<byte> _buffer;
+    private byte[] _buffer = new byte[capacity];
+    private int _length;
 
-    /// <param name="capacity">The expected number of bytes. The buffer grows if it needs more.</param>
-    public CompactWriter(int capacity = 64) => _buffer = new ArrayBufferWriter<byte>(Math.Max(capacity, 16));
-
-    public ReadOnlyMemory<byte> Written => _buffer.WrittenMemory;
+    public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, _length);
 
     /// <summary>Begins again, with the same memory.</summary>
-    public void Clear() => _buffer.ResetWrittenCount();
+    public void Clear() => _length = 0;
 
     public CompactWriter Byte(byte value)
     {
-        _buffer.GetSpan(1)[0] = value;
-        _buffer.Advance(1);
+        Take(1)[0] = value;
         return this;
     }
 
@@ -37,24 +35,21 @@ internal sealed class CompactWriter
     /// <summary>Writes any number. One that is not negative has the bytes of <see cref="Number"/>.</summary>
     public CompactWriter Signed(long value)
     {
-        var rest = (ulong)value;
-        for (; rest >= 0x80; rest >>= 7)
-            Byte((byte)(rest | 0x80));
-        return Byte((byte)rest);
+        Varint.Write(Take(Varint.SizeOf(value)), value);
+        return this;
     }
 
     /// <summary>Writes any number with eight bytes.</summary>
     public CompactWriter Fixed(long value)
     {
-        BinaryPrimitives.WriteInt64LittleEndian(_buffer.GetSpan(sizeof(long)), value);
-        _buffer.Advance(sizeof(long));
+        BinaryPrimitives.WriteInt64LittleEndian(Take(sizeof(long)), value);
         return this;
     }
 
     public CompactWriter Blob(ReadOnlySpan<byte> value)
     {
         Number(value.Length);
-        _buffer.Write(value);
+        value.CopyTo(Take(value.Length));
         return this;
     }
 
@@ -62,9 +57,17 @@ internal sealed class CompactWriter
     {
         var length = Encoding.UTF8.GetByteCount(value);
         Number(length);
-        Encoding.UTF8.GetBytes(value, _buffer.GetSpan(length));
-        _buffer.Advance(length);
+        Encoding.UTF8.GetBytes(value, Take(length));
         return this;
+    }
+
+    private Span<byte> Take(int count)
+    {
+        var end = checked(_length + count);
+        if (end > _buffer.Length)
+            Array.Resize(ref _buffer, Math.Max(end, (int)Math.Min(Array.MaxLength, 2L * _buffer.Length)));
+        _length = end;
+        return _buffer.AsSpan(end - count, count);
     }
 }
 
@@ -74,21 +77,14 @@ internal sealed class CompactWriter
 /// </summary>
 internal struct CompactReader(ReadOnlyMemory<byte> bytes)
 {
-    private ReadOnlyMemory<byte> _rest = bytes;
+    private int _at;
 
     public bool Broken { get; private set; }
 
     /// <summary>Whether all bytes were read and all fields were valid.</summary>
-    public readonly bool Complete => !Broken && _rest.IsEmpty;
+    public readonly bool Complete => !Broken && _at == bytes.Length;
 
-    public byte Byte()
-    {
-        if (_rest.IsEmpty)
-            return Break<byte>();
-        var value = _rest.Span[0];
-        _rest = _rest[1..];
-        return value;
-    }
+    public byte Byte() => _at < bytes.Length ? bytes.Span[_at++] : Break<byte>();
 
     public bool Flag() => Byte() switch
     {
@@ -135,10 +131,10 @@ internal struct CompactReader(ReadOnlyMemory<byte> bytes)
 
     private ReadOnlyMemory<byte> Take(long length)
     {
-        if (length > _rest.Length)
+        if (length > bytes.Length - _at)
             return Break<ReadOnlyMemory<byte>>();
-        var value = _rest[..(int)length];
-        _rest = _rest[(int)length..];
+        var value = bytes.Slice(_at, (int)length);
+        _at += (int)length;
         return value;
     }
 
@@ -154,7 +150,7 @@ internal struct CompactReader(ReadOnlyMemory<byte> bytes)
     private T? Break<T>()
     {
         Broken = true;
-        _rest = default;
+        _at = bytes.Length;
         return default;
     }
 }

@@ -7,7 +7,7 @@ namespace Raft.Actors.Protocol.Serialization;
 internal static class LogCodec
 {
     // Smaller commands stay in the array of their message, because a copy needs more time than it saves memory.
-    private const int LeastOwnBytes = 1024;
+    private const int LeastOwnBytes = 64;
 
     public static void Write(WireWriter to, int field, LogEntry entry)
     {
@@ -71,8 +71,8 @@ internal static class LogCodec
     }
 
     /// <summary>
-    /// Gives a large command its own array. So the log and the state machine can use the same memory, and the message
-    /// is not needed any more.
+    /// Gives a command its own array. So the log and the state machine can use the same memory, and the message is
+    /// not needed any more.
     /// </summary>
     private static ReadOnlyMemory<byte> OwnBytes(ReadOnlyMemory<byte> command) =>
         command.Length < LeastOwnBytes ? command : command.ToArray();

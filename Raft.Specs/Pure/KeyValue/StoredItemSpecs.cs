@@ -2,10 +2,11 @@ using System.Runtime.InteropServices;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
+using Raft.Actors.Store;
 
 namespace Raft.Specs.Pure.KeyValue;
 
-/// <summary>The log and the store share the memory of a large value, and no item keeps a much larger array.</summary>
+/// <summary>The log and the store share the memory of a value, and no item keeps a much larger array.</summary>
 public sealed class StoredItemSpecs
 {
     private static readonly ReadOnlyMemory<byte> Command =
@@ -14,6 +15,19 @@ public sealed class StoredItemSpecs
     [Fact]
     public void An_item_uses_the_memory_of_its_command() =>
         Assert.Same(ArrayOf(Command), ArrayOf(Stored(Command)));
+
+    [Theory]
+    [InlineData(60)]
+    [InlineData(128)]
+    [InlineData(20_000)]
+    public void A_put_in_a_transaction_does_so_on_the_leader_and_on_a_follower(int bytes)
+    {
+        var command = KeyValueCodec.Encode(new KeyValueCommand.Execute(Transaction.Of(TestStore.Put("key", bytes))));
+        var entry = new LogEntry { Index = 1, Term = 1, Kind = EntryKind.Command, Payload = command };
+        var read = (EntriesAppended)RaftCodec.Decode("EA", RaftCodec.Encode(new EntriesAppended(0, [entry, entry])));
+
+        Assert.All([command, read.Entries[0].Payload], one => Assert.Same(ArrayOf(one), ArrayOf(Stored(one))));
+    }
 
     [Fact]
     public void An_item_copies_a_command_that_is_a_small_part_of_an_array()
