@@ -1,12 +1,16 @@
 namespace Raft.Actors.Store;
 
-/// <summary>Changes in the order of their positions: new ones at the end, and the oldest are dropped.</summary>
+/// <summary>
+/// Changes in the order of their positions: new ones at the end, and the oldest are dropped. They are in chunks, so the
+/// memory follows their number, and a capture does not copy them.
+/// </summary>
 internal sealed partial class ChangeLog
 {
-    private const int LeastSlots = 64;
+    private const int ChunkBits = 7, ChunkSlots = 1 << ChunkBits;
 
-    private Slot[] _slots = new Slot[LeastSlots];   // a ring whose length is a power of 2
+    private Slot[]?[] _chunks = new Slot[]?[2];     // a ring whose length is a power of 2
     private long _oldest;                           // the id of the oldest change: ids count all changes ever added
+    private (long First, long End) _captured;       // the ids whose chunks a capture may still read
 
     /// <summary>The number of changes.</summary>
     public int Count { get; private set; }
@@ -19,9 +23,10 @@ internal sealed partial class ChangeLog
 
     public void Add(ItemChange change)
     {
-        if (Count == _slots.Length)
-            Resize(Count * 2);
+        if (Count == (_chunks.Length - 1) * ChunkSlots)
+            Grow();
         var id = _oldest + Count++;
+        ChunkOf(id) ??= new Slot[ChunkSlots];
         SlotOf(id) = new Slot { Change = change, Earlier = -1 };
         Bytes += change.SizeBytes;
         AddKey(id);
@@ -31,17 +36,19 @@ internal sealed partial class ChangeLog
     {
         RemoveKey(_oldest);
         var change = SlotOf(_oldest).Change;
+        if (_oldest >= _captured.First && _oldest < _captured.End)
+            (ChunkOf(_oldest), _captured.First) = ([.. ChunkOf(_oldest)!], (_oldest | (ChunkSlots - 1)) + 1);
         SlotOf(_oldest++) = default;
+        if (_oldest % ChunkSlots == 0)
+            ChunkOf(_oldest - 1) = null;
         Count--;
         Bytes -= change.SizeBytes;
-        if (_slots.Length > LeastSlots && Count < _slots.Length / 8)
-            Resize(_slots.Length / 2);
         return change;
     }
 
     public void Clear()
     {
-        _slots = new Slot[LeastSlots];
+        _chunks = new Slot[]?[2];
         _pages.Clear();
         _starts.Clear();
         (Count, Bytes) = (0, 0);
@@ -72,15 +79,29 @@ internal sealed partial class ChangeLog
         return copy;
     }
 
-    private void Resize(int length)
+    /// <summary>The last changes as they are now. Any thread may read them.</summary>
+    public IEnumerable<ItemChange> CaptureLast(int count)
     {
-        var slots = new Slot[length];
-        for (var id = _oldest; id < _oldest + Count; id++)
-            slots[id & (length - 1)] = SlotOf(id);
-        _slots = slots;
+        _captured = (_oldest, _oldest + Count);
+        var first = _captured.End - count;
+        var chunks = new List<Slot[]>();
+        for (var id = first & -ChunkSlots; id < _captured.End; id += ChunkSlots)
+            chunks.Add(ChunkOf(id)!);
+        return Enumerable.Range((int)(first % ChunkSlots), count)
+            .Select(at => chunks[at / ChunkSlots][at % ChunkSlots].Change);
     }
 
-    private ref Slot SlotOf(long id) => ref _slots[id & (_slots.Length - 1)];
+    private void Grow()
+    {
+        var chunks = new Slot[]?[_chunks.Length * 2];
+        for (var id = _oldest & -ChunkSlots; id < _oldest + Count; id += ChunkSlots)
+            chunks[(id >> ChunkBits) & (chunks.Length - 1)] = ChunkOf(id);
+        _chunks = chunks;
+    }
+
+    private ref Slot[]? ChunkOf(long id) => ref _chunks[(id >> ChunkBits) & (_chunks.Length - 1)];
+
+    private ref Slot SlotOf(long id) => ref _chunks[(id >> ChunkBits) & (_chunks.Length - 1)]![id & (ChunkSlots - 1)];
 
     private struct Slot
     {

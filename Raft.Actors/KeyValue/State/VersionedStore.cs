@@ -189,7 +189,7 @@ internal sealed partial class VersionedStore
 
     /// <summary>Captures the state. The copy does not change, and must be disposed.</summary>
     public StoreCapture Capture() => new(_items.Capture(), Count, _revision, HasHistory
-        ? new StoreHistory(Compacted, _leases.Capture(), _replicated, _changes[^_replicated..])
+        ? new StoreHistory(Compacted, _leases.Capture(), _replicated, _changes.CaptureLast(_replicated))
         : null);
 
     private void DropHistory()
