@@ -8,33 +8,35 @@ namespace Raft.Host.Nodes;
 /// </summary>
 internal sealed class GarbageCollectionTimer : IDisposable
 {
-    private const long LeastGarbage = 128 << 20;
+    private const long LeastGarbage = 24 << 20, MostGarbage = 128 << 20;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private readonly Timer _timer = new(_ => CollectIfDue(), null, Interval, Interval);
 
     /// <summary>
-    /// Whether the heap has grown by an eighth of its live data since the last collection of the oldest generation.
+    /// Whether the heap has grown by a quarter of its live data since the last collection of the oldest generation. For
+    /// a large heap it is an eighth.
     /// </summary>
-    public static bool IsDue(long used, long live) => used - live > Math.Max(LeastGarbage, live / 8);
+    public static bool IsDue(long used, long live) =>
+        used - live > Math.Max(Math.Clamp(live / 4, LeastGarbage, MostGarbage), live / 8);
 
     public void Dispose() => _timer.Dispose();
 
+    // The garbage of the youngest generation does not count: its size depends on the processor's cache.
     private static void CollectIfDue()
     {
-        if (IsDue(GC.GetTotalMemory(forceFullCollection: false), LiveBytes()))
+        var (whole, background) = (GC.GetGCMemoryInfo(GCKind.FullBlocking), GC.GetGCMemoryInfo(GCKind.Background));
+        if (IsDue(BytesAfter(GC.GetGCMemoryInfo()), BytesAfter(background.Index > whole.Index ? background : whole)))
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
     }
 
-    /// <summary>The live bytes after the last collection of the oldest generation.</summary>
-    private static long LiveBytes()
+    /// <summary>The bytes that a collection has left.</summary>
+    private static long BytesAfter(GCMemoryInfo collection)
     {
-        var (whole, background) = (GC.GetGCMemoryInfo(GCKind.FullBlocking), GC.GetGCMemoryInfo(GCKind.Background));
-        var latest = background.Index > whole.Index ? background : whole;
-        var live = 0L;
-        foreach (var generation in latest.GenerationInfo)
-            live += generation.SizeAfterBytes - generation.FragmentationAfterBytes;
-        return live;
+        var bytes = 0L;
+        foreach (var generation in collection.GenerationInfo[1..])
+            bytes += generation.SizeAfterBytes - generation.FragmentationAfterBytes;
+        return bytes;
     }
 }
