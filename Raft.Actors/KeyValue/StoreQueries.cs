@@ -51,6 +51,8 @@ internal readonly struct StoreQueries(VersionedStore store)
 
     private KeyValueAnswer.Paged Page(KeyValueQuery.Page query, bool needsItem)
     {
+        if (query is { Unless: null, Read: { Keys.End: null, Revision: 0, IsPlain: true, CountOnly: false } })
+            return PageOfOne(query.Read);
         var (read, budget, items) = (query.Read, Budget.OfPage(), new RangeCollector(query.Read));
         var isWhole = !read.CountOnly || read.Keys.End is null;
         var (count, keys, bytes) = (0L, 0L, 0L);
@@ -80,6 +82,16 @@ internal readonly struct StoreQueries(VersionedStore store)
             (count, keys) = (store.CountOf(read.Keys, read.Revision), keys + Budget.KeysOfACount);
         return new KeyValueAnswer.Paged(
             items.Finish(count), last?.Key.ToArray(), keys, bytes, store.Revision, store.Leases.Term.Term);
+    }
+
+    /// <summary>The most frequent read, that of one present key, needs no scan.</summary>
+    private KeyValueAnswer.Paged PageOfOne(RangeRead read)
+    {
+        var item = store.Find(read.Keys.Start.Span);
+        KeyVersion[] items = item is null ? [] : [item.ToVersion(!read.KeysOnly)];
+        return new KeyValueAnswer.Paged(
+            new RangeResult(items, items.Length, More: false), default, items.Length, item?.DataBytes ?? 0,
+            store.Revision, store.Leases.Term.Term);
     }
 
     private KeyValueAnswer Transact(Transaction transaction)

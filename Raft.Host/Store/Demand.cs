@@ -14,7 +14,7 @@ internal sealed class Demand
     // The audit log has files of limited size, so one request must not displace the lines of many others.
     private const int MaxKeyBytes = 256, MaxTextLength = 2048;
 
-    private readonly List<Need> _needs = [];
+    private readonly List<Need> _needs = new(1);
     private readonly Right _somewhere, _everywhere;
     private readonly bool _needsKeys;
 

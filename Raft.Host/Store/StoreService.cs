@@ -103,12 +103,12 @@ internal sealed partial class StoreService : IDisposable
     public Task<string?> CatchUp(TimeSpan timeout, CancellationToken cancel) => _node.CatchUp(timeout, cancel);
 
     /// <summary>Reads a range. A stale read includes all that this node has answered before.</summary>
-    public async Task<KeyValueReply.Ranged> Read(Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
+    public Task<KeyValueReply.Ranged> Read(Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
     {
         caller.Require(Demand.Of("read", Right.Read, range.Keys));
-        if (freshness.Consistency == ReadConsistency.Stale)
-            await SeeAnswered(caller, timeout);
-        return await ReadRange(caller, range, freshness, timeout);
+        return freshness.Consistency == ReadConsistency.Stale
+            ? ReadStale(caller, range, freshness, timeout)
+            : ReadRange(caller, range, freshness, timeout);
     }
 
     /// <summary>Runs a transaction. One without writes is a read.</summary>
@@ -159,6 +159,13 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>The same for a call that a node answers also before it has caught up.</summary>
     public Task SeeAnswered(Caller caller) => _watches.Reach(Volatile.Read(ref _answered), MaxLag, caller.Cancel);
 
+    private async Task<KeyValueReply.Ranged> ReadStale(
+        Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
+    {
+        await SeeAnswered(caller, timeout);
+        return await ReadRange(caller, range, freshness, timeout);
+    }
+
     private async Task<KeyValueReply.Ranged> ReadRange(
         Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
     {
@@ -191,38 +198,31 @@ internal sealed partial class StoreService : IDisposable
                 await CheckKeysOf(caller, lease, timeout);
         }
 
-        if (!HasRanges(transaction))
-            return await Apply(caller, transaction, place, timeout);
-        if (!await _rangeWrites.WaitAsync(timeout, caller.Cancel))
+        var hasRanges = HasRanges(transaction);
+        if (hasRanges && !await _rangeWrites.WaitAsync(timeout, caller.Cancel))
             throw RefusalException.Of(new KeyValueReply.Busy("Too many writes with ranges are waiting. Try again."));
         try
         {
-            return await Apply(caller, transaction, place, timeout);
+            // The response to a write that is applied must be sent. So its worst case is reserved before.
+            var request = RequestSize.Of(transaction);
+            var worst = Math.Min(request + ResultSize.Worst(transaction, MaxCommandBytes), Responses.MostOfOne);
+            if (!await caller.WaitForMemory(worst, timeout))
+                throw RefusalException.NoMemory;
+            var done = Expect<KeyValueReply.Executed>(await _store.Execute(transaction, place, timeout, caller.Cancel));
+            caller.Charge(request + ResultSize.Of(done.Result.Results));
+            Answered(done.Result.Revision);
+            return done;
         }
         finally
         {
-            _rangeWrites.Release();
+            if (hasRanges)
+                _rangeWrites.Release();
         }
-    }
-
-    /// <summary>The response to a write that is applied must be sent. So its worst case is reserved before.</summary>
-    private async Task<KeyValueReply.Executed> Apply(
-        Caller caller, Transaction transaction, SessionPlace? place, TimeSpan timeout)
-    {
-        var request = RequestSize.Of(transaction);
-        var worst = Math.Min(request + ResultSize.Worst(transaction, MaxCommandBytes), Responses.MostOfOne);
-        if (!await caller.WaitForMemory(worst, timeout))
-            throw RefusalException.NoMemory;
-        var done = Expect<KeyValueReply.Executed>(await _store.Execute(transaction, place, timeout, caller.Cancel));
-        caller.Charge(request + ResultSize.Of(done.Result.Results));
-        Answered(done.Result.Revision);
-        return done;
     }
 
     /// <summary>A range with a limit counts too: an order or a filter visits all its keys.</summary>
     private static bool HasRanges(Transaction transaction) =>
-        transaction.If.Any(condition => condition.Keys.End is not null)
-        || transaction.Then.Any(HasRanges) || transaction.Else.Any(HasRanges);
+        transaction.If.Any(condition => condition.Keys.End is not null) || transaction.Has(HasRanges);
 
     private static bool HasRanges(Operation operation) => operation switch
     {

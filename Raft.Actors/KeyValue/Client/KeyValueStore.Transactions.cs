@@ -15,19 +15,15 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
     private static Freshness Latest => new(ReadConsistency.Linearizable);
 
     /// <inheritdoc/>
-    public async Task<KeyValueReply> Execute(
+    public Task<KeyValueReply> Execute(
         Transaction transaction, SessionPlace? place, TimeSpan timeout, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
         if (TransactionRules.ProblemOf(transaction) is { } problem)
-            return new KeyValueReply.Rejected(problem, 0);
-        if (!transaction.HasWrites)
-            return await Pages(Latest, static _ => true, timeout, cancel).Read(transaction).ConfigureAwait(false);
-        var reply = await Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel)
-            .ConfigureAwait(false);
-        return reply is KeyValueReply.NeedsUpgrade && transaction.IsExtended
-            ? await ExecutePlain(transaction, place, timeout, cancel).ConfigureAwait(false)
-            : reply;
+            return Task.FromResult<KeyValueReply>(new KeyValueReply.Rejected(problem, 0));
+        return !transaction.HasWrites ? Pages(Latest, static _ => true, timeout, cancel).Read(transaction)
+            : transaction.IsExtended ? ExecuteExtended(transaction, place, timeout, cancel)
+            : Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel);
     }
 
     /// <inheritdoc/>
@@ -62,10 +58,15 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
         Freshness freshness, Func<long, bool> reserve, TimeSpan timeout, CancellationToken cancel) =>
         new(query => client.Read(freshness.Query(query), timeout, cancel), reserve);
 
-    private async Task<KeyValueReply> ExecutePlain(
+    /// <summary>During an upgrade the nodes cannot sort or filter yet. Then the client does.</summary>
+    private async Task<KeyValueReply> ExecuteExtended(
         Transaction transaction, SessionPlace? place, TimeSpan timeout, CancellationToken cancel)
     {
-        var reply = await Execute(new KeyValueCommand.Execute(PlainTransaction.Of(transaction)), place, timeout, cancel)
+        var reply = await Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel)
+            .ConfigureAwait(false);
+        if (reply is not KeyValueReply.NeedsUpgrade)
+            return reply;
+        reply = await Execute(new KeyValueCommand.Execute(PlainTransaction.Of(transaction)), place, timeout, cancel)
             .ConfigureAwait(false);
         if (reply is not KeyValueReply.Executed { Result: var plain } done)
             return reply;

@@ -28,7 +28,10 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
         for (var left = MaxTries; ; left--)
         {
             Begin(Budget.Unlimited());
-            if (await Range(read).ConfigureAwait(false) is { } result)
+            var result = read.Keys.End is null
+                ? Whole(PageOf(read, await Ask(read, withCount: true).ConfigureAwait(false)))
+                : await Range(read).ConfigureAwait(false);
+            if (result is not null)
                 return new KeyValueReply.Ranged(result, _revision);
             if (left == 1 || !_isOutdated)
                 return _failure!;
@@ -41,7 +44,8 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
         if (TransactionRules.ProblemOf(transaction) is { } invalid)
             return new KeyValueReply.Rejected(invalid, 0);
         // Most transactions fit into one page.
-        if (await Ask(new KeyValueQuery.Transact(transaction)).ConfigureAwait(false) is KeyValueAnswer.Transacted small
+        var asked = await ask(KeyValueCodec.Encode(new KeyValueQuery.Transact(transaction))).ConfigureAwait(false);
+        if (Decode(asked) is KeyValueAnswer.Transacted small
             && KeyValueCodec.DecodeAnswer(small.Result) is KeyValueAnswer.Executed { Result: var whole })
             return Grow(small.Result.Length)
                 ? new KeyValueReply.Executed(whole, whole.Revision, small.Term)
@@ -87,7 +91,7 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
     private async Task<bool> Holds(Condition condition)
     {
         var (rest, isEmpty) = (new RangeRead(condition.Keys) { KeysOnly = true }, true);
-        while (await Page(new KeyValueQuery.Page(rest, false, condition)).ConfigureAwait(false)
+        while (PageOf(rest, await Ask(rest, withCount: false, condition).ConfigureAwait(false))
             is { Result.Items: [] } page)
         {
             isEmpty &= page.Result.Count == 0;
@@ -104,7 +108,7 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
         var items = new RangeCollector(read);
         var isByKey = read.SortBy == RangeOrder.Key;
         var rest = read.SortBy == RangeOrder.Value ? read with { KeysOnly = false } : read;
-        for (long? count = null; await Page(new(rest, count is null)).ConfigureAwait(false) is { } page;)
+        for (long? count = null; PageOf(rest, await Ask(rest, count is null).ConfigureAwait(false)) is { } page;)
         {
             count ??= page.Result.Count;
             var before = items.Bytes;
@@ -129,14 +133,22 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
     private static KeyVersion Copy(KeyVersion item) =>
         item with { Key = item.Key.ToArray(), Value = item.Value.ToArray() };
 
-    private async Task<KeyValueAnswer.Paged?> Page(KeyValueQuery.Page query)
+    /// <summary>The result for one key, which always fits into a page.</summary>
+    private RangeResult? Whole(KeyValueAnswer.Paged? page) =>
+        page is not null && Grow(page.SizeBytes) ? page.Result : null;
+
+    private Task<ReadAnswer> Ask(RangeRead read, bool withCount, Condition? unless = null)
     {
-        var isPresent = query.Read.Revision == 0;
-        if (isPresent && _revision != 0)
-            query = query with { Read = query.Read with { Revision = _revision } };
-        if (await Ask(query).ConfigureAwait(false) is not KeyValueAnswer.Paged page)
+        if (read.Revision == 0 && _revision != 0)
+            read = read with { Revision = _revision };
+        return ask(KeyValueCodec.Encode(new KeyValueQuery.Page(read, withCount, unless)));
+    }
+
+    private KeyValueAnswer.Paged? PageOf(RangeRead read, ReadAnswer asked)
+    {
+        if (Decode(asked) is not KeyValueAnswer.Paged page)
         {
-            _isOutdated = isPresent && _failure is KeyValueReply.Rejected { Problem: StoreProblem.Compacted };
+            _isOutdated = read.Revision == 0 && _failure is KeyValueReply.Rejected { Problem: StoreProblem.Compacted };
             return null;
         }
 
@@ -159,9 +171,8 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
         return _failure is null;
     }
 
-    private async Task<KeyValueAnswer?> Ask(KeyValueQuery query)
+    private KeyValueAnswer? Decode(ReadAnswer asked)
     {
-        var asked = await ask(KeyValueCodec.Encode(query)).ConfigureAwait(false);
         var answer = asked is ReadAnswer.Value value ? KeyValueCodec.DecodeAnswer(value.Result) : null;
         if (answer is not (KeyValueAnswer.Paged or KeyValueAnswer.Transacted))
             _failure = KeyValueStore.Reply(asked);

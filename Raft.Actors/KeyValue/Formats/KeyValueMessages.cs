@@ -242,7 +242,8 @@ internal abstract record KeyValueAnswer
         : KeyValueAnswer
     {
         /// <summary>About its size, so that its buffer need not grow.</summary>
-        internal int SizeBytes => Last.Length + (int)Result.Items.Sum(RangeCollector.SizeOf);
+        internal int SizeBytes => Last.Length
+            + (int)(Result.Items is [var only] ? RangeCollector.SizeOf(only) : Result.Items.Sum(RangeCollector.SizeOf));
     }
 
     /// <summary>A transaction without writes was read.</summary>

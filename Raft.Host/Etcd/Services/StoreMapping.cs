@@ -40,7 +40,7 @@ internal static class StoreMapping
             SortTarget.Value => RangeOrder.Value,
             _ => throw EtcdError.InvalidSort,
         },
-        Descending = Enum.IsDefined(request.SortOrder)
+        Descending = request.SortOrder is >= SortOrder.None and <= SortOrder.Descend
             ? request.SortOrder == SortOrder.Descend
             : throw EtcdError.InvalidSort,
         // No key is at or below a negative revision.
@@ -148,8 +148,14 @@ internal static class StoreMapping
         result is OperationResult.Put or OperationResult.Delete { Count: > 0 }
         || (result is OperationResult.Nested nested && nested.Results.Any(Changes));
 
-    public static RangeResponse Range(RangeResult result, ResponseHeader header) =>
-        new() { Header = header, Count = result.Count, More = result.More, Kvs = { result.Items.Select(Pair) } };
+    public static RangeResponse Range(RangeResult result, ResponseHeader header)
+    {
+        var response = new RangeResponse { Header = header, Count = result.Count, More = result.More };
+        response.Kvs.Capacity = result.Items.Count;
+        for (var i = 0; i < result.Items.Count; i++)
+            response.Kvs.Add(Pair(result.Items[i]));
+        return response;
+    }
 
     public static PutResponse Put(OperationResult.Put put, ResponseHeader header) =>
         new() { Header = header, PrevKv = put.Previous is { } previous ? Pair(previous) : null };

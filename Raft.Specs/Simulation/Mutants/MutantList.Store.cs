@@ -56,7 +56,7 @@ internal static partial class MutantList
         new("a key gets the lease of another key", nameof(PlannedLeases),
             "before?.Lease == lease.Id ? null", "lease.Id != 0 ? null") { Spec = nameof(BudgetSpecs) },
         new("the pages of a read have different revisions", nameof(PagedReads),
-            "if (isPresent && _revision != 0)", "if (isPresent && _revision < 0)") { Spec = nameof(PagedReadsSpecs) },
+            "== 0 && _revision != 0)", "== 0 && _revision < 0)") { Spec = nameof(PagedReadsSpecs) },
         new("a new key stays hidden in a gap", nameof(PresentItems), "_gaps.Fill(key);", "_gaps.Fill([]);")
         { Spec = nameof(ManyKeysSpecs) },
         new("a transaction writes a key twice", nameof(TransactionRules),
