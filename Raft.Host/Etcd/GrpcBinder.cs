@@ -51,6 +51,7 @@ internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, 
                 throw EtcdError.Malformed(invalid.Message);
             }
         });
-        return new(method.Type, method.ServiceName, method.Name, requests, method.ResponseMarshaller);
+        var responses = WatchMarshaller.Instance as Marshaller<TResponse> ?? method.ResponseMarshaller;
+        return new(method.Type, method.ServiceName, method.Name, requests, responses);
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics;
 using Google.Protobuf;
@@ -17,10 +18,13 @@ internal sealed class Watchers
     public const int PutsPerSecond = 1000;
 
     private const string Prefix = "watched/";
-    private const int StreamsPerNode = 4;
+    private const int StreamsPerNode = 4, ValueBytes = 128;
     private const int WarmUpSeconds = 4, Seconds = 4;
 
     private readonly Stopwatch _clock = new();
+
+    // The beginning of each value. A client that parsed a million events a second would leave no core to the nodes.
+    private static ReadOnlySpan<byte> Mark => "was due:"u8;
 
     /// <summary>Returns the times from a write to its events, for each node.</summary>
     public async Task<IReadOnlyList<LatencyHistogram>> Run(Contender target)
@@ -56,8 +60,10 @@ internal sealed class Watchers
             var due = TimeSpan.FromSeconds((double)number / PutsPerSecond);
             if (due > _clock.Elapsed)
                 await Task.Delay(1);
-            var value = new byte[128];
-            BinaryPrimitives.WriteInt64LittleEndian(value, Math.Min(due.Ticks, _clock.Elapsed.Ticks));
+            var value = new byte[ValueBytes];
+            Mark.CopyTo(value);
+            BinaryPrimitives.WriteInt64LittleEndian(
+                value.AsSpan(Mark.Length), Math.Min(due.Ticks, _clock.Elapsed.Ticks));
             puts.Add(target.Put(0, $"{Prefix}{number % 100}", value, CancellationToken.None));
         }
 
@@ -68,27 +74,44 @@ internal sealed class Watchers
     private async Task<LatencyHistogram> Watch(Uri node, int watches, CountdownEvent created)
     {
         using var channel = Pages.Channel(node);
-        using var call = new Watch.WatchClient(channel).Watch();
+        var (times, left) = (new LatencyHistogram(), watches * (WarmUpSeconds + Seconds) * PutsPerSecond);
+        var method = new Method<WatchRequest, WatchResponse>(
+            MethodType.DuplexStreaming, "etcdserverpb.Watch", "Watch",
+            Marshallers.Create(request => request.ToByteArray(), WatchRequest.Parser.ParseFrom),
+            Marshallers.Create((_, _) => { }, message =>
+            {
+                var bytes = message.PayloadAsReadOnlySequence();
+                var events = Record(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray(), times);
+                left -= events;
+                return events > 0 ? new WatchResponse() : WatchResponse.Parser.ParseFrom(bytes);
+            }));
+        using var call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(method, null, default);
         var create = new WatchCreateRequest { Key = ByteString.CopyFromUtf8(Prefix), RangeEnd = Pages.EndOf(Prefix) };
         for (var i = 0; i < watches; i++)
             await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create });
-        var times = new LatencyHistogram();
-        for (var left = watches * (WarmUpSeconds + Seconds) * PutsPerSecond; left > 0;)
+        while (left > 0)
         {
             Assert.True(await call.ResponseStream.MoveNext(), "the stream has ended");
-            var (response, now) = (call.ResponseStream.Current, _clock.Elapsed);
+            var response = call.ResponseStream.Current;
             Assert.False(response.Canceled, response.CancelReason);
             if (response.Created)
                 created.Signal();
-            left -= response.Events.Count;
-            foreach (var change in response.Events)
-            {
-                var due = TimeSpan.FromTicks(BinaryPrimitives.ReadInt64LittleEndian(change.Kv.Value.Span));
-                if (due.TotalSeconds >= WarmUpSeconds)
-                    times.Add(now - due);
-            }
         }
 
         return times;
+    }
+
+    /// <summary>Records the times of the events in a response, and returns their number.</summary>
+    private int Record(ReadOnlySpan<byte> response, LatencyHistogram times)
+    {
+        var (events, now) = (0, _clock.Elapsed);
+        for (; response.IndexOf(Mark) is >= 0 and var at; events++, response = response[(at + ValueBytes)..])
+        {
+            var due = TimeSpan.FromTicks(BinaryPrimitives.ReadInt64LittleEndian(response[(at + Mark.Length)..]));
+            if (due.TotalSeconds >= WarmUpSeconds)
+                times.Add(now - due);
+        }
+
+        return events;
     }
 }

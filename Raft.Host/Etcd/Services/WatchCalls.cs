@@ -151,24 +151,32 @@ internal sealed class WatchStream(
             return true;
         }
 
-        var (header, mayFragment, bytes) = (calls.Header(news.UpTo), _watches[watch.Id].MayFragment, 0L);
-        var response = new WatchResponse { Header = header, WatchId = watch.Id };
-        foreach (var change in news.Changes)
+        var (mayFragment, first, bytes) = (_watches[watch.Id].MayFragment, 0, 0L);
+        for (var at = 0; mayFragment && at < news.Changes.Count; at++)
         {
-            var size = watch.Filter.SizeOf(change);
-            if (mayFragment && bytes > 0 && bytes + size > WatchEngine.PageBytes)
+            var size = watch.Filter.SizeOf(news.Changes[at]);
+            if (bytes > 0 && bytes + size > WatchEngine.PageBytes)
             {
-                response.Fragment = true;
-                await responses.WriteAsync(response);
-                (response, bytes) = (new WatchResponse { Header = header, WatchId = watch.Id }, 0);
+                await Send(news, first..at, isFragment: true);
+                (first, bytes) = (at, 0);
             }
 
-            response.Events.Add(StoreMapping.Event(change, watch.Filter.WithPrevious));
             bytes += size;
         }
 
-        await responses.WriteAsync(response);
+        await Send(news, first.., isFragment: false);
         return true;
+    }
+
+    private Task Send(WatchNews news, Range part, bool isFragment)
+    {
+        var (watch, withPrevious) = (news.Watch.Id, news.Watch.Filter.WithPrevious);
+        var response = new WatchResponse { Header = calls.Header(news.UpTo), WatchId = watch, Fragment = isFragment };
+        if (context is GatewayCall)
+            response.Events.Add(news.Changes[part].Select(change => StoreMapping.Event(change, withPrevious)));
+        else
+            response.SetChanges(news.Changes, part, withPrevious);
+        return responses.WriteAsync(response);
     }
 
     private async Task SendProgress()

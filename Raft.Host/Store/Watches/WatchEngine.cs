@@ -166,8 +166,8 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         }
 
         var (changes, bytes, upTo) = page is null
-            ? Take(watch, watch.Held.SelectMany(held => held.Changes), Revision)
-            : Take(watch, page.Changes, Math.Min(page.UpTo, Revision));
+            ? Take(watch, watch.Held.Select(static held => held.Changes), Revision)
+            : Take(watch, [page.Changes], Math.Min(page.UpTo, Revision));
         if (bytes > MaxRevisionBytes)
         {
             Remove(watch);
@@ -203,20 +203,26 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     /// above <see cref="MaxRevisionBytes"/> it returns only the beginning.
     /// </summary>
     private (List<ItemChange> Changes, long Bytes, long UpTo) Take(
-        Watcher watch, IEnumerable<ItemChange> all, long upTo)
+        Watcher watch, IEnumerable<IReadOnlyList<ItemChange>> parts, long upTo)
     {
-        var (changes, bytes) = (new List<ItemChange>(), 0L);
+        var (changes, bytes) = (new List<ItemChange>(Math.Min(watch.Held.Count, PageChanges)), 0L);
         var (wholeCount, wholeBytes) = (0, 0L);
-        foreach (var change in all.TakeWhile(change => change.At.Index <= upTo).Where(watch.Filter.Wants))
+        foreach (var part in parts)
         {
-            if (changes.Count > 0 && change.At.Index != changes[^1].At.Index)
-                (wholeCount, wholeBytes) = (changes.Count, bytes);
-            changes.Add(watch.Filter.PartOf(change));
-            bytes += watch.Filter.SizeOf(change);
-            if (wholeCount > 0 && (bytes > PageBytes || wholeCount >= PageChanges))
-                return (changes[..wholeCount], wholeBytes, changes[wholeCount - 1].At.Index);
-            if (bytes > MaxRevisionBytes)
-                break;
+            for (var (i, count) = (0, part.Count); i < count && part[i] is var change && change.At.Index <= upTo; i++)
+            {
+                // A watch holds a revision only if it wants one of its changes.
+                if ((count > 1 || watch.IsBehind) && !watch.Filter.Wants(change))
+                    continue;
+                if (changes.Count > 0 && change.At.Index != changes[^1].At.Index)
+                    (wholeCount, wholeBytes) = (changes.Count, bytes);
+                changes.Add(watch.Filter.PartOf(change));
+                bytes += watch.Filter.SizeOf(change);
+                if (wholeCount > 0 && (bytes > PageBytes || wholeCount >= PageChanges))
+                    return (changes[..wholeCount], wholeBytes, changes[wholeCount - 1].At.Index);
+                if (bytes > MaxRevisionBytes)
+                    return (changes, bytes, upTo);
+            }
         }
 
         return (changes, bytes, upTo);
@@ -237,11 +243,15 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
             var isWanted = false;
             foreach (var watch in _found)
             {
-                if (watch.IsBehind || change.At.Index <= watch.After || !watch.Filter.Wants(change))
+                if (watch.IsBehind || change.At.Index <= watch.After || !watch.Filter.WantsKindOf(change))
                     continue;
                 isWanted = true;
-                if ((held ??= new HeldRevision(change.At.Index)).Holders.Add(watch))
-                    watch.Held.Enqueue(held);
+                if (watch.LastHeld == change.At.Index)
+                    continue;
+                watch.LastHeld = change.At.Index;
+                watch.Held.Enqueue(held ??= new HeldRevision(change.At.Index));
+                held.Holders++;
+                MakeDue(watch);
             }
 
             _found.Clear();
@@ -264,13 +274,11 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
 
     private void Keep(HeldRevision held)
     {
-        held.Bytes += held.Holders.Count * HolderBytes;
-        foreach (var watch in held.Holders)
-            MakeDue(watch);
+        held.Bytes += held.Holders * HolderBytes;
         if (held.Bytes > maxHeldBytes)
         {
             DropLarge(held.Revision);
-            _large = held.Holders.Count > 0 ? held : null;
+            _large = held.Holders > 0 ? held : null;
             return;
         }
 
@@ -282,7 +290,16 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
 
     private void Drop(HeldRevision held)
     {
-        foreach (var watch in held.Holders.ToList())
+        // This is rare, so a revision has no list of its watches: that would cost as much as their events.
+        var watches = new HashSet<Watcher>();
+        foreach (var change in held.Changes)
+        {
+            _index.Find(change.Either.Key, _found);
+            watches.UnionWith(_found);
+            _found.Clear();
+        }
+
+        foreach (var watch in watches.Where(watch => watch.Held.Contains(held)))
             FallBehind(watch, PositionOf(watch));
     }
 
@@ -303,8 +320,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     private void Release(Watcher watch)
     {
         var held = watch.Held.Dequeue();
-        held.Holders.Remove(watch);
-        if (held.Holders.Count > 0)
+        if (--held.Holders > 0)
             return;
         if (held == _large)
             _large = null;

@@ -16,7 +16,9 @@ internal sealed record WatchFilter(KeyRange Keys)
     /// <summary>Whether its events have the item before the change.</summary>
     public bool WithPrevious { get; init; }
 
-    public bool Wants(ItemChange change) => (change.After is null ? Deletes : Puts) && Keys.Contains(change.Either.Key);
+    public bool Wants(ItemChange change) => WantsKindOf(change) && Keys.Contains(change.Either.Key);
+
+    public bool WantsKindOf(ItemChange change) => change.After is null ? Deletes : Puts;
 
     /// <summary>The change without a large old value that the watch does not send, and so must not keep.</summary>
     public ItemChange PartOf(ItemChange change) => !WithPrevious && change.Before is { Value.Length: > EventBytes } old
@@ -55,6 +57,9 @@ internal sealed class Watcher(WatchGroup group, long id, WatchFilter filter)
     /// <summary>The later revisions that changed its keys, if it is not behind.</summary>
     public Queue<HeldRevision> Held { get; } = [];
 
+    /// <summary>The last revision that was added to <see cref="Held"/>.</summary>
+    public long LastHeld { get; set; }
+
     /// <summary>Whether there is nothing to send.</summary>
     public bool IsCurrent => !IsBehind && Held.Count == 0;
 
@@ -82,8 +87,8 @@ internal sealed class HeldRevision(long revision)
 
     public IReadOnlyList<ItemChange> Changes { get; set; } = [];
 
-    /// <summary>The watches that have not sent it.</summary>
-    public HashSet<Watcher> Holders { get; } = [];
+    /// <summary>The number of watches that have not sent it.</summary>
+    public int Holders { get; set; }
 
     /// <summary>The memory that it keeps in use.</summary>
     public long Bytes { get; set; }
@@ -99,4 +104,4 @@ internal sealed class HeldRevision(long revision)
 /// <param name="Compacted">
 /// 0; or the first revision that is left, if the store no longer has the next changes. The watch has ended then.
 /// </param>
-internal sealed record WatchNews(Watcher Watch, IReadOnlyList<ItemChange> Changes, long UpTo, long Compacted = 0);
+internal sealed record WatchNews(Watcher Watch, List<ItemChange> Changes, long UpTo, long Compacted = 0);

@@ -1,33 +1,44 @@
+using Raft.Actors.Store;
+
 namespace Raft.Host.Store.Watches;
 
 /// <summary>
 /// Finds the watches of a key without visiting the others. It is an interval tree: a search tree by the first key, in
-/// which each node knows the highest end below it. Priorities that look random keep it balanced (a treap).
+/// which each node knows the highest end below it. Priorities that look random keep it balanced (a treap). The
+/// watches of one range share a node.
 /// </summary>
 internal sealed class WatcherIndex
 {
-    private readonly Dictionary<Watcher, Node> _nodes = [];
+    private readonly Dictionary<Watcher, LinkedListNode<Watcher>> _places = [];
     private Node? _root;
     private ulong _added;
 
     /// <summary>How many nodes all searches have visited.</summary>
     public long Visits { get; private set; }
 
-    public IEnumerable<Watcher> All => _nodes.Keys;
+    public IEnumerable<Watcher> All => _places.Keys;
 
     public bool IsEmpty => _root is null;
 
     public void Add(Watcher watch)
     {
-        var node = _nodes[watch] = new Node(watch, ++_added);
-        var (before, after) = Split(_root, node);
-        _root = Join(Join(before, node.Update()), after);
+        var wanted = new Node(watch.Filter.Keys, ++_added);
+        if (Like(wanted) is not { } node)
+        {
+            var (before, after) = Split(_root, node = wanted);
+            _root = Join(Join(before, node.Update()), after);
+        }
+
+        _places[watch] = node.Watches.AddLast(watch);
     }
 
     public void Remove(Watcher watch)
     {
-        if (_nodes.Remove(watch, out var node))
-            _root = Without(_root!, node);
+        if (!_places.Remove(watch, out var place))
+            return;
+        if (place.List!.Count == 1)
+            _root = Without(_root!, Like(new Node(watch.Filter.Keys, 0))!);
+        place.List.Remove(place);
     }
 
     /// <summary>Adds the watches whose ranges have a key to a list.</summary>
@@ -42,8 +53,17 @@ internal sealed class WatcherIndex
             if (key.SequenceCompareTo(node.Start.Span) < 0)
                 return;
             if (IsBefore(key, node.End.Span))
-                found.Add(node.Watch);
+                found.AddRange(node.Watches);
         }
+    }
+
+    /// <summary>The node of the tree with the same range, or null.</summary>
+    private Node? Like(Node other)
+    {
+        var node = _root;
+        while (node is not null && node.CompareTo(other) is var order and not 0)
+            node = order < 0 ? node.Right : node.Left;
+        return node;
     }
 
     // An empty end means that there is none.
@@ -54,7 +74,7 @@ internal sealed class WatcherIndex
     {
         if (tree is null)
             return default;
-        if (tree.Precedes(at))
+        if (tree.CompareTo(at) < 0)
         {
             (tree.Right, var after) = Split(tree.Right, at);
             return (tree.Update(), after);
@@ -82,26 +102,23 @@ internal sealed class WatcherIndex
     {
         if (tree == node)
             return Join(node.Left, node.Right);
-        if (tree.Precedes(node))
+        if (tree.CompareTo(node) < 0)
             tree.Right = Without(tree.Right!, node);
         else
             tree.Left = Without(tree.Left!, node);
         return tree.Update();
     }
 
-    private sealed class Node(Watcher watch, ulong number)
+    private sealed class Node(KeyRange keys, ulong number)
     {
-        public Watcher Watch => watch;
+        public LinkedList<Watcher> Watches { get; } = [];
 
-        public ReadOnlyMemory<byte> Start { get; } = watch.Filter.Keys.Start;
+        public ReadOnlyMemory<byte> Start { get; } = keys.Start;
 
         // The first key after a key is the same key with a zero byte.
-        public ReadOnlyMemory<byte> End { get; } =
-            watch.Filter.Keys.End ?? (byte[])[.. watch.Filter.Keys.Start.Span, 0];
+        public ReadOnlyMemory<byte> End { get; } = keys.End ?? (byte[])[.. keys.Start.Span, 0];
 
         public ReadOnlyMemory<byte> HighestEnd { get; private set; }
-
-        public ulong Number { get; } = number;
 
         public ulong Priority { get; } = Scatter(Scatter(number));
 
@@ -109,9 +126,9 @@ internal sealed class WatcherIndex
 
         public Node? Right { get; set; }
 
-        public bool Precedes(Node other) => Start.Span.SequenceCompareTo(other.Start.Span) is var order and not 0
-            ? order < 0
-            : Number < other.Number;
+        public int CompareTo(Node other) => Start.Span.SequenceCompareTo(other.Start.Span) is var order and not 0
+            ? order
+            : End.Span.SequenceCompareTo(other.End.Span);
 
         public Node Update()
         {
