@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Internal;
 using Akka.Configuration;
 using Akka.Dispatch;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Node;
 
@@ -25,7 +26,8 @@ internal sealed class DirectDispatcherConfigurator : MessageDispatcherConfigurat
 /// <remarks>
 /// All other work goes to the default dispatcher: the start and the stop of an actor, and the messages that are left
 /// after <see cref="MessageDispatcher.Throughput"/>. So other senders cannot keep a sender's thread. An actor of
-/// another dispatcher keeps its thread too: a node under load must go on with its own messages.
+/// another dispatcher keeps its thread too: a node under load must go on with its own messages. A node that shares
+/// the dispatcher of its journal runs them itself if it has none.
 /// </remarks>
 internal sealed class DirectDispatcher : MessageDispatcher
 {
@@ -53,7 +55,8 @@ internal sealed class DirectDispatcher : MessageDispatcher
 
     public override void Dispatch(ActorCell cell, Envelope envelope)
     {
-        _isSending = InternalCurrentActorCellKeeper.Current is not { } sender || sender.Dispatcher == this;
+        _isSending = InternalCurrentActorCellKeeper.Current is not { } sender || sender.Dispatcher == this
+            || sender is { Dispatcher: StorageDispatcher, HasMessages: false };
         try
         {
             base.Dispatch(cell, envelope);

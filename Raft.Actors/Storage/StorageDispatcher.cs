@@ -20,7 +20,7 @@ internal sealed class StorageDispatcherConfigurator : MessageDispatcherConfigura
 /// without work sleeps. The threads of Akka's <c>ForkJoinDispatcher</c> first look for work many times, which takes the
 /// processor from the clients.
 /// </summary>
-internal sealed class StorageDispatcher : MessageDispatcher
+internal class StorageDispatcher : MessageDispatcher
 {
     /// <summary>Two, so that a snapshot does not delay the journal.</summary>
     private const int MostThreads = 2;
@@ -44,7 +44,7 @@ internal sealed class StorageDispatcher : MessageDispatcher
             else if (_threads < MostThreads)
             {
                 _threads++;
-                new Thread(Work) { IsBackground = true, Name = Id }.Start();
+                new Thread(Work) { IsBackground = true, Name = Id }.UnsafeStart();    // not in the sender's trace
             }
         }
     }
@@ -54,10 +54,13 @@ internal sealed class StorageDispatcher : MessageDispatcher
     {
     }
 
+    /// <summary>Runs a task on one of the threads.</summary>
+    protected virtual void Run(IRunnable task) => task.Run();
+
     private void Work()
     {
         while (Next() is { } task)
-            task.Run();
+            Run(task);
     }
 
     /// <summary>Waits for the next task. After a long time without one it returns null.</summary>
