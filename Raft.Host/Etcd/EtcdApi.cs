@@ -35,6 +35,7 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
     private readonly CallEdge _edge;
     private readonly HealthCalls _health;
     private readonly Action<ServiceBinderBase> _bind;
+    private Dictionary<string, RequestDelegate> _methods = [];
 
     /// <param name="service">The store.</param>
     /// <param name="users">The users.</param>
@@ -89,6 +90,14 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGrpcService<EtcdApi>();
+        _methods = routes.DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()
+            .Where(route => route.Metadata.GetMetadata<GrpcMethodMetadata>() is not null)
+            .ToDictionary(route => route.RoutePattern.RawText!, RequestDelegate (route) => context =>
+            {
+                context.SetEndpoint(route);
+                context.RequestServices = routes.ServiceProvider;       // no call needs a scope
+                return route.RequestDelegate!(context);
+            });
         _bind(new JsonGateway(routes, _edge));
         // Patroni and scripts ask for it.
         routes.MapGet("/version", context => context.Response.WriteAsync(
@@ -110,6 +119,9 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
     // Browsers speak HTTP/2 only with a certificate for the name of the page.
     public bool IsGrpc(HttpRequest request) => IsGrpc(request.Path) && HttpProtocol.IsHttp2(request.Protocol)
         && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
+
+    public RequestDelegate? MethodOf(HttpRequest request) =>
+        HttpMethods.IsPost(request.Method) && IsGrpc(request) ? _methods.GetValueOrDefault(request.Path.Value!) : null;
 
     /// <summary>Clients send the token in one of two fields, with or without a word before it.</summary>
     public string? TokenOf(HttpRequest request)

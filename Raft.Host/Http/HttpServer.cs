@@ -125,13 +125,17 @@ public sealed class HttpServer : IAsyncDisposable
         var dashboard = monitor is null
             ? null
             : new DashboardApi(monitor.Feed.Node, () => monitor.Nodes.Pages, monitor.Demo);
-        Guard(app, settings, monitor, other);
+        var authorization = new Authorization(service, bodies);
+        Guard(app, settings, other);
+        app.Use((context, next) =>
+            other?.MethodOf(context.Request) is { } method ? authorization.Serve(context, method) : next(context));
+        app.Use(new HostCheck(settings, () => monitor?.Nodes.Pages.Values ?? []).Check);
         if (dashboard is not null)
             app.Use(dashboard.AllowOrigin);
         app.Use(RequestReader.Take);
         app.Use(KeyValueApi.TakeKey);
         // The steps above set the final path: /v1/kv/../../health/live is a key.
-        app.Use(new Authorization(service, bodies).Serve);
+        app.Use(authorization.Serve);
         app.Use(RequestReader.ServeHead);
         var keyValues = new KeyValueApi(service, operations, requests);
         app.Use(keyValues.Serve);
@@ -174,7 +178,7 @@ public sealed class HttpServer : IAsyncDisposable
     }
 
     /// <summary>The steps that each request passes before anything looks at its client.</summary>
-    private static void Guard(WebApplication app, HttpSettings settings, NodeMonitor? monitor, IOtherApi? other)
+    private static void Guard(WebApplication app, HttpSettings settings, IOtherApi? other)
     {
         var limits = new RequestLimits(settings.Limits);
         app.Lifetime.ApplicationStopped.Register(limits.Dispose);
@@ -190,7 +194,6 @@ public sealed class HttpServer : IAsyncDisposable
         app.Use(AnswerFailures);
         app.Use((context, next) => ConnectionGate.Check(context, next, Problems.TooManyConnections));
         app.Use(limits.Check);
-        app.Use(new HostCheck(settings, () => monitor?.Nodes.Pages.Values ?? []).Check);
     }
 
     /// <summary>Accepts no more requests, and waits this long for open ones.</summary>

@@ -54,7 +54,10 @@ internal static class Callers
         try
         {
             // The writers of large JSON flush by themselves.
-            await (IsGrpc(context) ? PacedBody.Serve(context, next) : next(context));
+            var body = IsGrpc(context) ? PacedBody.Begin(context) : null;
+            await next(context);
+            if (body is { NeedsFlush: true })
+                await body.FlushAsync();
             status = context.Response.StatusCode;
         }
         finally

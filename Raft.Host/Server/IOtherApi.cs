@@ -26,6 +26,9 @@ internal interface IOtherApi
     /// <summary>Whether one of its requests is a call of gRPC, which no page of a browser can send.</summary>
     bool IsGrpc(HttpRequest request);
 
+    /// <summary>What serves a call of gRPC without routing; null for all other requests and unknown methods.</summary>
+    RequestDelegate? MethodOf(HttpRequest request);
+
     /// <summary>The token of one of its requests, or null.</summary>
     string? TokenOf(HttpRequest request);
 

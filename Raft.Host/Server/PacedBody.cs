@@ -27,22 +27,15 @@ internal sealed class PacedBody(IHttpResponseBodyFeature server) : PipeWriter, I
 
     PipeWriter IHttpResponseBodyFeature.Writer => this;
 
-    /// <summary>Serves a request with such a body, and sends what its handler has not flushed.</summary>
-    public static async Task Serve(HttpContext context, RequestDelegate next)
+    /// <summary>Whether it has bytes that only a flush gives to the server.</summary>
+    public bool NeedsFlush => _waiting is not null;
+
+    /// <summary>Gives a request such a body. At its end, look at <see cref="NeedsFlush"/>.</summary>
+    public static PacedBody Begin(HttpContext context)
     {
-        var server = context.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
-        var body = new PacedBody(server);
+        var body = new PacedBody(context.Features.GetRequiredFeature<IHttpResponseBodyFeature>());
         context.Features.Set<IHttpResponseBodyFeature>(body);
-        try
-        {
-            await next(context);
-            if (body._waiting is not null)
-                await body.FlushAsync();
-        }
-        finally
-        {
-            context.Features.Set(server);
-        }
+        return body;
     }
 
     public override Memory<byte> GetMemory(int sizeHint = 0)

@@ -22,7 +22,7 @@ internal sealed class Authorization(StoreService service, BodyReader bodies)
         if (Callers.OtherApiOf(context) is not { } other)
             return Callers.Serve(service, context, TokenOf(context.Request), PathOf, own => Check(own, next));
         other.CountBody(context, bodies.Memory);
-        return Callers.Serve(service, context, other.TokenOf(context.Request), PathOf, next);
+        return Callers.Serve(service, context, other.TokenOf(context.Request), own => own.Request.Path.Value!, next);
     }
 
     private static async Task Check(HttpContext context, RequestDelegate next)

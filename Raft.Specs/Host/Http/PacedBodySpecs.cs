@@ -16,16 +16,17 @@ public sealed class PacedBodySpecs
             using var client = new CountedStream();
             var context = new DefaultHttpContext { Response = { Body = client } };
 
-            await PacedBody.Serve(context, async _ =>
+            var body = PacedBody.Begin(context);
+            for (var step = 0; step < 8; step++)
             {
-                for (var step = 0; step < 8; step++)
-                {
-                    var bytes = new byte[random.Next(1 << random.Next(1, 21))];
-                    random.NextBytes(bytes);
-                    sent.Write(bytes);
-                    await Write(context.Response, bytes, random.Next(3));
-                }
-            });
+                var bytes = new byte[random.Next(1 << random.Next(1, 21))];
+                random.NextBytes(bytes);
+                sent.Write(bytes);
+                await Write(context.Response, bytes, random.Next(3));
+            }
+
+            if (body.NeedsFlush)
+                await body.FlushAsync();
             await context.Response.CompleteAsync();
 
             Assert.True(sent.ToArray().SequenceEqual(client.ToArray()), $"seed {seed}");
