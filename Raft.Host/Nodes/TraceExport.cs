@@ -13,6 +13,8 @@ internal static class TraceExport
 {
     private const string Exporter = "OTEL_TRACES_EXPORTER";
 
+    private static readonly string[] Endpoints = ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
+
     /// <summary>Starts the export if the variables ask for it. Disposing it sends what is left.</summary>
     /// <param name="node">The name of the node.</param>
     /// <param name="warn">Gets a message about a variable that has no effect.</param>
@@ -34,8 +36,17 @@ internal static class TraceExport
         // The automatic instrumentation has an SDK of its own, and each span would be sent twice.
         if (hasJit && Has("DOTNET_STARTUP_HOOKS") && Has("OTEL_DOTNET_AUTO_HOME"))
             return false;
+        // The SDK would ignore it, and send the traces to its default address.
+        var endpoint = Endpoints.FirstOrDefault(Has);
+        if (endpoint is not null
+            && !(Uri.TryCreate(variable(endpoint), UriKind.Absolute, out var url) && url.Scheme is "http" or "https"))
+        {
+            warn($"{endpoint} is not a URL of HTTP, so no traces are sent: write it like http://collector:4317");
+            return false;
+        }
+
         if (!Has(Exporter))
-            return Has("OTEL_EXPORTER_OTLP_ENDPOINT") || Has("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT");
+            return endpoint is not null;
         var named = variable(Exporter)!.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries);
         foreach (var other in named.Except(["otlp", "none"]))
             warn($"{Exporter} names '{other}', which this program does not have: use otlp");

@@ -15,6 +15,7 @@ public sealed class TraceExportSpecs
     [InlineData("OTEL_TRACES_EXPORTER=OTLP", false, true, null)]
     [InlineData($"{Endpoint} OTEL_TRACES_EXPORTER=none", false, false, null)]
     [InlineData("OTEL_TRACES_EXPORTER=zipkin,otlp", false, true, "names 'zipkin'")]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=collector:4317", false, false, "is not a URL of HTTP")]
     [InlineData(Automatic, true, false, null)]
     [InlineData(Automatic, false, true, "DOTNET_STARTUP_HOOKS has no effect")]
     public void The_variables_decide_whether_traces_are_sent(string set, bool hasJit, bool isSent, string? warning)
