@@ -89,7 +89,7 @@ public sealed class SlowLinkSpecs
         var missed = _leader.AppliedIndex;
         _cluster.Faults = new FaultMix { BytesPerSecond = ImageBytes / 3, Reorders = false };
         _cluster.Restart(_follower);
-        Assert.True(_cluster.RunUntil(() => _follower.Disk.Images.Any(), TimeSpan.FromSeconds(5)));
+        Assert.True(_cluster.RunUntil(() => _follower.Disk.Images.Count > 0, TimeSpan.FromSeconds(5)));
 
         _leader.Crash();
 
