@@ -11,7 +11,8 @@ public sealed class RestartSpecs(ITestOutputHelper output)
     public async Task No_request_fails_while_the_nodes_restart_one_by_one()
     {
         // On a busy machine a node needs longer until it has transferred leadership and answered all requests.
-        var run = new RollingRestart(rounds: 2, output.WriteLine) { Settings = "raft.host.stop-timeout = 20s\n" };
+        // Its clients can pause for more than a second, which the node must not take for their end.
+        var run = new RollingRestart(rounds: 2, output.WriteLine) { Settings = "raft.host.stop-timeout = 80s\n" };
 
         var result = await run.Run(CancellationToken.None);
 

@@ -12,7 +12,7 @@ public sealed class Readiness(int maxApplyLag)
     /// <summary>The reason if a node does not report its status.</summary>
     public const string NoStatus = "The node does not report its status: it is busy, or suspended.";
 
-    private static readonly TimeSpan LongestQuiet = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LongestQuiet = TimeSpan.FromSeconds(2);
 
     private volatile bool _isStopping;
     private long _requestAt;
