@@ -85,6 +85,8 @@ internal sealed class NodeVerb : Verb
         var log = new NodeLog(line.InvocationConfiguration.Output, plan.Host.Log, plan.Host.Node);
         foreach (var warning in plan.SettingWarnings)
             log.Line(LogEventId.OldSetting, warning);
+        foreach (var warning in IgnoredSettings.Warnings(plan.Source.Config, plan.Security?.Peers is not null))
+            log.Line(LogEventId.NoEffect, warning);
         foreach (var warning in plan.Warnings)
             log.Line(LogEventId.LessSecure, warning);
         if (line.GetValue(_check))

@@ -84,7 +84,7 @@ public sealed class ConsoleLogger : UntypedActor
     private void Write(LogEvent logged)
     {
         var kind = logged.LogLevel() == LogLevel.ErrorLevel ? LogEventId.AkkaError : LogEventId.AkkaWarning;
-        var text = WrongAddress.Explain(OneLine(logged)) ?? OneLine(logged);
+        var text = AkkaLines.Explain(OneLine(logged)) ?? OneLine(logged);
         if (logged.Cause is { } thrown && thrown.Message.ReplaceLineEndings(" ") is var why
             && !text.Contains(why, StringComparison.Ordinal))
             text += $" ({thrown.GetType().Name}: {why})";

@@ -98,6 +98,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
           public-port = {{Host.Remoting.Port}}
           {{PeerTcpTransport.SettingsFor(Config.GetConfig("akka.remote.dot-netty.tcp"), Security?.Peers is not null)}}
         }
+        {{IgnoredSettings.Fixed}}
         {{(Autopilot is null ? "" : ClusterConfig(folder))}}
         """).WithFallback(Config);
 

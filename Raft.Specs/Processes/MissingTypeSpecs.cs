@@ -15,7 +15,21 @@ public sealed class MissingTypeSpecs
         cluster.Start(1, "--set", setting);
 
         Assert.Equal(2, await cluster[1].Exit(ProcessCluster.MaxWait));
-        Assert.Matches(
-            @"\Araft: Akka.NET cannot start with the settings below akka: .*JIT build.*\n\z", cluster[1].Error);
+        Assert.Matches(@"\Araft: Akka.NET cannot start with the settings below akka: .*\n\z", cluster[1].Error);
+        NamesTheJitBuildIfItIsNative(cluster[1].Error);
     }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_node_logs_an_error_and_runs_without_an_extension()
+    {
+        await using var cluster = await ProcessCluster.Start(1, 0, "--set", "akka.extensions=[\"Other.One, Other\"]");
+
+        await cluster[1].WaitForOutput("error: akka.extensions has \"Other.One, Other\", which is no extension");
+
+        NamesTheJitBuildIfItIsNative(cluster[1].Output);
+    }
+
+    private static void NamesTheJitBuildIfItIsNative(string text) =>
+        Assert.Equal(TestedProgram.Native is not null, text.Contains("run the JIT build", StringComparison.Ordinal));
 }

@@ -79,6 +79,19 @@ public sealed class NodeProcessSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_node_warns_about_settings_that_serialize_local_messages_and_works_without_them()
+    {
+        await using var cluster = await ProcessCluster.Start(
+            1, 0, "--set", "akka.actor.serialize-messages=on", "--set", "akka.actor.serialize-creators=on");
+
+        await cluster.Until(
+            "a write is served", async () => (await cluster.Put(1, "ana", "4")).IsSuccessStatusCode);
+
+        await cluster[1].WaitForOutput("R017  warning: akka.actor.serialize-", times: 2);
+    }
+
+    [Fact]
     public async Task A_port_in_use_is_reported_in_one_line_and_changes_nothing()
     {
         await using var cluster = await ProcessCluster.Start(1);

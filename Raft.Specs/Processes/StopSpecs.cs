@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+
 namespace Raft.Specs.Processes;
 
 /// <summary>Nodes that stop while the others and the clients need them.</summary>
@@ -48,6 +51,36 @@ public sealed class StopSpecs
         Assert.Equal(0, await cluster[leader].Exit(StopLimit));
         Assert.Contains($"R005  warning: node-{leader} could not transfer leadership: ", cluster[leader].Output,
             StringComparison.Ordinal);
+    }
+
+    [UnixFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_node_with_the_channel_executor_of_Akka_stops()
+    {
+        await using var cluster = await ProcessCluster.Start(
+            1, 0, "--set", "akka.actor.default-dispatcher.executor=channel-executor");
+
+        cluster[1].Signal("TERM");
+
+        Assert.Equal(0, await cluster[1].Exit(StopLimit));
+    }
+
+    [UnixFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_collector_that_does_not_respond_holds_up_a_stop_only_until_the_time_limit()
+    {
+        using var collector = new TcpListener(IPAddress.Loopback, 0);
+        collector.Start();
+        await using var cluster = ProcessCluster.Prepare(1);
+        cluster.Variables["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://{collector.LocalEndpoint}";
+        cluster.Start(1, "--set", "raft.host.stop-timeout=1s");
+        await cluster.Leader();
+        using var traced = await cluster.Put(1, "ana", "4");
+
+        cluster[1].Signal("TERM");
+
+        Assert.Equal(0, await cluster[1].Exit(StopLimit));
+        Assert.Contains("R018  warning: node-1 has not stopped within", cluster[1].Output, StringComparison.Ordinal);
     }
 
     [UnixFact]

@@ -45,7 +45,7 @@ public sealed class ClusterViewSpecs
             + "address in raft.members of all nodes")]
     [InlineData("Association with remote system [akka.tcp://raft@127.0.0.1:21211] has failed", null)]
     public void A_node_explains_why_it_gets_no_messages(string line, string? sentence) =>
-        Assert.Equal(sentence, Raft.Host.Nodes.WrongAddress.Explain(line));
+        Assert.Equal(sentence, Raft.Host.Nodes.AkkaLines.Explain(line));
 
     private static NodeView Answer(string name, long lastIndex, int peers = 3, string? at = null) => new(
         new Uri($"http://{name}:8001"),
