@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
+using System.Net.Sockets;
+using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
@@ -38,6 +40,10 @@ internal sealed class PeerConnection : AssociationHandle
         (_stream, _settings, _log, _close) = (stream, settings, log, close);
         _ = Receive();
     }
+
+    /// <summary>Whether the network or the other end has caused a failure, and not this process.</summary>
+    public static bool IsLost(Exception failure) => failure is SocketException or IOException
+        or AuthenticationException or OperationCanceledException or ObjectDisposedException;
 
     /// <summary>It never waits. Returns false only if the connection is closed.</summary>
     public override bool Write(ByteString payload)
@@ -91,8 +97,9 @@ internal sealed class PeerConnection : AssociationHandle
             if (isLast)
                 Close();
         }
-        catch (Exception)
+        catch (Exception failure)
         {
+            Report(failure);
             Close();                            // then Receive reports the end
         }
         finally
@@ -143,9 +150,9 @@ internal sealed class PeerConnection : AssociationHandle
                 reader.AdvanceTo(rest.Start, rest.End);
             }
         }
-        catch (Exception)
+        catch (Exception failure)
         {
-            // The connection is lost. NodeReporter logs that if it belongs to a member.
+            Report(failure);
         }
 
         await reader.CompleteAsync();
@@ -178,6 +185,15 @@ internal sealed class PeerConnection : AssociationHandle
         }
 
         return true;
+    }
+
+    /// <summary>NodeReporter logs a lost connection if it belongs to a member.</summary>
+    private void Report(Exception failure)
+    {
+        if (!IsLost(failure) && !Volatile.Read(ref _isClosing))
+            _log.Error(
+                failure, "The connection with {0}:{1} is closed after an error in this node", RemoteAddress.Host,
+                RemoteAddress.Port);
     }
 
     private int InByteOrder(int length) => _settings.IsBigEndian ? BinaryPrimitives.ReverseEndianness(length) : length;

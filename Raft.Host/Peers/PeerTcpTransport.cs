@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -22,6 +21,7 @@ public sealed class PeerTcpTransport : Transport
 
     private readonly ConcurrentDictionary<Stream, bool> _open = [];
     private readonly PeerSockets _sockets;
+    private readonly SilentConnections _silent;
     private readonly PeerHandshake? _tls;
     private readonly ILoggingAdapter _log;
     private Address _local = null!;
@@ -36,6 +36,10 @@ public sealed class PeerTcpTransport : Transport
         ArgumentNullException.ThrowIfNull(system);
         (System, Config, _sockets) = (system, config, new PeerSockets(config));
         _log = Logging.GetLogger(system, typeof(PeerTcpTransport));
+        // Log errors: the console does not show warnings about connections.
+        _silent = new SilentConnections(_sockets.Timeout, () => _log.Error(
+            "More than {0} connections to the port for peers have sent nothing, so the oldest are closed. Send other "
+            + "clients than those of Akka.Remote to raft.host.http.port", SilentConnections.Most));
         _tls = system.Settings.Setup.Get<PeerHandshake>().GetOrElse(null!);
         if (_tls is null && config.GetBoolean("enable-ssl"))
             throw new ConfigurationException($"{nameof(PeerTcpTransport)} has TLS only with raft.host.peers.tls");
@@ -80,9 +84,9 @@ public sealed class PeerTcpTransport : Transport
         try
         {
             var socket = await _sockets.Connect(remoteAddress, limit.Token);
-            return await Open(socket, remoteAddress, isClient: true, limit.Token);
+            return Connection(await Open(socket, remoteAddress, isClient: true, limit.Token), remoteAddress);
         }
-        catch (Exception failure) when (IsOfTheConnection(failure))
+        catch (Exception failure) when (PeerConnection.IsLost(failure))
         {
             throw new InvalidAssociationException(
                 $"{(limit.IsCancellationRequested ? "The connection timed out" : failure.Message)} {remoteAddress}");
@@ -102,9 +106,6 @@ public sealed class PeerTcpTransport : Transport
     /// <inheritdoc/>
     public override Task<bool> ManagementCommand(object message) => Task.FromResult(false);
 
-    private static bool IsOfTheConnection(Exception failure) => failure is SocketException or IOException
-        or AuthenticationException or OperationCanceledException or ObjectDisposedException;
-
     private async Task Accept(Socket server, Task<IAssociationEventListener> registered)
     {
         var listener = await registered;
@@ -115,8 +116,12 @@ public sealed class PeerTcpTransport : Transport
                 var socket = await server.AcceptAsync();
                 _ = Task.Run(() => Admit(socket, listener));
             }
-            catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
+            catch (Exception failure)
             {
+                if (!_isStopped)
+                    _log.Error(
+                        "The port for peers cannot accept a connection, and tries again. If too many files are open, "
+                        + "raise the limit of this process (ulimit -n, LimitNOFILE): {0}", failure.Message);
                 await Task.Delay(AcceptPause);
             }
         }
@@ -124,20 +129,30 @@ public sealed class PeerTcpTransport : Transport
 
     private async Task Admit(Socket socket, IAssociationEventListener listener)
     {
-        using var limit = new CancellationTokenSource(_sockets.Timeout);
+        Stream? stream = null;
         try
         {
             var from = (IPEndPoint)socket.RemoteEndPoint!;
             var remote = new Address(SchemeIdentifier, System.Name, PeerSockets.HostOf(from.Address), from.Port);
-            listener.Notify(new InboundAssociation(await Open(socket, remote, isClient: false, limit.Token)));
+            await _silent.Count(async limit =>
+            {
+                stream = await Open(socket, remote, isClient: false, limit);
+                // The side that connects speaks first. Until then the connection needs no buffer and no actor.
+                _ = await stream.ReadAsync(Memory<byte>.Empty, limit);
+            });
+            listener.Notify(new InboundAssociation(Connection(stream!, remote)));
         }
-        catch (Exception failure) when (IsOfTheConnection(failure))
+        catch (Exception failure)
         {
+            if (!PeerConnection.IsLost(failure))
+                _log.Error(failure, "A new connection to the port for peers has failed, and is closed");
+            if (stream is not null)
+                Close(stream);
             socket.Dispose();
         }
     }
 
-    private async Task<PeerConnection> Open(Socket socket, Address remote, bool isClient, CancellationToken limit)
+    private async Task<Stream> Open(Socket socket, Address remote, bool isClient, CancellationToken limit)
     {
         Stream stream;
         try
@@ -156,8 +171,11 @@ public sealed class PeerTcpTransport : Transport
         _open[stream] = true;
         if (_isStopped)
             Close(stream);
-        return new PeerConnection(_local, remote, stream, _sockets, _log, () => Close(stream));
+        return stream;
     }
+
+    private PeerConnection Connection(Stream stream, Address remote) =>
+        new(_local, remote, stream, _sockets, _log, () => Close(stream));
 
     private void Close(Stream stream)
     {

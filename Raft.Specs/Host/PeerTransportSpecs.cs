@@ -9,6 +9,7 @@ using Akka.Event;
 using Akka.Remote.Transport;
 using Akka.Remote.Transport.DotNetty;
 using Google.Protobuf;
+using Raft.Host.Nodes;
 using Raft.Host.Peers;
 using Raft.Host.Security;
 using Raft.Specs.Host.Security;
@@ -39,20 +40,23 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         var own = await Start(settings, hasTls ? Tls(_authority.Sign("own")) : null);
         var akka = await Start(settings, hasTls ? Tls(_authority.Sign("akka")) : null, isAkka: true);
         Assert.Equal(akka.Address.WithPort(1), own.Address.WithPort(1));
+        var messages = Messages(seed: 1);
 
         foreach (var (client, server) in new[] { (own, akka), (akka, own) })
         {
             // Akka's transport continues a TLS handshake only when the connection has a listener.
             var links = await Task.WhenAll(Of(client.Transport.Associate(server.Address)), Of(Next(server.Accepted)));
-            var (there, back, messages) = (links[0], links[1], Messages(seed: 1));
-            there.Send(messages);
-            back.Send(messages);
 
-            Assert.Equal(messages, await back.Receive(messages.Count));
-            Assert.Equal(messages, await there.Receive(messages.Count));
+            foreach (var link in links)
+                Assert.Equal(messages, await link.Receive(messages.Count));
         }
 
-        static async Task<Link> Of(Task<AssociationHandle> handle) => new(await handle);
+        async Task<Link> Of(Task<AssociationHandle> handle)
+        {
+            var link = new Link(await handle);
+            link.Send(messages);
+            return link;
+        }
     }
 
     [Fact]
@@ -77,11 +81,11 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     {
         var end = await Start();
         using var peer = await Connect(end);
-        var link = new Link(await Next(end.Accepted));
 
         foreach (var part in (byte[])[1, 0, 0, 0, 42, .. BitConverter.GetBytes(length)])
             await peer.SendAsync(new[] { part });
 
+        var link = new Link(await Next(end.Accepted));
         Assert.Equal([ByteString.CopyFrom(42)], await link.Receive(1));
         Assert.IsType<Disassociated>(await Next(link.Events));
         Assert.Contains($"sent a frame of {(uint)length} bytes", await Next(end.Errors), StringComparison.Ordinal);
@@ -122,11 +126,44 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.False(server.Accepted.Reader.TryRead(out _));
     }
 
-    [Fact]
-    public async Task A_silent_client_is_disconnected_at_the_time_limit_of_the_handshake()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_silent_client_is_disconnected_at_the_time_limit_and_not_passed_to_Akka(bool hasTls)
     {
-        using var peer = await Connect(await Start("connection-timeout = 100ms", Tls(_authority.Sign("node"))));
+        var end = await Start("connection-timeout = 100ms", hasTls ? Tls(_authority.Sign("node")) : null);
+        using var peer = await Connect(end);
 
+        Assert.Equal(0, await peer.ReceiveAsync(new byte[1]).WaitAsync(MaxWait));
+        Assert.False(end.Accepted.Reader.TryRead(out _));
+    }
+
+    [Fact]
+    public async Task Above_the_limit_of_silent_connections_the_oldest_is_closed()
+    {
+        var (closed, speaks) = (0, new TaskCompletionSource());
+        var silent = new SilentConnections(Timeout.InfiniteTimeSpan, () => closed++);
+        await silent.Count(_ => Task.CompletedTask);
+
+        var waiting = Enumerable.Range(0, SilentConnections.Most + 1)
+            .Select(_ => silent.Count(limit => speaks.Task.WaitAsync(limit))).ToList();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting[0].WaitAsync(MaxWait));
+        speaks.SetResult();
+        await Task.WhenAll(waiting.Skip(1));
+        Assert.Equal(1, closed);
+    }
+
+    [Fact]
+    public async Task An_error_in_the_node_is_logged_and_closes_the_connection()
+    {
+        var end = await Start();
+        using var peer = await Connect(end);
+        await peer.SendAsync(new byte[] { 1, 0, 0, 0, 42 });
+
+        (await Next(end.Accepted)).ReadHandlerSource.SetResult(new FailingListener());
+
+        Assert.EndsWith("is closed after an error in this node", await Next(end.Errors), StringComparison.Ordinal);
         Assert.Equal(0, await peer.ReceiveAsync(new byte[1]).WaitAsync(MaxWait));
     }
 
@@ -135,6 +172,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     {
         var (client, server) = (await Start(), await Start());
         var link = new Link(await client.Transport.Associate(server.Address));
+        link.Send([ByteString.CopyFrom(1)]);
         await Next(server.Accepted);
 
         await server.Transport.Shutdown();
@@ -150,6 +188,17 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     [InlineData("transport-class = Other", false)]
     public void A_node_keeps_another_transport_if_its_settings_need_that(string settings, bool isOwn) => Assert.Equal(
         isOwn, PeerTcpTransport.SettingsFor(ConfigurationFactory.ParseString(settings), hasTls: false).Length > 0);
+
+    [Theory]
+    [InlineData("log-transport = off", 0)]
+    [InlineData("log-transport = on, transport-class = Other", 2)]
+    public void With_TLS_a_node_warns_about_settings_that_need_another_transport(string settings, int warnings)
+    {
+        var user = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp {{ {settings} }}");
+
+        Assert.Equal(warnings, IgnoredSettings.Warnings(user, hasTls: true).Count());
+        Assert.Empty(IgnoredSettings.Warnings(user, hasTls: false));
+    }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -232,6 +281,15 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     private sealed class ErrorLog(Channel<string> lines) : UntypedActor
     {
         protected override void OnReceive(object message) => lines.Writer.TryWrite($"{((Error)message).Message}");
+    }
+
+    private sealed class FailingListener : IHandleEventListener
+    {
+        public void Notify(IHandleEvent ev)
+        {
+            if (ev is InboundPayload)
+                throw new InsufficientMemoryException();
+        }
     }
 
     private sealed class Link : IHandleEventListener
