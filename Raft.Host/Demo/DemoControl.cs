@@ -117,15 +117,18 @@ internal sealed class DemoControl : IAsyncDisposable
             context.Response.StatusCode = StatusCodes.Status404NotFound;
             return;
         }
+        var action = (string)context.Request.RouteValues["action"]!;
+        bool isNeedless;
         await _orders.WaitAsync(context.RequestAborted);
         try
         {
-            if (!node.IsRunning && context.Request.RouteValues["action"] is "kill" or "pause" or "resume")
+            isNeedless = (action, node) is ("start", { IsRunning: true }) or ("resume", { IsPaused: false });
+            if (!node.IsRunning && action is "kill" or "pause" or "resume")
             {
                 context.Response.StatusCode = StatusCodes.Status409Conflict;
                 return;
             }
-            if (!await Execute((string)context.Request.RouteValues["action"]!, node))
+            if (!await Execute(action, node))
             {
                 context.Response.StatusCode = StatusCodes.Status404NotFound;
                 return;
@@ -135,7 +138,7 @@ internal sealed class DemoControl : IAsyncDisposable
         {
             _orders.Release();
         }
-        await Answer(context, node.Name);
+        await Answer(context, isNeedless ? null : node.Name);
     }
 
     private async Task<string?> LeaderNow(CancellationToken cancel)

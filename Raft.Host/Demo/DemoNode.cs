@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Raft.Host.Api;
 using Raft.Host.Live;
 
@@ -141,7 +142,7 @@ internal sealed class DemoNode
     public void Pause()
     {
         if (IsRunning && !IsPaused)
-            Signal("STOP");
+            Signal(OperatingSystem.IsLinux() ? 19 : 17);       // SIGSTOP
         IsPaused = IsRunning;
     }
 
@@ -149,7 +150,7 @@ internal sealed class DemoNode
     public void Resume()
     {
         if (IsRunning && IsPaused)
-            Signal("CONT");
+            Signal(OperatingSystem.IsLinux() ? 18 : 19);       // SIGCONT
         IsPaused = false;
     }
 
@@ -179,11 +180,13 @@ internal sealed class DemoNode
         }
     }
 
-    private void Signal(string name)
-    {
-        using var kill = Process.Start("kill", [$"-{name}", Process!.Id.ToString(CultureInfo.InvariantCulture)]);
-        kill.WaitForExit();
-    }
+    // The program kill may be missing, as in a small container.
+    [DllImport("libc", EntryPoint = "kill")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int SendSignal(int process, int signal);
+
+    /// <summary>It fails only if the process has just ended.</summary>
+    private void Signal(int signal) => _ = SendSignal(Process!.Id, signal);
 
     private void Keep(string? line)
     {

@@ -72,10 +72,16 @@ internal sealed class DemoOrderVerb : Verb
             if (answer.StatusCode == HttpStatusCode.Conflict)
                 throw new UsageException(
                     $"{node} does not run: {CommandLine.ProgramName} demo start {node} starts it");
+            if (answer.StatusCode == HttpStatusCode.InternalServerError)
+            {
+                WriteError(line, $"the demo has failed to {Name} {node}");
+                return ExitCode.Unavailable;
+            }
+
             answer.EnsureSuccessStatusCode();
             var state = await answer.Content.ReadFromJsonAsync(FeedJson.Bodies.DemoStateBody, cancel);
             var who = node == DemoControl.All ? "every node" : state?.Changed;
-            line.InvocationConfiguration.Output.WriteLine($"{who} {_done}");
+            line.InvocationConfiguration.Output.WriteLine(who is null ? $"{node} runs already" : $"{who} {_done}");
             return ExitCode.Done;
         }
         catch (HttpRequestException)

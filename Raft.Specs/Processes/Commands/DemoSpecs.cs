@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Raft.Specs.Host;
@@ -58,6 +59,25 @@ public sealed partial class DemoSpecs : IAsyncLifetime
         await demo.WaitForOutput($"{leads.Groups[1].Value} has stopped");
         await demo.WaitForOutput($"demo start {leads.Groups[1].Value} --data {_data}");
         await demo.WaitForOutput("leads", times: 2);
+    }
+
+    [UnixFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_node_is_paused_and_resumed_without_other_programs()
+    {
+        var dotnet = Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory());
+        await using var demo = HostProcess.StartWith(
+            new() { ["PATH"] = dotnet }, "demo", "--nodes", "1", "--data", _data, "--port-offset", $"{_offset}");
+        await demo.WaitForOutput("Ctrl-C stops all of them");
+        Assert.Equal(new Cli(0, "node-1 runs already\n", ""), await Order("resume"));
+
+        Assert.Equal(new Cli(0, "node-1 is paused\n", ""), await Order("pause"));
+        Assert.Equal(3, (await Cli.Run("get", "ana", "--nodes", Nodes(1), "--timeout", "500ms")).Code);
+
+        Assert.Equal(new Cli(0, "node-1 is resumed\n", ""), await Order("resume"));
+        Assert.Equal(0, (await Answer("set", "ana", "4", "--nodes", Nodes(1))).Code);
+
+        Task<Cli> Order(string order) => Cli.Run("demo", order, "node-1", "--data", _data);
     }
 
     [Fact]
