@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Host.Api;
@@ -144,7 +143,7 @@ internal sealed class BenchVerb : Verb
         }
 
         if (line.GetValue(_json))
-            line.InvocationConfiguration.Output.WriteLine(new JsonArray([.. reports.Select(Json)]).ToJsonString());
+            line.InvocationConfiguration.Output.WriteLine(BenchJson.Of(reports, breakdown));
         else
             Show(line.InvocationConfiguration.Output, reports);
         if (breakdown is not null && !line.GetValue(_json))
@@ -350,27 +349,4 @@ internal sealed class BenchVerb : Verb
 
     private static string Milliseconds(TimeSpan time) =>
         time.TotalMilliseconds.ToString("0.00", CultureInfo.InvariantCulture);
-
-    private static JsonNode Json(BenchReport report)
-    {
-        static JsonObject Times(LatencyHistogram times) => new()
-        {
-            ["count"] = times.Count,
-            ["p50"] = times.Percentile(50).TotalMicroseconds,
-            ["p90"] = times.Percentile(90).TotalMicroseconds,
-            ["p99"] = times.Percentile(99).TotalMicroseconds,
-            ["p999"] = times.Percentile(99.9).TotalMicroseconds,
-            ["max"] = times.Max.TotalMicroseconds,
-        };
-        return new JsonObject
-        {
-            ["target"] = report.Target,
-            ["seconds"] = report.Seconds,
-            ["perSecond"] = report.PerSecond,
-            ["writes"] = Times(report.Writes),
-            ["reads"] = Times(report.Reads),
-            ["errors"] = new JsonObject(
-                report.Errors.Select(error => KeyValuePair.Create(error.Key, (JsonNode?)error.Value))),
-        };
-    }
 }

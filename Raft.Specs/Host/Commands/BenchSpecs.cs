@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Raft.Host.Api;
 using Raft.Host.Bench;
 
@@ -52,6 +53,18 @@ public class BenchSpecs
 
         Assert.Equal((0, ""), (bench.Code, bench.Error));
         Assert.Matches(@"^http [0-9.:]+\twrites\t2000\t\d+(\t\d+\.\d\d){5}\n$", bench.Output);
+    }
+
+    [Fact]
+    public async Task A_report_in_JSON_has_the_breakdown()
+    {
+        await using var node = await FakeNode.Start();
+
+        var bench = await Cli.Run(
+            "bench", "--nodes", $"{node.Address}", "--count", "50", "--warm-up", "0", "--breakdown", "--json");
+
+        var breakdown = JsonNode.Parse(bench.Output)![0]!["breakdown"]!;
+        Assert.Equal(node.Address.Authority, (string?)Assert.Single(breakdown["nodes"]!.AsArray())!["node"]);
     }
 
     [Fact]
