@@ -12,6 +12,8 @@ internal static class TextFile
     /// <param name="wrong">Creates the exception for a problem.</param>
     public static string Read(string path, Func<string, Exception> wrong)
     {
+        if (Directory.Exists(path))
+            throw wrong("is a folder, not a file");
         try
         {
             if (new FileInfo(path) is { Exists: true, Length: > MaxBytes })

@@ -129,6 +129,7 @@ public sealed class NodeSecuritySpecs : IDisposable
     [Theory]
     [InlineData("raft.host.http.tls.certificate = node.pem",
         "raft.host.http.tls.key is not set: names no file: a certificate and its key must both be set")]
+    [InlineData("raft.host.http.tls { certificate = \".\", key = node.key }", "is a folder, not a file")]
     [InlineData("raft.host.http.tls { certificate = none.pem, key = node.key }", "there is no such file")]
     [InlineData("raft.host.http.tls { certificate = node.pem, key = authority.pem }",
         "holds no private key in PEM that belongs to the certificate")]
