@@ -69,7 +69,7 @@ if exist "%STAMP%" (
 echo raft: building %1 1>&2
 if not exist "%HERE%%1\obj" mkdir "%HERE%%1\obj"
 type nul >"%STAMP%.begun"
-rem Machine code starts sooner. Not every system and package source has its compiler.
+rem ReadyToRun code starts sooner. Not every system and package source has its compiler.
 set "AHEAD="
 dotnet restore "%HERE%%1" -p:CompileAhead=true >nul 2>nul && set "AHEAD=-p:CompileAhead=true --no-restore"
 dotnet build "%HERE%%1" -c Release -p:RunAnalyzers=false %AHEAD% -v q -clp:NoSummary 1>&2 || exit /b 3

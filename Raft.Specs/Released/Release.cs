@@ -103,7 +103,7 @@ internal sealed record Release(string Version, int Level)
         UseMachineCode(Path.Combine(folder, "out"));
     }
 
-    /// <summary>This build has the same Akka.NET and DotNetty with machine code, which start sooner.</summary>
+    /// <summary>This build has the same Akka.NET and DotNetty with ReadyToRun code, which start sooner.</summary>
     private static void UseMachineCode(string folder)
     {
         foreach (var theirs in ((string[])["Akka*.dll", "DotNetty*.dll"]).SelectMany(Files))
