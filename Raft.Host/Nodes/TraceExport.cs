@@ -14,12 +14,27 @@ internal static class TraceExport
     private const string Exporter = "OTEL_TRACES_EXPORTER";
 
     private static readonly string[] Endpoints = ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
+    private static readonly string[] Protocols = ["OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL"];
 
     /// <summary>Starts the export if the variables ask for it. Disposing it sends what is left.</summary>
     /// <param name="node">The name of the node.</param>
     /// <param name="warn">Gets a message about a variable that has no effect.</param>
-    public static IDisposable? Start(string node, Action<string> warn) =>
-        IsWanted(Environment.GetEnvironmentVariable, RuntimeFeature.IsDynamicCodeSupported, warn) ? Build(node) : null;
+    public static IDisposable? Start(string node, Action<string> warn)
+    {
+        if (!IsWanted(Environment.GetEnvironmentVariable, RuntimeFeature.IsDynamicCodeSupported, warn))
+            return null;
+        try
+        {
+            return Build(node);
+        }
+        catch (Exception wrong)
+        {
+            // The SDK throws what its parsers and files throw. A node must run without its traces.
+            warn("OpenTelemetry refuses an OTEL_* variable, so no traces are sent until you correct it: "
+                + wrong.GetBaseException().Message.ReplaceLineEndings(" "));
+            return null;
+        }
+    }
 
     /// <param name="variable">Returns a variable of the environment.</param>
     /// <param name="hasJit">Whether the program can load assemblies.</param>
@@ -42,6 +57,13 @@ internal static class TraceExport
             && !(Uri.TryCreate(variable(endpoint), UriKind.Absolute, out var url) && url.Scheme is "http" or "https"))
         {
             warn($"{endpoint} is not a URL of HTTP, so no traces are sent: write it like http://collector:4317");
+            return false;
+        }
+
+        if (Protocols.FirstOrDefault(Has) is { } protocol
+            && variable(protocol)!.Trim() is not ("grpc" or "http/protobuf"))
+        {
+            warn($"{protocol} is not grpc or http/protobuf, so no traces are sent: use one of them");
             return false;
         }
 

@@ -7,6 +7,22 @@ namespace Raft.Specs.Processes;
 /// <summary>A node sends its traces to a collector of OpenTelemetry.</summary>
 public sealed class CollectorSpecs
 {
+    [Theory]
+    [InlineData("OTEL_EXPORTER_OTLP_HEADERS", "garbage")]
+    [InlineData("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task With_a_wrong_variable_a_node_warns_and_runs_without_traces(string name, string value)
+    {
+        await using var cluster = ProcessCluster.Prepare(1);
+        cluster.Variables["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://127.0.0.1:{FreePort.Next()}";
+        cluster.Variables[name] = value;
+
+        cluster.Start(1);
+
+        await cluster.Leader();
+        await cluster[1].WaitForOutput("so no traces are sent");
+    }
+
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_collector_gets_the_spans_of_a_write_with_the_service_that_the_variables_name()

@@ -91,6 +91,20 @@ public sealed class NodeProcessSpecs
         await cluster[1].WaitForOutput("R017  warning: akka.actor.serialize-", times: 2);
     }
 
+    [Theory]
+    [InlineData("akka.loglevel=LOUD")]
+    [InlineData("akka.scheduler.ticks-per-wheel=many")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_value_that_Akka_refuses_is_reported_in_one_line(string setting)
+    {
+        await using var cluster = ProcessCluster.Prepare(1);
+
+        cluster.Start(1, "--set", setting);
+
+        Assert.Equal(2, await cluster[1].Exit(ProcessCluster.MaxWait));
+        Assert.Matches(@"\Araft: Akka.NET cannot start with the settings below akka: .*\n\z", cluster[1].Error);
+    }
+
     [Fact]
     public async Task A_port_in_use_is_reported_in_one_line_and_changes_nothing()
     {
