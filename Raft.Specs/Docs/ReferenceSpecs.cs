@@ -40,6 +40,13 @@ public sealed class ReferenceSpecs
             row => row.StartsWith($"| {version} | {RaftCodec.RecordVersion} |", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void The_table_of_versions_has_the_level_and_the_commit_of_each_release() =>
+        Assert.All(Released.Release.All, release => Assert.Contains(
+            Rows("Raft.Host/docs/upgrade.md"),
+            row => row.StartsWith($"| {release.Version} |", StringComparison.Ordinal)
+                && row.EndsWith($"| {release.Level} | `{release.Commit}` |", StringComparison.Ordinal)));
+
     private static List<string> Rows(string document) =>
         [.. Document.At(document).Text.Split('\n').Where(line => line.StartsWith('|'))];
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
+using Raft.Actors.Store;
 using Raft.Specs.Chaos;
 using Raft.Specs.Processes;
 
@@ -75,8 +76,8 @@ internal sealed class HostUpgrade : IUpgradeCluster
 
     public async Task UseFeatures(int asked)
     {
-        // When all nodes are upgraded, a transaction raises the level of the log, and there would be no way back.
-        var level = MixedCluster.Members.All(_upgraded.Contains)
+        // When all nodes are upgraded, a transaction raises the level of the log. A release below it has no way back.
+        var level = Release.Level < StoreLimits.SinceLevel && MixedCluster.Members.All(_upgraded.Contains)
             ? Math.Min(Release.Level, LevelOfTransactions - 1)
             : Release.Level;
         foreach (var feature in HttpFeature.All.Where(feature => feature.Level <= level))

@@ -6,18 +6,25 @@ namespace Raft.Specs.Released;
 
 /// <summary>
 /// A version that people could install. What was stored with it must open in every later version, and a program written
-/// against it must work. upgrade.md has the commit of each version. Add each release here; never remove one.
+/// against it must work. Add each release here; never remove one.
 /// </summary>
 /// <param name="Version">The version number.</param>
 /// <param name="Level">Its feature level: see <see cref="Raft.Actors.Machines.IStateMachine.Level"/>.</param>
-internal sealed record Release(string Version, int Level)
+/// <param name="Commit">What build.sh builds; it reads this file. Null for a build that was never released.</param>
+internal sealed record Release(string Version, int Level, string? Commit = null)
 {
     // A build takes a minute. The rest is for a busy machine.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(15);
 
     private static readonly SemaphoreSlim One = new(1);
 
-    public static readonly IReadOnlyList<Release> All = [new("0.0.1", 0), new("0.0.2", 1), new("0.1.0", 3)];
+    public static readonly IReadOnlyList<Release> All =
+    [
+        new("0.0.1", 0, "5c19ecf"),
+        new("0.0.2", 1, "1291f79"),
+        new("0.1.0", 3, "0a3a19a"),
+        new("0.2.0", 4, "a80905c"),
+    ];
 
     /// <summary>The releases, and two builds that were never released. Only their frozen files are used.</summary>
     public static readonly IReadOnlyList<Release> Frozen = [.. All, new("0.1.0-dev.1", 2), new("0.1.0-dev.2", 3)];

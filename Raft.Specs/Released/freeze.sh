@@ -2,7 +2,7 @@
 # freeze.sh VERSION: builds a release from the history and makes its frozen files: examples of its formats, lists of its API,
 # the data of a node in memory and of one on the disk, a backup, a recording, its samples and their data, and logs with their
 # results. Run it once for each release, and never change the files afterwards. If the release has a new kind of record,
-# write one here first.
+# write one here first. The archive of the log is left out: it is only a cache.
 set -eu
 version=$1
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
@@ -51,6 +51,15 @@ finish() {
     rm -rf "$work/data"
 }
 
+# write_level_4 NUMBER: a lease with a negative id, a transaction with a sorted read, and a user for a certificate
+write_level_4() {
+    send POST /v3/lease/grant "{\"ID\":\"-$1\",\"TTL\":\"30000000\"}" >/dev/null
+    sorted='{"request_range":{"key":"YQ==","range_end":"eg==","sort_order":"DESCEND","sort_target":"MOD","limit":2}}'
+    put="{\"request_put\":{\"key\":\"$(printf %s "negative-$1" | base64)\",\"value\":\"dmFsdWU=\",\"lease\":\"-$1\"}}"
+    send POST /v3/kv/txn "{\"success\":[$sorted,$put]}" >/dev/null
+    send POST /v3/auth/user/add "{\"name\":\"certified-$1\",\"options\":{\"no_password\":true}}" >/dev/null
+}
+
 write() {
     i=0
     while [ $i -lt 30 ]; do
@@ -72,6 +81,9 @@ write() {
     send POST /v3/auth/role/grant '{"name":"letters","perm":{"permType":"READWRITE","key":"YQ==","range_end":"Yg=="}}' >/dev/null
     send POST /v3/auth/user/add '{"name":"ana","password":"correct horse battery"}' >/dev/null
     send POST /v3/auth/user/grant '{"user":"ana","role":"letters"}' >/dev/null
+    write_level_4 1
+    # The node publishes its URL for clients within a second.
+    sleep 2
     send POST /v1/snapshot '' >/dev/null
 }
 
@@ -80,6 +92,7 @@ write_more() {
     send PUT /v1/kv/key-3 again >/dev/null
     send DELETE /v1/kv/key-4 '' >/dev/null
     send POST /v1/txn '{"then":[{"deletePrefix":"key-2"},{"put":"both-1","value":"2","ttl":"20h"}]}' >/dev/null
+    write_level_4 2
 }
 
 start "$folder" ''
