@@ -165,6 +165,17 @@ internal abstract record Decision
             + "you have reset it";
     }
 
+    /// <summary>A follower needs the state, and this leader was outvoted.</summary>
+    /// <param name="Follower">The follower.</param>
+    public sealed record StateWithheld(NodeId Follower) : Decision
+    {
+        public override bool IsFault => true;
+
+        protected override string Text => $"Sends no snapshot to {Follower}: the state of this node differs from the "
+            + $"majority. {Follower} waits for a voter with a sound state: start one. If there is none and you accept "
+            + "this state, restart this node with raft.on-divergence = report";
+    }
+
     /// <summary>The disk lost entries, and some voters do not answer whether they have them.</summary>
     /// <param name="LastIndex">The last lost entry.</param>
     /// <param name="Silent">The voters that do not answer.</param>

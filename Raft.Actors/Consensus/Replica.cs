@@ -119,6 +119,12 @@ internal sealed class Replica
     /// <summary>The members that must not lead, because their state differs from the majority.</summary>
     internal IReadOnlyList<NodeId> Diverged { get; set; } = [];
 
+    /// <summary>
+    /// The index at which a majority outvoted this node, or 0. It passes on only later entries, and no image: an entry
+    /// that it has skipped would spread the difference too.
+    /// </summary>
+    internal long OutvotedAt { get; set; }
+
     /// <summary>Limits transfers of leadership to voters with a higher priority.</summary>
     internal PriorityOffers Offers { get; }
 

@@ -1,3 +1,4 @@
+using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -5,26 +6,34 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// Detects that the journal lost its last events, for example because its database takes a damaged record for the end
 /// of its log. A high-water mark in the snapshot store has the journal's last event. No write waits for the mark, so it
-/// does not detect the loss of events that were written just before a crash. The mark also keeps the verdict of
-/// <see cref="StateComparison"/> over a restart.
+/// does not detect the loss of events that were written just before a crash. The mark also keeps the node's
+/// <see cref="Standing"/> over a restart.
 /// </summary>
 internal sealed class JournalLossDetector(INodeState node, INodeThread thread, IImageStore images)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     private HighWaterMark? _latest;
+    private HighWaterMark? _found;              // at the start
     private TimeSpan _next;
+    private TimeSpan _retryAt;
     private bool _isSaving;
 
     /// <summary>The time to save the mark, or <see cref="TimeSpan.MaxValue"/> if it is up to date.</summary>
-    public TimeSpan DueAt => _isSaving || node.IsWriting || IsUpToDate ? TimeSpan.MaxValue : _next;
+    public TimeSpan DueAt =>
+        _isSaving || node.IsWriting || node.Role is not { Replica: { Lost.LacksState: false } replica }
+            ? TimeSpan.MaxValue
+        : Standing.Of(_latest ?? _found) != node.Comparison.Standing ? _retryAt
+        : replica.LacksEntries || _latest?.Position == node.Position ? TimeSpan.MaxValue
+        : _next;
 
-    /// <summary><see cref="HighWaterMark.DivergedAt"/> of the mark that <see cref="FindLoss"/> has read.</summary>
-    public long DivergedAt { get; private set; }
-
-    /// <summary>While the log lacks lost entries, the mark must not change.</summary>
-    private bool IsUpToDate => node.Role is not { } role || role.Replica.LacksEntries
-        || (_latest?.Position == node.Position && _latest.DivergedAt == node.Comparison.StoppedAt);
+    /// <summary>The standing in the mark that <see cref="FindLoss"/> has read.</summary>
+    /// <param name="latest">The latest snapshot. If a leader sent it after the mark, the state is a copy.</param>
+    public Standing StoredStanding(LedgerSnapshot? latest) =>
+        latest is { IsFromLeader: true, Snapshot: var sent } && (_found is null
+            || !EntryLog.Covers((_found.LastLogTerm, _found.LastLogIndex), (sent.Term, sent.Index)))
+            ? Standing.Copy
+            : Standing.Of(_found);
 
     /// <summary>
     /// Reads the mark, and returns it if the journal has fewer events. The mark then stays the same over restarts until
@@ -36,7 +45,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         if (images.LoadMark() is not { } mark || mark.Incarnation != ledger.Bootstrap!.Incarnation
             || (ledger.Epoch is { } epoch && epoch != mark.ClusterEpoch))
             return null;
-        DivergedAt = mark.DivergedAt;
+        _found = mark;
         if (mark.Position <= node.Position)
             return null;
         if (mark.Position != long.MaxValue)
@@ -71,13 +80,14 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     // A method of its own: in SaveIfDue each turn would allocate the closure.
     private void Save(TimeSpan now)
     {
-        var ledger = node.Ledger;
-        var mark = new HighWaterMark(
-            ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
-            ledger.Log.LastTerm, ledger.Log.LastIndex)
-        {
-            DivergedAt = node.Comparison.StoppedAt,
-        };
+        var (ledger, standing) = (node.Ledger, node.Comparison.Standing);
+        // While the log lacks lost entries, only the standing may change.
+        var mark = node.Role.Replica.LacksEntries
+            ? _found! with { Position = long.MaxValue }
+            : new HighWaterMark(
+                ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
+                ledger.Log.LastTerm, ledger.Log.LastIndex);
+        mark = mark with { DivergedAt = standing.OutvotedAt, IsCopy = standing.IsCopy };
         (_isSaving, _next) = (true, now + node.Settings.MarkInterval);
         thread.Background(() => images.SaveMark(mark), failure =>
         {
@@ -87,7 +97,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             else
             {
                 // Not at once: a plug-in with a circuit breaker would then refuse everything, also snapshots.
-                _next = node.Now + RetryDelay;
+                _next = _retryAt = node.Now + RetryDelay;
                 thread.Warn(
                     "The journal's high-water mark was not saved. The node tries again",
                     failure.InnerException ?? failure);

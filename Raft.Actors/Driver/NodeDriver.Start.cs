@@ -80,7 +80,7 @@ internal sealed partial class NodeDriver
         Role = new Follower(replica, now);
         UpdateMembers();
         _observer.Started(this);
-        Comparison.Remember(_repair.IsPending ? 0 : _mark.DivergedAt);
+        Comparison.Remember(_mark.StoredStanding(_snapshots.Latest));
         Arm();
         Work();
     }

@@ -50,4 +50,10 @@ internal sealed record HashReport(
 {
     /// <summary>The most checkpoints of a report, and the most reports in a message.</summary>
     public const int MaxCheckpoints = 5, MaxInMessage = 32;
+
+    /// <summary>The member's <see cref="HighWaterMark.DivergedAt"/>.</summary>
+    public long DivergedAt { get; init; }
+
+    /// <summary>The member's <see cref="HighWaterMark.IsCopy"/>.</summary>
+    public bool IsCopy { get; init; }
 }

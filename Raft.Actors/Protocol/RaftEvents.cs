@@ -90,7 +90,7 @@ internal sealed record LedgerSnapshot(
     ReadOnlyMemory<byte> Image)
     : RaftEvent
 {
-    /// <summary>The image's number on this node's disk. It is negative if a leader sent the image.</summary>
+    /// <summary>The image's number on this node's disk.</summary>
     public long ImageNumber { get; init; }
 
     /// <summary>The image's number of the snapshot before this one. The node keeps that snapshot too.</summary>
@@ -112,6 +112,9 @@ internal sealed record LedgerSnapshot(
 
     /// <summary>What the node gave up for a repair, while its log lacks it; otherwise null.</summary>
     public LostState? Lost { get; init; }
+
+    /// <summary>Whether a leader sent the image. Versions before 0.3.0 do not record this.</summary>
+    public bool IsFromLeader { get; init; }
 }
 
 /// <summary>What a node had before it gave up its state and its log.</summary>
@@ -148,6 +151,9 @@ internal sealed record HighWaterMark(
 {
     /// <summary>The index at which the node stopped serving because it differs from the majority, or 0.</summary>
     public long DivergedAt { get; init; }
+
+    /// <summary>Whether the node got its state from another one, and no comparison has confirmed it yet.</summary>
+    public bool IsCopy { get; init; }
 }
 
 /// <summary>A part of an image that is too large for one record.</summary>

@@ -63,6 +63,8 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
             if (!MayLead(peer, peers) || (Configuration.Members[peer].Priority <= me.Priority && !differs)
                 || progress.State != ProgressState.Replicate || !pace.IsAnswered(progress, turn.Now))
                 continue;
+            if (differs && progress.Match < replica.Ledger.Log.LastIndex)
+                continue;                       // it may wait for a snapshot, which this node does not send
             replica.Offers.Offered(peer, turn.Now);
             Begin(peer, progress, 0, differs ? "its state differs from the majority" : "its priority is higher", turn);
             return;

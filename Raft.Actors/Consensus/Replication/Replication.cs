@@ -148,7 +148,8 @@ internal sealed class Replication
     /// </summary>
     private bool NeedsSnapshot(NodeId peer, Progress progress) =>
         progress.State != ProgressState.Snapshot && _replica.Levels.CanRead(peer)
-        && (Archived.TermAt(progress.Next - 1) is null || progress.Next <= _replica.Ledger.EpochStart);
+        && (Archived.TermAt(progress.Next - 1) is null || progress.Next <= _replica.Ledger.EpochStart
+            || progress.Next <= _replica.OutvotedAt);
 
     /// <summary>Sends a follower its missing entries, or a snapshot if the log no longer has them.</summary>
     public void SendMissing(NodeId peer, Progress progress, Turn turn)

@@ -7,10 +7,12 @@ namespace Raft.Actors.Consensus;
 /// <param name="rounds">Every message carries the latest round.</param>
 internal sealed class SnapshotSender(Replica replica, Rounds rounds)
 {
+    private readonly HashSet<NodeId> _refused = [];
+
     /// <summary>Starts to send the latest snapshot, if there is one of this epoch with a whole image.</summary>
     public void Begin(NodeId peer, Progress progress, Turn turn)
     {
-        if (FindImage(progress, turn) is not { } snapshot)
+        if (FindImage(peer, progress, turn) is not { } snapshot)
             return;
         progress.NeedsSnapshot(snapshot, turn.Now);
         SendChunks(peer, progress.Transfer!, turn);
@@ -26,7 +28,7 @@ internal sealed class SnapshotSender(Replica replica, Rounds rounds)
             return;
         if (replica.Image != transfer.Snapshot && !ShouldContinue(transfer, progress, turn.Now))
         {
-            if (FindImage(progress, turn) is not { } latest)
+            if (FindImage(peer, progress, turn) is not { } latest)
             {
                 progress.Probe(progress.Next);  // begins again when the follower answers
                 return;
@@ -59,8 +61,15 @@ internal sealed class SnapshotSender(Replica replica, Rounds rounds)
     /// The snapshot for a follower that lacks entries. Its whole image must be on the disk, and the log after it in
     /// memory or in the archive. Otherwise this requests one, but not for a follower that is down.
     /// </summary>
-    private SnapshotHeader? FindImage(Progress progress, Turn turn)
+    private SnapshotHeader? FindImage(NodeId peer, Progress progress, Turn turn)
     {
+        if (replica.OutvotedAt > 0)
+        {
+            if (_refused.Add(peer))
+                turn.Note(new Decision.StateWithheld(peer));
+            return null;
+        }
+
         var ledger = replica.Ledger;
         if (replica.Snapshot is not { } latest || latest.Index < ledger.EpochStart)
             return null;

@@ -6,7 +6,8 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// Which members differ, by the hashes that they have reported. Two members differ in their states until these are
 /// equal at a later index. Equal results later prove nothing, so a difference in results stays. Both end when one of
-/// the two members starts again or gets a snapshot: then its hashes count from the beginning.
+/// the two members starts again or gets a snapshot: then its hashes count from the beginning. A verdict does not
+/// end in this way: the member stores it, and reports it as its <see cref="Standing"/>.
 /// </summary>
 internal sealed class Differences
 {
@@ -15,10 +16,12 @@ internal sealed class Differences
 
     private readonly SortedList<NodeId, Reporter> _members = [];
     private readonly Dictionary<(NodeId One, NodeId Other, bool InState), (long First, long Last)> _pairs = [];
-    private readonly SortedSet<NodeId> _outvoted = [];
+    private readonly Dictionary<NodeId, long> _outvoted = [];       // by the hashes that are known here
 
     /// <summary>The members that differ from a majority of the voters, and stop serving then.</summary>
-    public IEnumerable<NodeId> Stopped => _outvoted.Where(node => _members[node].Report.StopsServing);
+    public IEnumerable<NodeId> Stopped => Outvoted.Where(node => _members[node].Report.StopsServing);
+
+    private IEnumerable<NodeId> Outvoted => _members.Keys.Where(node => OutvotedAt(node) > 0);
 
     /// <summary>Compares a report with those of the other members.</summary>
     /// <returns>Whether it is the first one since the member has started or got a snapshot.</returns>
@@ -31,10 +34,14 @@ internal sealed class Differences
             _members[report.Node] = member = new Reporter(report);
         }
 
-        member!.Report = report;
+        var (before, standing) = (Standing.Of(member!.Report), Standing.Of(report));
+        member.Report = report;
+        if (before.OutvotedAt > 0 && standing.OutvotedAt == 0)
+            _outvoted.Remove(report.Node);
         foreach (var checkpoint in report.Checkpoints)
         {
-            if (member.Checkpoints.TryGetValue(checkpoint.Index, out var known) && known == checkpoint)
+            var countsNow = standing.IsWitness && !before.IsWitness && checkpoint == report.Checkpoints[^1];
+            if (member.Checkpoints.TryGetValue(checkpoint.Index, out var known) && known == checkpoint && !countsNow)
                 continue;
             member.Checkpoints[checkpoint.Index] = checkpoint;
             Compare(checkpoint.Index, report.Level, inState: true, configuration);
@@ -46,36 +53,64 @@ internal sealed class Differences
         return isNew;
     }
 
-    /// <summary>Forgets the nodes that are no members any more.</summary>
-    public void KeepOnly(ClusterConfiguration configuration)
+    /// <summary>Forgets the other nodes that are no members any more.</summary>
+    public void KeepOnly(ClusterConfiguration configuration, NodeId self)
     {
         for (var at = _members.Count - 1; at >= 0; at--)
         {
-            if (!configuration.IsMember(_members.GetKeyAtIndex(at)))
-                Forget(_members.GetKeyAtIndex(at));
+            if (_members.GetKeyAtIndex(at) is var node && node != self && !configuration.IsMember(node))
+                Forget(node);
         }
     }
 
     /// <summary>What a node reports, or null if no members differ.</summary>
     public Divergence? SeenBy(NodeId self)
     {
-        if (_pairs.Count == 0)
+        if (_pairs.Count == 0 && !Outvoted.Any())
             return null;
-        var undecided = _pairs.Keys.Where(pair => !_outvoted.Contains(pair.One) && !_outvoted.Contains(pair.Other))
+        var undecided = _pairs.Keys.Where(pair => OutvotedAt(pair.One) == 0 && OutvotedAt(pair.Other) == 0)
             .SelectMany(pair => new[] { pair.One, pair.Other }).ToList();
         return new Divergence(
-            _pairs.Values.Min(pair => pair.First), [.. _outvoted.Union(undecided).Order()], undecided.Count == 0,
-            Stopped.Contains(self));
+            _pairs.Values.Select(pair => pair.First).Concat(Outvoted.Select(OutvotedAt)).Min(),
+            [.. Outvoted.Union(undecided).Order()], undecided.Count == 0, Stopped.Contains(self));
     }
 
-    /// <summary>Whether a majority of the voters has the same hash as a node, at an index or later.</summary>
-    public bool HasMajorityFor(NodeId node, long from, ClusterConfiguration configuration) =>
-        _members.TryGetValue(node, out var member) && member.Checkpoints.Values.Any(own =>
-        {
-            var hashes = HashesAt(own.Index, member.Report.Level, inState: own.State is not null);
-            return own.Index >= from && (own.State ?? own.Results) is { } hash
-                && Quorum.Count(configuration, voter => hashes.Contains((voter, hash))) == VoteResult.Won;
-        });
+    /// <summary>The standing that follows for a member from the one that it has reported, and all hashes.</summary>
+    public Standing Judge(NodeId node, ClusterConfiguration configuration)
+    {
+        var standing = StandingOf(node);
+        if (standing.OutvotedAt > 0)
+            return IsAcquitted(node, configuration) ? default : standing;
+        if (Stopped.Contains(node))
+            return standing with { OutvotedAt = OutvotedAt(node) };
+        return standing.IsCopy && IsConfirmed(node, configuration) ? default : standing;
+    }
+
+    private Standing StandingOf(NodeId node) => Standing.Of(_members[node].Report);
+
+    private long OutvotedAt(NodeId node) =>
+        StandingOf(node).OutvotedAt is > 0 and var stored ? stored : _outvoted.GetValueOrDefault(node);
+
+    /// <summary>Whether an outvoted member is a majority together with witnesses. Alone it never is.</summary>
+    private bool IsAcquitted(NodeId node, ClusterConfiguration configuration) => Agreements(node).Any(equal =>
+        equal.Exists(other => configuration.IsVoter(other) && StandingOf(other).IsWitness)
+        && IsMajority(
+            equal.FindAll(one => one == node ? !StandingOf(one).IsCopy : StandingOf(one).IsWitness), configuration));
+
+    /// <summary>Whether a majority of witnesses agrees with a copy, or no voter is left that could object.</summary>
+    private bool IsConfirmed(NodeId node, ClusterConfiguration configuration) => Agreements(node).Any(equal =>
+        IsMajority(equal.FindAll(one => StandingOf(one).IsWitness), configuration)
+        || configuration.Voters.Union(configuration.Outgoing).All(one => equal.Contains(one) && OutvotedAt(one) == 0));
+
+    private static bool IsMajority(List<NodeId> nodes, ClusterConfiguration configuration) =>
+        Quorum.Count(configuration, voter => nodes.Contains(voter)) == VoteResult.Won;
+
+    /// <summary>For each checkpoint of a member, from its verdict on: the members that have its hash.</summary>
+    private IEnumerable<List<NodeId>> Agreements(NodeId node) => _members[node].Checkpoints.Values
+        .Where(own => own.Index >= OutvotedAt(node))
+        .Select(own => HashesAt(own.Index, _members[node].Report.Level, inState: own.State is not null)
+            .Where(other => other.Hash == (own.State ?? own.Results) && !Differ(node, other.Node))
+            .Select(other => other.Node).ToList());
 
     private void Compare(long index, int level, bool inState, ClusterConfiguration configuration)
     {
@@ -91,14 +126,14 @@ internal sealed class Differences
         foreach (var equal in hashes.GroupBy(one => one.Hash, one => one.Node))
         {
             // Voters that have differed from each other are no majority. So a majority always keeps serving.
-            var agreeing = equal.Where(node => !_outvoted.Contains(node) || !equal.Any(other => Differ(node, other)))
-                .ToHashSet();
+            var agreeing = equal.Where(node => StandingOf(node).IsWitness
+                && (!_outvoted.ContainsKey(node) || !equal.Any(other => Differ(node, other)))).ToList();
             var others = hashes.Where(one => one.Hash != equal.Key).Select(one => one.Node).ToList();
             if (others.Count == 0 || agreeing.Any(node => agreeing.Any(other => Differ(node, other)))
-                || Quorum.Count(configuration, voter => agreeing.Contains(voter)) != VoteResult.Won)
+                || !IsMajority(agreeing, configuration))
                 continue;
-            _outvoted.ExceptWith(agreeing);
-            _outvoted.UnionWith(others);
+            agreeing.ForEach(node => _outvoted.Remove(node));
+            others.ForEach(node => _outvoted.TryAdd(node, index));
         }
 
         ReleaseAgreeing();
@@ -139,8 +174,14 @@ internal sealed class Differences
         ReleaseAgreeing();
     }
 
-    private void ReleaseAgreeing() =>
-        _outvoted.RemoveWhere(node => !_pairs.Keys.Any(pair => pair.One == node || pair.Other == node));
+    private void ReleaseAgreeing()
+    {
+        foreach (var node in _outvoted.Keys)
+        {
+            if (!_pairs.Keys.Any(pair => pair.One == node || pair.Other == node))
+                _outvoted.Remove(node);
+        }
+    }
 
     private sealed class Reporter(HashReport report)
     {

@@ -16,9 +16,10 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     private readonly Dictionary<NodeId, (HashReport Report, TimeSpan At)> _heard = [];
     private (int Restores, long Number)? _life;
     private HashReport? _own;
+    private NodeId[] _stopped = [];
     private bool _owesReport = true;
     private bool _hasNews;
-    private long _stoppedBeforeAt;              // the verdict from before the restart, until a majority agrees
+    private int _restores;
 
     /// <summary>The difference that this node knows of, or null.</summary>
     public Divergence? Divergence { get; private set; }
@@ -28,8 +29,8 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         ? $"the state of {Self} differs from the majority at index {found.Index}: use another node"
         : null;
 
-    /// <summary>The index of the difference for which this node does not serve, or 0.</summary>
-    public long StoppedAt => Divergence is { StopsServing: true } found ? found.Index : 0;
+    /// <summary>How far this node's state can be trusted.</summary>
+    public Standing Standing { get; private set; }
 
     private NodeId Self => node.Settings.Node;
 
@@ -46,17 +47,32 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         var action => action == DivergenceAction.Stop,
     };
 
+    /// <summary>Whether a message is from a leader that was outvoted. Each of its AppendEntries says so.</summary>
+    public static bool IsFromOutvoted(Received received) => received.Message is AppendEntries { Hashes: { } reports }
+        && reports.Any(report => report.Node == received.From && report.DivergedAt > 0);
+
     /// <summary>
-    /// The node starts, and had stopped serving before. It does not serve or lead until a majority agrees with it.
+    /// The node starts with the standing that it has stored. An operator overrules a verdict with settings under which
+    /// the node would not have stopped.
     /// </summary>
-    /// <param name="index">The index of that difference, or 0 if there was none.</param>
-    public void Remember(long index)
+    public void Remember(Standing stored)
     {
-        if (index == 0 || Interval <= TimeSpan.Zero || !StopsIfOutvoted
-            || Quorum.Count(Members, voter => voter == Self) == VoteResult.Won)
+        _restores = node.Applier.Hashes.Restores;
+        Standing = node.Role.Replica.Lost.LacksState ? Standing.Copy : stored;
+        if (Standing.OutvotedAt == 0)
             return;
-        _stoppedBeforeAt = index;
-        node.Role.Replica.Diverged = Announce(Verdict());
+        if (Interval > TimeSpan.Zero && StopsIfOutvoted)
+        {
+            Adopt(Standing);
+            node.Role.Replica.Diverged = Announce(_differences.SeenBy(Self));
+            return;
+        }
+
+        Standing = stored with { OutvotedAt = 0 };
+        thread.Warn(
+            $"The state of this node differed from the majority at index {stored.OutvotedAt}. Its settings overrule "
+            + "that (raft.on-divergence, raft.compare-interval): it serves again, and can give its state to others",
+            null);
     }
 
     /// <summary>Adds the reports to a message if they are due.</summary>
@@ -64,7 +80,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     {
         switch (message)
         {
-            case AppendEntries append when IsPossible && IsDue(to):
+            case AppendEntries append when IsPossible && (IsDue(to) || Standing.OutvotedAt > 0):
                 return append with { Hashes = [Report(), .. Relayed(to)] };
             case AppendReply reply when _owesReport && IsPossible:
                 _owesReport = false;
@@ -97,19 +113,33 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     /// <summary>Draws the conclusion from new reports, after a turn. Returns a signal for the role, or null.</summary>
     public Signal? Conclude()
     {
+        if (!IsPossible)
+            return null;
+        if (_restores != node.Applier.Hashes.Restores)
+        {
+            // An earlier snapshot leaves the entries in the log that may have caused the difference.
+            _restores = node.Applier.Hashes.Restores;
+            Adopt(node.Applier.AppliedIndex >= Standing.OutvotedAt ? Standing.Copy : Standing with { IsCopy = true });
+        }
+
         if (!_hasNews)
             return null;
         _hasNews = false;
-        _differences.KeepOnly(Members);
-        if (_stoppedBeforeAt > 0 && _differences.HasMajorityFor(Self, _stoppedBeforeAt, Members))
-            _stoppedBeforeAt = 0;
-        var found = Verdict();
-        return found == Divergence ? null : new StatesCompared(Announce(found));
+        _differences.KeepOnly(Members, Self);
+        if (_differences.Judge(Self, Members) is var judged && judged != Standing)
+            Adopt(judged);
+        var found = _differences.SeenBy(Self);
+        return found == Divergence && _differences.Stopped.SequenceEqual(_stopped)
+            ? null
+            : new StatesCompared(Announce(found));
     }
 
-    private Divergence? Verdict() => _differences.SeenBy(Self) is var seen && _stoppedBeforeAt == 0
-        ? seen
-        : new Divergence(_stoppedBeforeAt, [Self], HasMajority: true, StopsServing: true);
+    private void Adopt(Standing standing)
+    {
+        (Standing, _owesReport) = (standing, true);
+        node.Role.Replica.OutvotedAt = standing.OutvotedAt;
+        Report();
+    }
 
     /// <summary>Reports a new verdict, and returns the members that must not lead.</summary>
     private NodeId[] Announce(Divergence? found)
@@ -118,7 +148,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         _sentAt.Clear();
         _owesReport = true;
         observer.Compared(found);
-        return [.. StoppedAt > 0 ? _differences.Stopped.Union([Self]) : _differences.Stopped];
+        return _stopped = [.. _differences.Stopped];
     }
 
     private bool IsDue(NodeId to)
@@ -161,9 +191,13 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             _life = (hashes.Restores, (long)FieldHash.Empty.And(node.Now.Ticks).And(node.Position).Value);
         _hasNews = true;
         var (life, latest) = (_life.Value.Number, Latest(hashes));
-        if (_own?.Life == life && latest.SequenceEqual(_own.Checkpoints))
+        if (_own?.Life == life && Standing.Of(_own) == Standing && latest.SequenceEqual(_own.Checkpoints))
             return _own;
-        _own = new HashReport(Self, life, node.Applier.MachineLevel, StopsIfOutvoted, latest);
+        _own = new HashReport(Self, life, node.Applier.MachineLevel, StopsIfOutvoted, latest)
+        {
+            DivergedAt = Standing.OutvotedAt,
+            IsCopy = Standing.IsCopy,
+        };
         _differences.Add(_own, Members);
         return _own;
     }

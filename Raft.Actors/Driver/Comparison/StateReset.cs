@@ -26,6 +26,9 @@ internal static class StateReset
             return new CommandAnswer.Refused($"{self} is already getting another state");
         if (replica.Leader is null)
             return new CommandAnswer.NotCommitted($"{self} has no leader that could send it a state");
+        if (replica.Leader is { } leader && leader != self && replica.Diverged.Contains(leader))
+            return new CommandAnswer.Refused(
+                $"the state of the leader {leader} differs from the majority: wait until a sound node leads");
         var isOutvoted = node.Comparison.Divergence is { HasMajority: true } found && found.Nodes.Contains(self);
         return node.Role is Leader && !isOutvoted
             ? new CommandAnswer.Refused($"{self} leads: first transfer leadership to a node with the right state")

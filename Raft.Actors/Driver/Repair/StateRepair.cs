@@ -16,6 +16,7 @@ internal sealed class StateRepair(
     private TimeSpan _tryAt = TimeSpan.MinValue;
     private Repairs _repairs = new();
     private string _reason = "this node had damaged files";
+    private NodeId? _outvotedLeader;
     private bool _isMoving;
     private bool _isUnderWay;
 
@@ -75,7 +76,9 @@ internal sealed class StateRepair(
         if (!IsPending || signal is not Received { Message: AppendEntries or InstallSnapshot } received
             || received.Message.Term < node.Ledger.Term || node.Ledger.IsOtherEpoch(received.Epoch))
             return false;
-        if (!_isMoving && node.Now >= _tryAt)
+        if (StateComparison.IsFromOutvoted(received))
+            AwaitSoundLeader(received.From);
+        else if (!_isMoving && node.Now >= _tryAt)
             MoveAside(received.From);
         return true;
     }
@@ -93,6 +96,16 @@ internal sealed class StateRepair(
             _isUnderWay = false;
             thread.Warn("The repair is complete: this node has the state again", null);
         }
+    }
+
+    private void AwaitSoundLeader(NodeId leader)
+    {
+        if (_outvotedLeader != leader)
+            thread.Warn(
+                $"The repair waits for a voter with a sound state: that of the leader {leader} differs from the "
+                + $"majority. Start such a voter. If there is none and you accept the state of {leader}, restart "
+                + $"{leader} with raft.on-divergence = report", null);
+        _outvotedLeader = leader;
     }
 
     private void MoveAside(NodeId leader)

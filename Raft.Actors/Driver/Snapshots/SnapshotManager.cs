@@ -226,6 +226,7 @@ internal sealed partial class SnapshotManager
             PreviousPosition = _latest?.Position ?? 0,
             LeaseMs = Ledger.LeaseMs,
             ChangesSince = changesSince,
+            IsFromLeader = Replica.Installing,
             Lost = Replica.Lost.LacksState ? Replica.Lost.State! with { End = Replica.LostEnd } : null,
         },
         _node.Position);

@@ -175,9 +175,13 @@ internal sealed class WholeImages(
         var image = Stream.Null;
         thread.Background(() => image = images.Open(whole), broken =>
         {
-            caller.Answer(broken is null
-                ? new BackupTaken(whole, image)
-                : new NoAnswer($"the image of the snapshot cannot be read: {broken.Message}"));
+            // The node may have been outvoted since the request.
+            var refusal = broken is null
+                ? node.Comparison.Refusal
+                : $"the image of the snapshot cannot be read: {broken.Message}";
+            if (refusal is not null)
+                image.Dispose();
+            caller.Answer(refusal is null ? new BackupTaken(whole, image) : new NoAnswer(refusal));
             if (DamagedFileException.In(broken) is not null && ReferenceEquals(whole, Latest))
                 CannotRead(broken!);
             return null;

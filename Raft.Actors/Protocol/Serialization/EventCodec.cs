@@ -173,12 +173,15 @@ internal static class EventCodec
         to.Number(9, ledger.PreviousPosition);
         to.Number(10, ledger.LeaseMs);
         to.NumberOrNull(11, ledger.ChangesSince);
-        if (ledger.Lost is not { } lost)
-            return;
-        to.Number(12, lost.Term);
-        to.Number(13, lost.Index);
-        to.Number(14, lost.Committed);
-        LogCodec.Write(to, 15, lost.Members);
+        if (ledger.Lost is { } lost)
+        {
+            to.Number(12, lost.Term);
+            to.Number(13, lost.Index);
+            to.Number(14, lost.Committed);
+            LogCodec.Write(to, 15, lost.Members);
+        }
+
+        to.Number(16, ledger.IsFromLeader ? 1 : 0);
     }
 
     private static void Write(WireWriter to, HighWaterMark mark)
@@ -192,11 +195,13 @@ internal static class EventCodec
         to.Number(6, mark.LastLogTerm);
         to.Number(7, mark.LastLogIndex);
         to.Number(8, mark.DivergedAt);
+        to.Number(9, mark.IsCopy ? 1 : 0);
     }
 
     private static HighWaterMark ReadHighWaterMark(WireReader from)
     {
         long incarnation = 0, epoch = 0, position = 0, term = 0, lastLogTerm = 0, lastLogIndex = 0, divergedAt = 0;
+        var isCopy = false;
         NodeId? votedFor = null;
         while (from.Next())
         {
@@ -210,6 +215,7 @@ internal static class EventCodec
                 case 6: lastLogTerm = from.Number(); break;
                 case 7: lastLogIndex = from.Number(); break;
                 case 8: divergedAt = from.Number(); break;
+                case 9: isCopy = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -217,6 +223,7 @@ internal static class EventCodec
         return new HighWaterMark(incarnation, epoch, position, term, votedFor, lastLogTerm, lastLogIndex)
         {
             DivergedAt = divergedAt,
+            IsCopy = isCopy,
         };
     }
 
@@ -261,6 +268,7 @@ internal static class EventCodec
         long imageNumber = 0, previousImage = 0, previousPosition = 0, leaseMs = 0;
         long? changesSince = null;
         long lostTerm = 0, lostIndex = 0, lostCommitted = 0;
+        var isFromLeader = false;
         var lostMembers = ClusterConfiguration.Empty;
         while (from.Next())
         {
@@ -281,6 +289,7 @@ internal static class EventCodec
                 case 13: lostIndex = from.Number(); break;
                 case 14: lostCommitted = from.Number(); break;
                 case 15: lostMembers = LogCodec.ReadConfiguration(from.Message()); break;
+                case 16: isFromLeader = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -298,6 +307,7 @@ internal static class EventCodec
             PreviousPosition = previousPosition,
             LeaseMs = leaseMs,
             ChangesSince = changesSince,
+            IsFromLeader = isFromLeader,
             Lost = lostCommitted == 0 ? null : new LostState(lostTerm, lostIndex, lostCommitted, lostMembers),
         };
     }

@@ -24,6 +24,8 @@ internal static class HashCodec
                 to.Close(inner);
             }
 
+            to.Number(6, report.DivergedAt);
+            to.Number(7, report.IsCopy ? 1 : 0);
             to.Close(start);
         }
     }
@@ -32,7 +34,7 @@ internal static class HashCodec
     public static void ReadReport(WireReader from, ref List<HashReport>? reports)
     {
         NodeId? node = null;
-        var (life, level, stops) = (0L, 0, false);
+        var (life, level, stops, divergedAt, isCopy) = (0L, 0, false, 0L, false);
         List<Checkpoint> checkpoints = new(HashReport.MaxCheckpoints);
         while (from.Next())
         {
@@ -45,13 +47,19 @@ internal static class HashCodec
                 case 5 when checkpoints.Count < HashReport.MaxCheckpoints:
                     checkpoints.Add(ReadCheckpoint(from.Message()));
                     break;
+                case 6: divergedAt = from.Number(); break;
+                case 7: isCopy = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
 
         if ((reports ??= []).Count < HashReport.MaxInMessage)
             reports.Add(new HashReport(
-                node ?? throw new WireException("the node of a report is missing"), life, level, stops, checkpoints));
+                node ?? throw new WireException("the node of a report is missing"), life, level, stops, checkpoints)
+            {
+                DivergedAt = divergedAt,
+                IsCopy = isCopy,
+            });
     }
 
     public static void Write(WireWriter to, Divergence? divergence)

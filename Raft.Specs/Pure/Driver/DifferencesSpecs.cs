@@ -77,7 +77,7 @@ public sealed class DifferencesSpecs
     }
 
     [Fact]
-    public void The_majority_changes_when_a_member_gets_the_state_of_the_minority()
+    public void The_majority_changes_when_a_witness_restarts_with_the_state_of_the_minority()
     {
         States(7, "AAB");
 
@@ -91,9 +91,48 @@ public sealed class DifferencesSpecs
     {
         States(7, "AAB");
 
-        _differences.KeepOnly(ClusterConfiguration.Of(_members.Members.Values.Take(2)));
+        _differences.KeepOnly(ClusterConfiguration.Of(_members.Members.Values.Take(2)), Node(1));
 
         Assert.Equal("", Verdict());
+    }
+
+    [Theory]
+    [InlineData(3, "Aw Bw Bc", "n1 n2 n3 undecided")]
+    [InlineData(3, "Aw Bo Bo", "n2 n3 outvoted")]
+    [InlineData(5, "Aw Bw Bc Bw Bw", "n1 outvoted")]
+    public void Only_witnesses_outvote_a_member(int voters, string members, string expected)
+    {
+        Standings(voters, members);
+
+        Assert.Equal(expected, Verdict());
+    }
+
+    [Theory]
+    [InlineData(3, "Ao Aw", true)]
+    [InlineData(3, "Ao Ac Bw", false)]
+    [InlineData(3, "Ao Ao Bw", false)]
+    [InlineData(2, "Ao Bw", false)]
+    [InlineData(1, "Ao Aw", false)]                     // the second one is a learner
+    [InlineData(3, "Ac Aw", false)]
+    [InlineData(3, "Ac Aw Ac", true)]
+    [InlineData(5, "Ac Aw Aw Aw", true)]
+    [InlineData(2, "Ac Ao", false)]
+    public void A_member_becomes_a_witness_only_by_independent_agreement(int voters, string members, bool expected)
+    {
+        Standings(voters, members);
+
+        Assert.Equal(expected, _differences.Judge(Node(1), _members).IsWitness);
+    }
+
+    /// <summary>Each word has the hash of a member, and whether it is a witness, a copy or outvoted.</summary>
+    private void Standings(int voters, string members)
+    {
+        _members = Voters(voters);
+        foreach (var (at, word) in members.Split(' ').Index())
+        {
+            var report = new HashReport(Node(at + 1), 1, 4, StopsServing: true, [new Checkpoint(7, null, word[0])]);
+            _differences.Add(report with { DivergedAt = word[1] == 'o' ? 5 : 0, IsCopy = word[1] == 'c' }, _members);
+        }
     }
 
     private static NodeId Node(int number) => new($"n{number}");

@@ -67,6 +67,7 @@ internal sealed class Samples(int seed)
             PreviousImage = s.Number(),
             PreviousPosition = s.Number(),
             LeaseMs = s.Number(),
+            IsFromLeader = s.Coin(),
             ChangesSince = s.Coin() ? s.Number() : null,
             Lost = s.Coin() ? new LostState(s.Number(), s.Number(), s.Number() | 1, s.Configuration()) : null,
         },
@@ -76,6 +77,7 @@ internal sealed class Samples(int seed)
             s.Number(), s.Number(), s.Number(), s.Number(), s.NodeOrNull(), s.Number(), s.Number())
         {
             DivergedAt = s.Coin() ? s.Number() : 0,
+            IsCopy = s.Coin(),
         },
         [typeof(CallBatch)] = s => new CallBatch([s.Draw<ClientCall>(), s.Draw<ClientCall>()]),
         [typeof(ReturnBatch)] = s => new ReturnBatch([s.Draw<ClientReturn>(), s.Draw<ClientReturn>()]),
@@ -262,7 +264,11 @@ internal sealed class Samples(int seed)
     [
         .. Enumerable.Range(0, _random.Next(1, 3)).Select(_ => new HashReport(
             Node(), Number(), _random.Next(9), Coin(),
-            [.. Enumerable.Range(0, _random.Next(3)).Select(_ => new Checkpoint(Number(), Hash(), Hash()))])),
+            [.. Enumerable.Range(0, _random.Next(3)).Select(_ => new Checkpoint(Number(), Hash(), Hash()))])
+        {
+            DivergedAt = Number(),
+            IsCopy = Coin(),
+        }),
     ];
 
     private NodeStatus Status() => new()

@@ -30,6 +30,7 @@ internal static class Structure
         nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes), nameof(SnapshotHeader.LastChange),
         nameof(AppendEntries.Hashes), nameof(NodeStatus.Divergence), nameof(StateHash.State),
         nameof(VoteReply.LacksState), nameof(LedgerSnapshot.Lost), nameof(HighWaterMark.DivergedAt),
+        nameof(HighWaterMark.IsCopy), nameof(LedgerSnapshot.IsFromLeader),
     ];
 
     /// <summary>The newer parts of a type.</summary>

@@ -1,4 +1,6 @@
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Specs.Pure.Driver;
 
 namespace Raft.Specs.Simulation.Mutants;
 
@@ -14,6 +16,16 @@ internal static partial class MutantList
     private static IReadOnlyList<Mutant> OfTheComparison =>
     [
         new("a node stops serving without a majority against it", nameof(Differences),
-            "!= VoteResult.Won", "== VoteResult.Pending"),
+            "!IsMajority(agreeing, configuration)", "agreeing.Count == 0"),
+        new("an outvoted leader sends its snapshot", nameof(SnapshotSender),
+            "replica.OutvotedAt > 0", "replica.OutvotedAt < 0") { Spec = nameof(VerdictSpecs) },
+        new("a verdict ends with its witnesses", nameof(Differences),
+            "IsAcquitted(node, configuration) ?", "IsAcquitted(node, configuration) || !_outvoted.ContainsKey(node) ?")
+        { Spec = nameof(VerdictSpecs) },
+        new("a copy is a witness", nameof(Standing), " && !IsCopy;", ";") { Spec = nameof(VerdictSpecs) },
+        new("an outvoted leader sends the entries before its verdict", nameof(Replication),
+            "progress.Next <= _replica.OutvotedAt", "_replica.OutvotedAt < 0") { Spec = nameof(VerdictSpecs) },
+        new("clears its disk for the state of an outvoted leader", nameof(StateComparison),
+            "report.DivergedAt > 0", "report.DivergedAt < 0") { Spec = nameof(VerdictSpecs) },
     ];
 }

@@ -237,6 +237,9 @@ internal sealed partial class SimulatedCluster
         node.Do(report);
     }
 
+    /// <summary>Whether the states of the nodes may differ.</summary>
+    public bool ExpectsAlarms { get; set; }
+
     /// <summary>Whether a node may stop itself for a reason. Scenario files use it.</summary>
     public Func<string, bool>? OnStop { get; set; }
 

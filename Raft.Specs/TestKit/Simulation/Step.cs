@@ -66,8 +66,11 @@ internal sealed class StepObserver(SimulatedNode node, SimulatedCluster cluster)
 
     public override void Saved(LedgerSnapshot snapshot, bool isInstalled) => cluster.Saved(node, snapshot, isInstalled);
 
-    public override void Compared(Divergence? divergence) =>
-        throw new CheckFailed($"{node.Id} raises an alarm: {divergence}");
+    public override void Compared(Divergence? divergence)
+    {
+        if (!cluster.ExpectsAlarms)
+            throw new CheckFailed($"{node.Id} raises an alarm: {divergence}");
+    }
 
     public override void PassedWrite(Signal signal, Turn turn) =>
         cluster.PassedWrite(new Step(node, signal, turn.Role) { Turn = turn });
