@@ -47,13 +47,15 @@ public sealed record RaftSettings : NodeSettings
         if (members.Count > 0 && members.All(m => m.Node != node))
             throw read.Bad(
                 "node", $"it is not one of raft.members, which are {string.Join(", ", members.Select(m => m.Node))}");
+        var listed = members.Count == 0 ? ClusterConfiguration.Empty : ClusterConfiguration.Of(members);
+        var joins = members.Count == 0 || read.Switch("join");
         return new RaftSettings
         {
             Node = node,
             ClusterId = read.Text("cluster-id"),
-            InitialConfiguration = members.Count == 0 || read.Switch("join")
-                ? ClusterConfiguration.Empty
-                : ClusterConfiguration.Of(members),
+            InitialConfiguration = joins ? ClusterConfiguration.Empty : listed,
+            MembersToJoin = joins ? listed : ClusterConfiguration.Empty,
+            HasAutopilot = read.Switch("autopilot.enabled"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),
             JournalPluginId = read.Text("journal-plugin"),

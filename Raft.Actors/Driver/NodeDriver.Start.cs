@@ -54,6 +54,9 @@ internal sealed partial class NodeDriver
         if (_isSuspended)
             return;
         _start = start;
+        // A node that has given up its log for a repair has only earlier members.
+        if (!_repair.IsPending && MemberListCheck.Warning(Settings, Ledger.Configuration) is { } difference)
+            Warn(difference, null);
         if (start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)
             Write(lost);
         else

@@ -17,6 +17,16 @@ public record NodeSettings
     /// <summary>The first members of a new cluster; empty for a node that joins an existing one.</summary>
     public required ClusterConfiguration InitialConfiguration { get; init; }
 
+    /// <summary>The members in the settings of a node that joins an existing cluster.</summary>
+    internal ClusterConfiguration MembersToJoin { get; init; } = ClusterConfiguration.Empty;
+
+    /// <summary>The members in the settings, with or without <c>raft.join</c>.</summary>
+    internal ClusterConfiguration ListedMembers =>
+        InitialConfiguration.Members.IsEmpty ? MembersToJoin : InitialConfiguration;
+
+    /// <summary>Whether autopilot manages the members. The settings then need to list only this node.</summary>
+    internal bool HasAutopilot { get; init; }
+
     /// <summary>The settings of the consensus.</summary>
     public ConsensusSettings Consensus { get; init; } = new();
 

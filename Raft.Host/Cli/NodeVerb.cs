@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Actors.Driver;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
 using Raft.Host.Course;
@@ -91,7 +92,7 @@ internal sealed class NodeVerb : Verb
             log.Line(LogEventId.LessSecure, warning);
         if (line.GetValue(_check))
         {
-            await CheckData(plan);
+            await CheckData(plan, log);
             log.Line(LogEventId.CouldStart,
                 $"{plan.Host.Node} could start: clients on {plan.Host.Http.Address}:{plan.Host.Http.Port}, "
                     + $"peers on {plan.Host.Remoting.Host}:{plan.Host.Remoting.Port}, data in {plan.Host.DataFolder}");
@@ -105,7 +106,7 @@ internal sealed class NodeVerb : Verb
     }
 
     // A new node has no data: it creates its journal at the first start.
-    private static async Task CheckData(NodePlan plan)
+    private static async Task CheckData(NodePlan plan, NodeLog log)
     {
         if (!File.Exists(Path.Combine(plan.Host.DataFolder, "journal.db")))
             return;
@@ -117,6 +118,8 @@ internal sealed class NodeVerb : Verb
             throw new UsageException(
                 $"{plan.Host.DataFolder}: belongs to cluster {bootstrap.ClusterId}, and raft.cluster-id is "
                 + $"{plan.Raft.ClusterId}: use another data folder (--data DIR)");
+        if (MemberListCheck.Warning(plan.Raft, report.Ledger.Configuration) is { } difference)
+            log.Line(LogEventId.AkkaWarning, difference, ("source", nameof(MemberListCheck)));
     }
 
     private List<string> Settings(ParseResult line)

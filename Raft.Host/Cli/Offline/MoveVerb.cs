@@ -40,7 +40,7 @@ internal sealed class MoveVerb : Verb
         var known = (await offline.Node.Read(_ => { })).Ledger.Configuration;
         var members = line.GetValue(_members) is { } named
             ? OfflineOptions.Members(named)
-            : [.. plan.Raft.InitialConfiguration.Members.Values.Where(member => known.IsMember(member.Node))];
+            : [.. plan.Raft.ListedMembers.Members.Values.Where(member => known.IsMember(member.Node))];
         try
         {
             var moved = (await offline.Node.Move(members, OfflineOptions.Note("move", null))).Ledger.Configuration;
