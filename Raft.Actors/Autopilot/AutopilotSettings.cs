@@ -55,7 +55,8 @@ internal sealed record AutopilotSettings
         {
             Role = read.Text("autopilot.role"),
             BootstrapExpect = read.Count("autopilot.bootstrap-expect", 1, 99),
-            Founder = FounderOf(config, read),
+            Founder = FounderIn(config) ?? throw read.Bad("autopilot.founder", "akka.cluster.seed-nodes is empty, so "
+                + "set the node here, as host:port, that may bootstrap the group"),
             MinQuorum = read.Count("autopilot.min-quorum", 1, 99),
             MaxVoters = read.Count("autopilot.max-voters", 1, 99),
             Stabilisation = read.Span("autopilot.stabilisation", TimeSpan.Zero, most),
@@ -80,13 +81,11 @@ internal sealed record AutopilotSettings
     /// <summary>Returns the <c>host:port</c> of a full address, <c>akka.tcp://system@host:port</c>.</summary>
     public static string PlaceOf(string address) => address[(address.LastIndexOf('@') + 1)..].TrimEnd('/');
 
-    private static string FounderOf(Config config, SettingsReader read)
+    /// <summary>The <see cref="Founder"/> in the configuration of an actor system, or null if it names none.</summary>
+    public static string? FounderIn(Config config)
     {
         if (config.GetString("raft.autopilot.founder", "") is { Length: > 0 } named)
             return PlaceOf(named);
-        return config.GetStringList("akka.cluster.seed-nodes") is [var first, ..]
-            ? PlaceOf(first)
-            : throw read.Bad("autopilot.founder", "akka.cluster.seed-nodes is empty, so set the node here, as "
-                + "host:port, that may bootstrap the group");
+        return config.GetStringList("akka.cluster.seed-nodes", []) is [var first, ..] ? PlaceOf(first) : null;
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
@@ -118,7 +119,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <param name="members">
     /// The members of the new cluster. Restore each of them from the same backup with the same members.
     /// </param>
-    /// <exception cref="InvalidDataException">The disk is not empty, or it cannot be read.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The disk is not empty, or it cannot be read. Or the only member has autopilot, and is not its founder.
+    /// </exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
         Restore(backup.Snapshot, Copier(backup), members, null);
 
@@ -132,7 +135,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// </param>
     /// <param name="time">The time of the restore, the same for all members and later than that of any earlier
     /// one.</param>
-    /// <exception cref="InvalidDataException">The disk is not empty, or it cannot be read.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The disk is not empty, or it cannot be read. Or the only member has autopilot, and is not its founder.
+    /// </exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members, DateTimeOffset time) =>
         Restore(backup.Snapshot, Copier(backup), members, time);
 
@@ -145,6 +150,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         LedgerSnapshot backup, Action<Stream, SnapshotHeader> write, IReadOnlyList<Member> members,
         DateTimeOffset? time)
     {
+        if (settings.HasAutopilot)
+            AutopilotRestore.Check(members, system.Settings.Config);
         // Before the image is written: a node that has data may have an image with the same number.
         await Change(ledger => ledger.Bootstrap is null
             ? []

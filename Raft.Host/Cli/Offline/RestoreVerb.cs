@@ -20,7 +20,8 @@ internal sealed class RestoreVerb : Verb
 
     private readonly Option<string?> _members = new("--members")
     {
-        Description = "The new cluster's members, the same for all its nodes (default: raft.members)",
+        Description = "The new cluster's members, the same for all its nodes (default: raft.members, but not with "
+            + "autopilot or raft.join)",
         HelpName = "NODE=ADDRESS,…",
     };
 
@@ -55,7 +56,7 @@ internal sealed class RestoreVerb : Verb
 
     private async Task<int> Restore(ParseResult line, Backup backup)
     {
-        var (plan, members) = Target(line);
+        var (plan, members) = Target(line, backup.Configuration);
         await Write(plan, BackupContents.UsersOf(backup).NeedsTokens, node => line.GetValue(_at) is { } time
             ? node.Restore(backup, members, time)
             : node.Restore(backup, members));
@@ -69,7 +70,7 @@ internal sealed class RestoreVerb : Verb
 
     private async Task<int> Restore(ParseResult line, EtcdSnapshot snapshot)
     {
-        var (plan, members) = Target(line);
+        var (plan, members) = Target(line, null);
         var secret = plan.Raft.Secret;
         if (snapshot.ProblemWith(plan.Raft) is { } problem)
             throw new InvalidDataException(problem);
@@ -82,16 +83,27 @@ internal sealed class RestoreVerb : Verb
         return Report(line, plan, members, snapshot.Keys.Revision, $"etcd's {BackupContents.Of(snapshot).InWords()}");
     }
 
-    private (NodePlan Plan, IReadOnlyList<Member> Members) Target(ParseResult line)
+    private (NodePlan Plan, IReadOnlyList<Member> Members) Target(ParseResult line, ClusterConfiguration? saved)
     {
         var plan = _offline.Plan(line);
-        var members = line.GetValue(_members) is { } named
-            ? OfflineOptions.Members(named)
-            : [.. plan.Raft.InitialConfiguration.Members.Values];
+        var members = line.GetValue(_members) is { } named ? OfflineOptions.Members(named) : Listed(plan, saved);
         return members.Any(member => member.Node == plan.Raft.Node)
             ? (plan, members)
             : throw new UsageException(
                 $"{plan.Host.Node} is not one of the new members: add it to raft.members or --members");
+    }
+
+    /// <summary>The members in the settings, unless each node is likely to have other ones there.</summary>
+    private static List<Member> Listed(NodePlan plan, ClusterConfiguration? saved)
+    {
+        var listed = plan.Raft.InitialConfiguration.Members;
+        if (listed.Count >= (plan.Autopilot?.BootstrapExpect ?? 1))
+            return [.. listed.Values];
+        throw new UsageException(
+            $"with {(plan.Autopilot is null ? "raft.join = on" : "autopilot")}, raft.members need not list the whole "
+            + "cluster. Give the restore on each node the same --members NODE=ADDRESS,…"
+            + (saved is null ? "" : " The backup has "
+                + string.Join(',', saved.Members.Values.Select(member => $"{member.Node}={member.Address}"))));
     }
 
     private static async Task Write(NodePlan plan, bool needsTokens, Func<OfflineNode, Task> restore)

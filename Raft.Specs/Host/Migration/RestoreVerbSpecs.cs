@@ -104,6 +104,45 @@ public sealed class RestoreVerbSpecs : IDisposable
         Assert.Contains("restore with --members", done.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("cluster-1.conf", "", "the same --members")]
+    [InlineData("cluster-2.conf", "", "the same --members")]
+    [InlineData("node-1.conf", "--set raft.join=on", "the same --members")]
+    [InlineData("cluster-2.conf", "--members node-2=127.0.0.1:9002", "would be a cluster of its own")]
+    [InlineData("cluster-2.conf", "--set raft.autopilot.bootstrap-expect=1", "would be a cluster of its own")]
+    [InlineData("cluster-1.conf", "--set raft.autopilot.bootstrap-expect=1", null)]
+    [InlineData("cluster-1.conf", "--members node-1=127.0.0.1:9001", null)]
+    [InlineData("cluster-2.conf", "--members node-1=127.0.0.1:9001,node-2=127.0.0.1:9002", null)]
+    public async Task A_restore_that_would_give_each_node_its_own_cluster_is_refused(
+        string config, string options, string? refusal)
+    {
+        string[] files = [Path.Combine(Released, "backup.raft"), Save(new EtcdModel().Put("a", "1").Snapshot())];
+        foreach (var file in files)
+        {
+            var done = await Cli.Run(
+            [
+                "restore", file, "--config", Path.Combine(Repository.Root, "hocon", config),
+                "--data", Path.Combine(Data, Path.GetFileName(file)),
+                .. options.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+            ]);
+
+            Assert.Equal(refusal is null ? 0 : 2, done.Code);
+            Assert.Contains(refusal ?? "for a cluster of node-1", done.Output + done.Error, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_node_that_joins_takes_new_addresses_from_its_settings_too()
+    {
+        await Restore(Path.Combine(Released, "backup.raft"));
+
+        var moved = await Cli.Run(
+            "move", "--config", Config, "--data", Data, "--set", "raft.join=on",
+            "--set", "raft.members.node-2=127.0.0.1:9012");
+
+        Assert.Contains("node-2=127.0.0.1:9012", moved.Output, StringComparison.Ordinal);
+    }
+
     private Task<Cli> Restore(string file, params string[] more) =>
         Cli.Run(["restore", file, "--config", Config, "--data", Data, .. more]);
 
