@@ -78,7 +78,7 @@ internal sealed class InitVerb : Verb
             "init",
             "Write the configuration of a new cluster. One file that all nodes share, one for each node, and with "
                 + "--with-certificates all certificates, tokens and the secret. For other machines there is a folder "
-                + "for each, to copy. Only --renew overwrites files.",
+                + "for each, to copy. Only --renew overwrites files. --add sets raft.join for the first nodes.",
             "raft init --nodes 3 --out trial                 # three on this machine, on 8001 to 8003",
             "raft init --nodes 10.0.0.1,10.0.0.2,10.0.0.3 --out prod --with-certificates",
             "raft init --nodes a=db-1.lan,b=db-2.lan,c=db-3.lan --out lan --trusted-network",
@@ -132,6 +132,7 @@ internal sealed class InitVerb : Verb
         try
         {
             var (node, files) = cluster.Add(added);
+            var changed = cluster.EndBootstrap();
             var output = line.InvocationConfiguration.Output;
             if (line.GetValue(_json))
             {
@@ -140,12 +141,14 @@ internal sealed class InitVerb : Verb
                     ["cluster"] = cluster.ClusterId,
                     ["node"] = node.Name,
                     ["address"] = node.PeerAddress,
+                    ["changed"] = new JsonArray([.. changed.Select(file => JsonValue.Create(file))]),
                     ["files"] = new JsonArray([.. files.Select(file => JsonValue.Create(file))]),
                 }.ToJsonString());
                 return ExitCode.Done;
             }
             output.WriteLine($"wrote {Files(files.Count)} for {node.Name} of {cluster.ClusterId}");
             output.WriteLine();
+            TellChanged(output, folder, changed);
             TellStart(output, folder, [node]);
             output.WriteLine();
             output.WriteLine("Then add it to the cluster:");
@@ -239,6 +242,20 @@ internal sealed class InitVerb : Verb
     private static string StartOf(string folder, PlannedNode node) =>
         $"{CommandLine.ProgramName} node --config {Path.Combine(folder, node.Name)}.conf "
         + $"--data {Path.Combine(folder, "data")}";
+
+    private static void TellChanged(TextWriter output, string folder, IReadOnlyList<string> changed)
+    {
+        if (changed.Count == 0)
+            return;
+        output.WriteLine("The first nodes now have raft.join = on, so that they never start a second cluster.");
+        output.WriteLine("If the cluster has never run, start them once with --set raft.join=off.");
+        var copies = changed.Where(file => file.Contains('/', StringComparison.Ordinal)).ToList();
+        if (copies.Count > 0)
+            output.WriteLine("Copy each of these files to its machine. The node needs no restart:");
+        foreach (var file in copies)
+            output.WriteLine($"  {Path.Combine(folder, file)}");
+        output.WriteLine();
+    }
 
     private static void TellStart(TextWriter output, string folder, IReadOnlyList<PlannedNode> nodes)
     {

@@ -16,7 +16,15 @@ internal sealed class ClusterFolder
 
     private const string Common = "common.conf";
 
+    private const string Join = """
+
+        # The cluster exists. With an empty data folder this node waits for it, and does not start a second one.
+        raft.join = on
+
+        """;
+
     private readonly string _folder;
+    private readonly List<string> _bootstrapping = [];
     private readonly List<PlannedNode> _nodes = [];
     private readonly IReadOnlyList<string> _names = [];
 
@@ -33,6 +41,8 @@ internal sealed class ClusterFolder
             AcceptsCertificates = plan.Config.GetString("raft.host.http.tls.client-authority", "").Length > 0;
             var (host, http) = (plan.Host.Remoting, plan.Host.Http.Port);
             _nodes.Add(new PlannedNode(plan.Host.Node, host.Host, http, host.Port));
+            if (!plan.Raft.InitialConfiguration.Members.IsEmpty)
+                _bootstrapping.Add(Path.GetFileName(file));
         }
     }
 
@@ -68,6 +78,22 @@ internal sealed class ClusterFolder
             return (node, Files().WriteJoining(_folder, node, null));
         using var authority = Signing();
         return (node, Files().WriteJoining(_folder, node, authority));
+    }
+
+    /// <summary>
+    /// Sets <c>raft.join</c> in the files of the first nodes. In a cluster that has grown, a minority of the nodes can
+    /// be a majority of <c>raft.members</c>, and would elect a leader after the loss of their data.
+    /// </summary>
+    /// <returns>The names of the files that have changed.</returns>
+    public IReadOnlyList<string> EndBootstrap()
+    {
+        var files = _bootstrapping
+            .SelectMany(file => (string[])
+                [$"{ClusterFiles.Machines}/{Path.GetFileNameWithoutExtension(file)}/{file}", file])
+            .Where(file => File.Exists(Path.Combine(_folder, file))).ToList();
+        foreach (var file in files)
+            File.AppendAllText(Path.Combine(_folder, file), Join.ReplaceLineEndings("\n"));
+        return files;
     }
 
     /// <summary>Replaces the certificate and the key of a node, or the authority's certificate.</summary>

@@ -144,6 +144,25 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.EndsWith(" add node-4 127.0.0.1:9004\n", added.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task After_one_more_node_no_file_starts_a_cluster()
+    {
+        await Init("--nodes", "10.0.0.1", "--trusted-network");
+        var copy = Path.Combine(Out, "machines/node-1/node-1.conf");
+        await File.AppendAllTextAsync(copy, "raft.join = off # an edit without the end of its line");
+
+        var second = await Cli.Run("init", "--add", "10.0.0.2", "--out", Out);
+        var third = await Cli.Run("init", "--add", "10.0.0.3", "--out", Out);
+
+        Assert.Equal(
+            [0, 0, 0, 0, 0, 0],
+            Directory.GetFiles(Out, "node-*.conf", SearchOption.AllDirectories)
+                .Select(file => NodePlan.MakeOffline([file], [], null).Raft.InitialConfiguration.Members.Count));
+        Assert.Contains("# an edit", await File.ReadAllTextAsync(copy), StringComparison.Ordinal);
+        Assert.Contains($"  {copy}\n", second.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("raft.join", third.Output, StringComparison.Ordinal);
+    }
+
     [UnixFact]
     [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
     public async Task Only_the_owner_of_the_files_can_read_keys_and_tokens()
