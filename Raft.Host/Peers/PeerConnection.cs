@@ -16,7 +16,7 @@ namespace Raft.Host.Peers;
 /// </summary>
 internal sealed class PeerConnection : AssociationHandle
 {
-    private const int LengthBytes = sizeof(int), ChunkBytes = 64 << 10;
+    private const int LengthBytes = sizeof(int), ChunkBytes = 64 << 10, MostGreetingBytes = 4 << 10;
 
     // Akka.Remote would queue a refused message too. Raft's windows and the budget of responses limit what waits.
     private readonly Queue<ByteString> _waiting = [];
@@ -24,6 +24,8 @@ internal sealed class PeerConnection : AssociationHandle
     private readonly PeerSockets _settings;
     private readonly ILoggingAdapter _log;
     private readonly Action _close;
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile int _reads;
     private ReadOnlyMemory<byte> _rest;         // of the frame that is being sent
     private bool _isSending, _isClosing;
 
@@ -33,13 +35,21 @@ internal sealed class PeerConnection : AssociationHandle
     /// <param name="settings">The format of frames, and the time limit.</param>
     /// <param name="log">The log of the transport.</param>
     /// <param name="close">Closes the stream. It may be called more than once.</param>
+    /// <param name="admits">Gets the greeting before Akka.Remote does. False closes the connection.</param>
     public PeerConnection(
-        Address local, Address remote, Stream stream, PeerSockets settings, ILoggingAdapter log, Action close)
+        Address local, Address remote, Stream stream, PeerSockets settings, ILoggingAdapter log, Action close,
+        Func<PeerConnection, PeerGreeting, Task<bool>> admits)
         : base(local, remote)
     {
         (_stream, _settings, _log, _close) = (stream, settings, log, close);
-        _ = Receive();
+        _ = Receive(admits);
     }
+
+    /// <summary>Completes when the connection is closed.</summary>
+    public Task Closed => _closed.Task;
+
+    /// <summary>A number that changes when bytes arrive.</summary>
+    public int Reads => _reads;
 
     /// <summary>Whether the network or the other end has caused a failure, and not this process.</summary>
     public static bool IsLost(Exception failure) => failure is SocketException or IOException
@@ -84,6 +94,7 @@ internal sealed class PeerConnection : AssociationHandle
         }
 
         _close();
+        _closed.TrySetResult();
     }
 
     private async Task Send()
@@ -130,7 +141,7 @@ internal sealed class PeerConnection : AssociationHandle
         }
     }
 
-    private async Task Receive()
+    private async Task Receive(Func<PeerConnection, PeerGreeting, Task<bool>> admits)
     {
         // It is set in an actor, whose thread must not read the socket.
         var listener = await ReadHandlerSource.Task.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -138,7 +149,8 @@ internal sealed class PeerConnection : AssociationHandle
         var reader = PipeReader.Create(_stream, new StreamPipeReaderOptions(bufferSize: ChunkBytes, leaveOpen: true));
         try
         {
-            for (var (isOpen, inARow) = (true, 0); isOpen;)
+            var isOpen = await PeekGreeting(reader) is not { } greeting || await admits(this, greeting);
+            for (var inARow = 0; isOpen;)
             {
                 var reading = reader.ReadAsync();
                 // A fast sender must not keep the thread from the other sockets.
@@ -148,6 +160,8 @@ internal sealed class PeerConnection : AssociationHandle
                 var rest = read.Buffer;
                 isOpen = Deliver(ref rest, listener) && !read.IsCompleted;
                 reader.AdvanceTo(rest.Start, rest.End);
+                if (isOpen)
+                    _reads++;
             }
         }
         catch (Exception failure)
@@ -158,6 +172,25 @@ internal sealed class PeerConnection : AssociationHandle
         await reader.CompleteAsync();
         Close();
         listener.Notify(new Disassociated(DisassociateInfo.Unknown));
+    }
+
+    /// <summary>Waits for the first frame, unless it is too large for a greeting. The reader keeps it.</summary>
+    private async Task<PeerGreeting?> PeekGreeting(PipeReader reader)
+    {
+        if (await Peek(LengthBytes) is not { } prefix)
+            return null;
+        var length = InByteOrder(BinaryPrimitives.ReadInt32LittleEndian(prefix));
+        return length is > 0 and <= MostGreetingBytes && await Peek(LengthBytes + length) is { } frame
+            ? PeerGreeting.Read(frame[LengthBytes..])
+            : null;
+
+        async Task<byte[]?> Peek(int count)
+        {
+            var arrived = (await reader.ReadAtLeastAsync(count)).Buffer;
+            var bytes = arrived.Length < count ? null : arrived.Slice(0, count).ToArray();
+            reader.AdvanceTo(arrived.Start);
+            return bytes;
+        }
     }
 
     /// <summary>Passes on the complete frames. Returns false after an invalid length.</summary>

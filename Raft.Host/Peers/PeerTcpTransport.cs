@@ -22,6 +22,7 @@ public sealed class PeerTcpTransport : Transport
     private readonly ConcurrentDictionary<Stream, bool> _open = [];
     private readonly PeerSockets _sockets;
     private readonly SilentConnections _silent;
+    private readonly AddressOwners _owners;
     private readonly PeerHandshake? _tls;
     private readonly ILoggingAdapter _log;
     private Address _local = null!;
@@ -36,6 +37,7 @@ public sealed class PeerTcpTransport : Transport
         ArgumentNullException.ThrowIfNull(system);
         (System, Config, _sockets) = (system, config, new PeerSockets(config));
         _log = Logging.GetLogger(system, typeof(PeerTcpTransport));
+        _owners = new AddressOwners(_log);
         // Log errors: the console does not show warnings about connections.
         _silent = new SilentConnections(_sockets.Timeout, () => _log.Error(
             "More than {0} connections to the port for peers have sent nothing, so the oldest are closed. Send other "
@@ -84,7 +86,13 @@ public sealed class PeerTcpTransport : Transport
         try
         {
             var socket = await _sockets.Connect(remoteAddress, limit.Token);
-            return Connection(await Open(socket, remoteAddress, isClient: true, limit.Token), remoteAddress);
+            var at = $"{socket.RemoteEndPoint}";
+            var stream = await Open(socket, remoteAddress, isClient: true, limit.Token);
+            return Connection(stream, remoteAddress, (connection, greeting) =>
+            {
+                _ = _owners.Record(connection, greeting, at);
+                return Task.FromResult(true);
+            });
         }
         catch (Exception failure) when (PeerConnection.IsLost(failure))
         {
@@ -140,7 +148,7 @@ public sealed class PeerTcpTransport : Transport
                 // The side that connects speaks first. Until then the connection needs no buffer and no actor.
                 _ = await stream.ReadAsync(Memory<byte>.Empty, limit);
             });
-            listener.Notify(new InboundAssociation(Connection(stream!, remote)));
+            listener.Notify(new InboundAssociation(Connection(stream!, remote, _owners.Admits)));
         }
         catch (Exception failure)
         {
@@ -174,8 +182,9 @@ public sealed class PeerTcpTransport : Transport
         return stream;
     }
 
-    private PeerConnection Connection(Stream stream, Address remote) =>
-        new(_local, remote, stream, _sockets, _log, () => Close(stream));
+    private PeerConnection Connection(
+        Stream stream, Address remote, Func<PeerConnection, PeerGreeting, Task<bool>> admits) =>
+        new(_local, remote, stream, _sockets, _log, () => Close(stream), admits);
 
     private void Close(Stream stream)
     {

@@ -167,6 +167,27 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.Equal(0, await peer.ReceiveAsync(new byte[1]).WaitAsync(MaxWait));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restarted_peer_is_accepted_also_if_its_old_connection_is_only_silent(bool isClosed)
+    {
+        var (end, peer) = (await Start(), await Start());
+        var toOld = new Link(await end.Transport.Associate(peer.Address));
+        toOld.Send([Greeting(end.Address, process: 9)]);
+        new Link(await Next(peer.Accepted)).Send([Greeting(peer.Address, process: 1)]);
+        await toOld.Receive(1);
+        if (isClosed)
+            await peer.Transport.Shutdown();
+
+        var greeting = Greeting(peer.Address, process: 2);
+        new Link(await (await Start()).Transport.Associate(end.Address)).Send([greeting]);
+
+        Assert.Equal(new PeerGreeting($"127.0.0.1:{peer.Address.Port}", 2), PeerGreeting.Read(greeting.ToByteArray()));
+        Assert.Equal([greeting], await new Link(await Next(end.Accepted)).Receive(1));
+        Assert.False(end.Errors.Reader.TryRead(out _));
+    }
+
     [Fact]
     public async Task A_stopped_transport_closes_its_connections_and_accepts_none()
     {
@@ -225,6 +246,17 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         ];
         random.Shuffle(sizes);
         return [.. sizes.Select(size => ByteString.CopyFrom(random.GetItems<byte>([0, 1, 2, 0xFF], size)))];
+    }
+
+    private static ByteString Greeting(Address from, long process)
+    {
+        var port = from.Port!.Value;
+        byte[] varint = [(byte)(port | 128), (byte)((port >> 7) | 128), (byte)(port >> 14)];
+        byte[] origin = [.. Field(2, [.. "127.0.0.1"u8]), 3 << 3, .. varint];
+        return ByteString.CopyFrom(
+            Field(2, Field(2, [.. Field(1, origin), (2 << 3) | 1, .. BitConverter.GetBytes(process)])));
+
+        static byte[] Field(int number, byte[] value) => [(byte)((number << 3) | 2), (byte)value.Length, .. value];
     }
 
     private static Task<T> Next<T>(Channel<T> channel) => channel.Reader.ReadAsync().AsTask().WaitAsync(MaxWait);
