@@ -55,9 +55,10 @@ function bar(span, from, to, y) {
   const shape = svg("rect", {
     class: `span ${span.kind} ${tint(span.term)}`, x: from.toFixed(1), y: thick ? y : y + 7, width: width.toFixed(1), height: thick ? 18 : 4, rx: thick ? 4 : 2,
   });
-  if (span.kind !== "leader" || width < 52)
+  const label = `term ${span.term}`;
+  if (span.kind !== "leader" || width < 4 + 8 * label.length)
     return [shape];
-  return [shape, svg("text", { class: `span-label ${tint(span.term)}`, x: (from + 7).toFixed(1), y: y + 13.5 }, `term ${span.term}`)];
+  return [shape, svg("text", { class: `span-label ${tint(span.term)}`, x: (from + 7).toFixed(1), y: y + 13.5 }, label)];
 }
 
 export class Graphs {

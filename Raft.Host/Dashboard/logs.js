@@ -1,7 +1,7 @@
 // One row per node: the end of its log, its commit and applied index, and in the demo the buttons for it.
 
 import { Actions } from "./actions.js";
-import { byId, count, el, setText, set, tint } from "./dom.js";
+import { byId, count, el, lastDigits, setText, set, tint } from "./dom.js";
 import { versionOf } from "./health.js";
 
 const MOST_CELLS = 24;
@@ -56,7 +56,7 @@ export class Logs {
       return;
     this.ruled = `${first} ${fits}`;
     this.ruler.replaceChildren(...Array.from({ length: fits }, (_, i) =>
-      el("li", {}, i === 0 || (first + i) % 5 === 0 ? String(first + i) : "")));
+      el("li", {}, (i === 0 && first % 5 !== 4) || (first + i) % 5 === 0 ? lastDigits(first + i, 6) : "")));
   }
 
   #cells(row, node, first, fits) {
@@ -80,7 +80,7 @@ export class Logs {
       const done = index <= state.commit;
       set(cell, "class", `cell ${tint(entry.term)} ${done ? "done" : ""} ${index <= state.applied ? "applied" : ""}`);
       set(cell, "title", `entry ${index}, term ${entry.term}: ${entry.what}${done ? "" : " (not committed)"}`);
-      setText(cell, String(entry.term));
+      setText(cell, lastDigits(entry.term, 3));
     }
     set(row.cells, "aria-label", state ? `${node.name}: ${state.last} entries, ${state.commit} committed` : node.name);
   }

@@ -1,6 +1,6 @@
 // Draws the nodes in a ring, with their election timers and the messages between them.
 
-import { reducedMotion, setText, set, svg, tint } from "./dom.js";
+import { lastDigits, reducedMotion, setText, set, svg, tint } from "./dom.js";
 import { largestGroup } from "./story.js";
 
 const CENTRE = { x: 320, y: 226 };
@@ -89,7 +89,7 @@ export class Ring {
       const role = alive ? (state.canvassing || elected ? "candidate" : state.role) : "dead";
       const marks = [role, alive ? tint(state.term) : "", isolated ? "isolated" : "", paused ? "paused" : ""];
       set(drawn.group, "class", `node ${marks.join(" ")}`);
-      setText(drawn.term, state ? `term ${state.term}` : "–");
+      setText(drawn.term, state ? `term ${lastDigits(state.term, 3)}` : "–");
       setText(drawn.role, elected ? "candidate" : caption(node, model, demo, isolated));
       drawn.crown.style.display = role === "leader" ? "" : "none";
     }

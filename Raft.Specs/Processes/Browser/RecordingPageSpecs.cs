@@ -63,6 +63,28 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
 
     [BrowserFact]
     [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_long_terms_after_a_restore_fit_into_the_cells_of_the_log()
+    {
+        var recording = (await File.ReadAllTextAsync(Release.Of("0.2.0").File("recording.jsonl")))
+            .Replace("\"term\":1,", "\"term\":31211282,", StringComparison.Ordinal);
+        var page = await demo.Open();
+
+        await page.SetInputFilesAsync("#file", new FilePayload
+        {
+            Name = "restored.jsonl",
+            MimeType = "text/plain",
+            Buffer = System.Text.Encoding.UTF8.GetBytes(recording),
+        });
+
+        var cell = page.Locator("#rows .cell[title*='term 31211282']").First;
+        Assert.Equal("…82", await cell.TextContentAsync());
+        Assert.Equal(0, await cell.EvaluateAsync<int>("cell => cell.scrollWidth - cell.clientWidth"));
+        await DemoPage.Until("the circle has the last digits", async () =>
+            await page.Locator(".node .term").First.TextContentAsync() == "term …82");
+    }
+
+    [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_simulated_run_begins_with_connected_nodes_and_is_faster_while_nothing_happens()
     {
         const string recording = """
