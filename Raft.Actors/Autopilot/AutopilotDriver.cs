@@ -122,7 +122,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         foreach (var node in ClusterMembers.Nodes.Where(n => n.IsUp))
         {
             if (node.Name is not { } name || !own.Configuration.Members.TryGetValue(name, out var member)
-                || member.Address == node.Address)
+                || member.Address == node.Address || node.IsOfOtherHistory(own))
                 continue;
             yield return ClusterMembers.At(member.Address)?.Name == name
                 ? SameName($"{node.Address} and {member.Address}", name)
@@ -162,9 +162,9 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         {
             if (node.Name is not { } name || own.Configuration.IsMember(name))
                 continue;
-            yield return node.HasGroup && node.Answer!.Configuration.Epoch != own.Configuration.Epoch
+            yield return node.IsOfOtherHistory(own)
                 ? AutopilotDecision.ForOperator(
-                    $"{name} at {node.Address} is in another group: start it with an empty data folder")
+                    $"{name} at {node.Address} is in another group: move its data folder aside, and start it again")
                 : Order(
                     AutopilotAction.Add, own,
                     Reconfiguration.With(own.Configuration, new Member(name, node.Address), votes: false),

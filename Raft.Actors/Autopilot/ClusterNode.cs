@@ -22,4 +22,8 @@ internal sealed record ClusterNode(string Address, string Zone, bool IsUp)
 
     /// <summary>Whether its Raft node is or was in a group.</summary>
     public bool HasGroup => Answer is { Configuration.Members.IsEmpty: false };
+
+    /// <summary>Whether its Raft node would ignore the node with this status.</summary>
+    public bool IsOfOtherHistory(NodeStatus own) => HasGroup && (Answer!.Configuration.Epoch != own.Configuration.Epoch
+        || (Answer.History is not null && own.History is not null && Answer.History != own.History));
 }

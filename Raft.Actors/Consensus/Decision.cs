@@ -210,6 +210,16 @@ internal abstract record Decision
             + $"are lost. Remove {Member} from the cluster and add it again";
     }
 
+    /// <summary>This node has a new disk, and the cluster knows it with an earlier one.</summary>
+    /// <param name="Leader">The leader that says so.</param>
+    public sealed record DiskReplaced(NodeId Leader) : Decision
+    {
+        public override bool IsFault => true;
+
+        protected override string Text => $"The cluster of {Leader} knows this node with another data folder. So this "
+            + "node starts no new cluster, and its vote does not count. Remove it from the cluster and add it again";
+    }
+
     /// <summary>The leader transfers leadership to another node.</summary>
     /// <param name="To">The node.</param>
     /// <param name="Term">The term of the present leader.</param>

@@ -149,7 +149,7 @@ internal sealed class Follower : Role
 
     private void OnBootstrapGroup(BootstrapGroup bootstrap, Turn turn)
     {
-        if (!Ledger.Configuration.Members.IsEmpty || Log.LastIndex > 0)
+        if (!Ledger.Configuration.Members.IsEmpty || Log.LastIndex > 0 || Ledger.History is not null)
             return;
         var epoch = ClusterConfiguration.FirstEpoch(Ledger.Bootstrap!.Incarnation);
         var first = GroupBootstrap.Entry(Ledger, Replica.Self, bootstrap.Members, epoch);

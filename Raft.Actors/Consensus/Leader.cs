@@ -66,7 +66,8 @@ internal sealed partial class Leader : Role
     /// The time of the next batch. There is none during a transfer of leadership: the transferee would lack its entries
     /// and lose the election. The waiting commands are refused when this leader steps down.
     /// </summary>
-    private TimeSpan BatchAt => _transfer.IsInProgress ? TimeSpan.MaxValue : _proposals.BatchAt;
+    private TimeSpan BatchAt =>
+        Replica.History.IsFounding || _transfer.IsInProgress ? TimeSpan.MaxValue : _proposals.BatchAt;
 
     /// <summary>The progress of each follower.</summary>
     public IReadOnlyDictionary<NodeId, Progress> Peers => _peers;
@@ -103,7 +104,7 @@ internal sealed partial class Leader : Role
         turn.Become(leader);
         replica.Leader = replica.Self;
         turn.Note(new Decision.Elected(replica.Ledger.Term, leader.Log.LastIndex));
-        leader.Append([leader._clock.NewEntry(EntryKind.NoOp, turn.Now)], turn);
+        leader.Append([replica.History.FirstEntry(leader._clock.NewEntry(EntryKind.NoOp, turn.Now))], turn);
         leader.Heartbeat(turn);
     }
 
@@ -231,6 +232,8 @@ internal sealed partial class Leader : Role
         _transfer.EndWhenOverdue(turn);
         if (!_transfer.IsInProgress && _change.Identify(_replication, turn.Now) is { } identified)
             Install(identified, turn);
+        if (!_transfer.IsInProgress && Replica.History.Missing() is { } id)
+            Append([_clock.NewEntry(EntryKind.NoOp, turn.Now).Proposing(id)], turn);
         // After the last entry of this heartbeat: without that entry the transferee would lose the election.
         _transfer.OfferToHigherPriority(_peers, turn);
         Heartbeat(turn);
@@ -342,6 +345,7 @@ internal sealed partial class Leader : Role
         if (reached <= Replica.CommitIndex || Log.TermAt(reached) != Ledger.Term)
             return false;
         Replica.CommitTo(reached, turn, _proposals);
+        Replica.History.Committed(turn);
         ConfirmReads(turn);
         return true;
     }

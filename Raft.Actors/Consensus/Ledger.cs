@@ -11,6 +11,7 @@ namespace Raft.Actors.Consensus;
 public sealed class Ledger
 {
     private readonly List<(long Index, ClusterConfiguration Configuration)> _configurations = [];
+    private readonly List<(long Index, long Id)> _proposedHistories = [];
 
     /// <summary>The identity of the node's disk, or null before the first event.</summary>
     public NodeBootstrapped? Bootstrap { get; private set; }
@@ -39,6 +40,15 @@ public sealed class Ledger
 
     /// <summary>The length of the lease that this node keeps for its leader, in milliseconds, or 0.</summary>
     internal long LeaseMs { get; private set; }
+
+    /// <summary>The history to which this disk belongs, or null until its identity is committed.</summary>
+    internal JoinedHistory? History { get; private set; }
+
+    /// <summary>The latest identity that an entry proposes, or null.</summary>
+    internal (long Index, long Id)? ProposedHistory => _proposedHistories.Count > 0 ? _proposedHistories[^1] : null;
+
+    /// <summary>The position of an entry of the current epoch.</summary>
+    internal long PositionOf(long index) => ClusterConfiguration.PositionOf(Configuration.Epoch, index);
 
     /// <summary>The epoch of the configuration, or null if it has no members.</summary>
     public long? Epoch => Configuration.Members.IsEmpty ? null : Configuration.Epoch;
@@ -109,13 +119,14 @@ public sealed class Ledger
         InvariantViolation.Unless(
             snapshot.Index + tail.Count >= Committed,
             $"a snapshot up to {snapshot.Index} would delete committed entries, which end at {Committed}");
+        _proposedHistories.Clear();
         _configurations.Clear();
         _configurations.Add((snapshot.Index, snapshot.Configuration));
         _baseClockMs = snapshot.ClockMs;
         Committed = Math.Max(Committed, snapshot.Index);
         Log.Reset(snapshot.Index, snapshot.Term);
         Log.Replace(snapshot.Index, tail);
-        AddConfigurations(tail);
+        NoteEntries(tail);
     }
 
     /// <summary>
@@ -176,18 +187,26 @@ public sealed class Ledger
         Log.Replace(appended.After, appended.Entries);
         Committed = Math.Max(Committed, appended.Committed);
         LeaseMs = appended.LeaseMs ?? LeaseMs;
+        History ??= appended.History;
+        while (ProposedHistory?.Index > appended.After)
+            _proposedHistories.RemoveAt(_proposedHistories.Count - 1);
         while (_configurations.Count > 0 && _configurations[^1].Index > appended.After)
             _configurations.RemoveAt(_configurations.Count - 1);
-        AddConfigurations(appended.Entries);
+        NoteEntries(appended.Entries);
     }
 
-    private void AddConfigurations(IReadOnlyList<LogEntry> entries)
+    private void NoteEntries(IReadOnlyList<LogEntry> entries)
     {
         foreach (var entry in entries)
         {
             if (entry.Configuration is { } configuration)
                 _configurations.Add((entry.Index, configuration));
+            if (entry.ProposedId() is { } id)
+                _proposedHistories.Add((entry.Index, id));
         }
+
+        if (History is { Awaited: > 0 } joined && PositionOf(Log.LastIndex) >= joined.Awaited)
+            History = joined with { Awaited = 0 };
     }
 
     /// <summary>
@@ -212,6 +231,7 @@ public sealed class Ledger
     {
         (Bootstrap, Term, VotedFor, LeaseMs) =
             (snapshot.Bootstrap, snapshot.Term, snapshot.VotedFor, snapshot.LeaseMs);
+        History = snapshot.History;
         Install(snapshot.Snapshot, snapshot.Tail);
     }
 }

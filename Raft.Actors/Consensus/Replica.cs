@@ -38,6 +38,7 @@ internal sealed class Replica
         Offers = new PriorityOffers(settings);
         _lastRead = random.NextInt64(long.MaxValue / 2);
         Levels = new FeatureLevels(self, ledger, level);
+        History = new HistoryIdentity(this, _lastRead);
     }
 
     /// <summary>This node's name.</summary>
@@ -131,6 +132,9 @@ internal sealed class Replica
     /// <summary>The feature levels of the members.</summary>
     internal FeatureLevels Levels { get; }
 
+    /// <summary>The identity of the history.</summary>
+    internal HistoryIdentity History { get; }
+
     /// <summary>The staleness of this node's data.</summary>
     internal DataAge Data { get; } = new();
 
@@ -162,6 +166,7 @@ internal sealed class Replica
     /// </summary>
     public bool MayLead =>
         (!Diverged.Contains(Self) || HasNewerLog) && !IsStopping && !Installing && !LacksEntries
+        && !History.IsTooShort(Ledger.Log.LastIndex)
         && (Votes(Ledger.Configuration)
             || (Ledger.ConfigurationIndex > CommitIndex
                 && Votes(Ledger.ConfigurationAt(Ledger.ConfigurationIndex - 1))));

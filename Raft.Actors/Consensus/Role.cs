@@ -77,7 +77,7 @@ internal abstract class Role(Replica replica)
 
     /// <summary>Whether a peer's message helps reads while the journal writes a batch.</summary>
     public bool ServesDuringWrite(Received received) =>
-        received.Message.Term == Ledger.Term && !Ledger.IsOtherEpoch(received.Epoch) && ConcernsReads(received);
+        received.Message.Term == Ledger.Term && ConcernsReads(received);
 
     /// <summary>
     /// Handles a read, or the part of a message that confirms reads, while the journal writes a batch of an earlier
@@ -179,12 +179,6 @@ internal abstract class Role(Replica replica)
     private void Receive(Received received, Turn turn)
     {
         var (from, message, incarnation) = received;
-        if (Ledger.IsOtherEpoch(received.Epoch))
-        {
-            turn.ReportEpochMismatch(from);
-            return;
-        }
-
         if (NeedsSendersState(message) && IsOnAnotherDisk(from, incarnation))
         {
             turn.ReportIncarnationMismatch(from);
@@ -200,7 +194,7 @@ internal abstract class Role(Replica replica)
         else if (message.Term < Ledger.Term && message is not VoteReply)
             RejectStaleTerm(from, message, turn);
         else
-            HandleCurrentTerm(from, message, turn);
+            HandleCurrentTerm(received, turn);
     }
 
     /// <summary>
@@ -260,10 +254,12 @@ internal abstract class Role(Replica replica)
     /// Handles all messages except RequestVote. A message with a later term makes any node a follower (§5.1). Only a
     /// granted pre-vote does not: the voter may be in the term already for which this node requests votes.
     /// </summary>
-    private void HandleCurrentTerm(NodeId from, PeerMessage message, Turn turn)
+    private void HandleCurrentTerm(Received received, Turn turn)
     {
+        var (from, message, _) = received;
         if (message.Term > Ledger.Term && message is not VoteReply { PreVote: true, Granted: true })
             StepDown(message.Term, null, $"{from} is in term {message.Term}", turn);
+        replica.History.Heard(received, turn);
         turn.Role.Handle(from, message, turn);
     }
 
@@ -356,6 +352,8 @@ internal abstract class Role(Replica replica)
             return $"this node voted for {other} in this term already";
         if (!replica.Levels.CanRead(from))
             return "its version cannot read this log";
+        if (replica.History.IsTooShort(request.LastLogIndex))
+            return "it lacks entries that a leader has reported as committed";
         var promised = replica.PromisedEnd;
         if (EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), promised))
             return null;

@@ -17,8 +17,25 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>The feature level that the sender tells, or null.</summary>
     public int? Level { get; init; }
 
+    /// <summary>The sender's history, or null if the message has none.</summary>
+    public HistoryClaim? History { get; init; }
+
+    /// <summary>Where the message came from. Only the effects of the node know what that is.</summary>
+    public object? Origin { get; init; }
+
     /// <summary>The message's W3C traceparent, or null.</summary>
     public string? TraceParent { get; init; }
+
+    /// <summary>Opens an envelope.</summary>
+    public static Received Of(PeerEnvelope envelope, object? origin) =>
+        new(envelope.From, envelope.Message, envelope.FromIncarnation)
+        {
+            Epoch = envelope.Epoch,
+            Level = envelope.Level,
+            History = envelope.History,
+            Origin = origin,
+            TraceParent = envelope.TraceParent,
+        };
 }
 
 /// <summary>The election timeout may have passed. The role checks the clock.</summary>

@@ -119,12 +119,6 @@ internal sealed class Turn
     /// </summary>
     public NodeId? IncarnationMismatch { get; private set; }
 
-    /// <summary>
-    /// A node whose message was ignored because it has another epoch, from another recovery or backup of the cluster;
-    /// or null.
-    /// </summary>
-    public NodeId? EpochMismatch { get; private set; }
-
     /// <summary>The role after this turn.</summary>
     public Role Role { get; private set; }
 
@@ -201,8 +195,6 @@ internal sealed class Turn
     internal void WantImage() => WantsImage = true;
 
     internal void Note(Decision decision) => Add(ref _decisions, decision);
-
-    internal void ReportEpochMismatch(NodeId peer) => EpochMismatch = peer;
 
     internal void ReportIncarnationMismatch(NodeId peer) => IncarnationMismatch = peer;
 

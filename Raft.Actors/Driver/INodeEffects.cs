@@ -1,3 +1,4 @@
+using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -13,6 +14,14 @@ internal interface INodeEffects
 
     /// <summary>Sends a message to a peer. The message may be lost, because Raft sends it again.</summary>
     void Send(NodeId to, PeerMessage message);
+
+    /// <summary>Sends a message back to where another one came from, which may be no member's address.</summary>
+    void Reply(Received to, PeerMessage message) => Send(to.From, message);
+
+    /// <summary>A node of this history has sent a message, so it can be reached where that came from.</summary>
+    void RecordSender(Received received)
+    {
+    }
 
     /// <summary>Forwards a client's request to the leader, which answers the caller directly.</summary>
     void Forward(NodeId leader, ClientCall call, ICaller caller);

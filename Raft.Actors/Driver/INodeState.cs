@@ -20,6 +20,9 @@ internal interface INodeState
     /// <summary>Whether the members have the same state.</summary>
     StateComparison Comparison { get; }
 
+    /// <summary>Keeps other histories out.</summary>
+    PeerGate Gate { get; }
+
     /// <summary>The state machine. Only <see cref="Applier"/> may change it.</summary>
     Machines.IStateMachine Machine { get; }
 

@@ -34,8 +34,7 @@ internal sealed partial class NodeDriver
     {
         _repair.Start(repairs ?? new Repairs());
         if (Ledger.Bootstrap is not { } bootstrap)
-            _restorer.PrepareNew(() => Write(
-                [new NodeBootstrapped(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration)]));
+            _restorer.PrepareNew(() => Write([NewDisk(incarnation)]));
         else if (bootstrap.ClusterId != Settings.ClusterId)
             Stop(
                 $"the data of {Settings.Node} belongs to cluster {bootstrap.ClusterId}, and raft.cluster-id is "
@@ -47,6 +46,9 @@ internal sealed partial class NodeDriver
             _restorer.Prepare(
                 _snapshots.Latest, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss()), Continue);
     }
+
+    private NodeBootstrapped NewDisk(long incarnation) =>
+        new(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration) { FirstIndex = 0 };
 
     /// <summary>Continues the start. If the journal lost a term or a vote, this writes them again first.</summary>
     private void Continue(StartingPoint start)

@@ -45,6 +45,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? TurnObserver.None);
         (Machine, Applier) = (machine, new Applier(machine, hashesState: settings.CompareInterval > TimeSpan.Zero));
         Comparison = new StateComparison(this, this, _observer);
+        Gate = new PeerGate(this, effects, _observer);
         _restorer = new MachineRestorer(this, this, effects, images);
         _requests = new Requests(settings, _observer);
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
@@ -63,6 +64,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public Applier Applier { get; }
 
     public StateComparison Comparison { get; }
+
+    public PeerGate Gate { get; }
 
     public Machines.IStateMachine Machine { get; }
 
@@ -184,9 +187,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     {
         Signal? signal = input switch
         {
-            { Call: { Request: ClientRead read } call } when Role.ServesDuringWrite(read) =>
+            { Call: { Request: ClientRead read } call } when Role.ServesDuringWrite(read) && Gate.Admits(call) =>
                 _server.Serve(call, input.Caller!),
-            { Signal: Received received } when Role.ServesDuringWrite(received) => received,
+            { Signal: Received received } when Role.ServesDuringWrite(received) && Gate.Admits(received) => received,
             _ => null,
         };
         if (signal is null)
@@ -236,7 +239,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     /// </summary>
     private void TakeTurn(Signal signal)
     {
-        if (_repair.Holds(signal))
+        if ((signal is Received message && !Gate.Admits(message)) || _repair.Holds(signal))
             return;
         _observer.Begins(signal, Role);
         if (signal is Received received)
@@ -285,6 +288,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
                 _inputs.Add(NodeInput.Of(call, caller));
         }
 
+        Gate.TurnEnded();
         _observer.Ends(turn);
         _repair.TurnEnded();
         _mark.SaveIfDue(Now);

@@ -79,6 +79,16 @@ internal abstract class TurnObserver
     {
     }
 
+    /// <summary>A message did not pass the <see cref="PeerGate"/>.</summary>
+    public virtual void Ignored(Received received)
+    {
+    }
+
+    /// <summary>The nodes of other histories that this node hears have changed. With null none is left.</summary>
+    public virtual void MetOtherHistories(IReadOnlyList<NodeId>? nodes)
+    {
+    }
+
     /// <summary>There is a problem, but the node continues.</summary>
     public virtual void Warns(string what, Exception? cause)
     {

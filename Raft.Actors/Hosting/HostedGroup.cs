@@ -64,8 +64,10 @@ internal sealed class HostedGroup(
     public static HealthCheckResult Ready(RaftGroup group) => (group.Leadership.Leader, group.Link) switch
     {
         (_, { Divergence: { StopsServing: true } own }) => HealthCheckResult.Unhealthy(own.ToString()),
+        (null, { OtherHistories: { } others }) => HealthCheckResult.Unhealthy(Protocol.NodeStatus.HistoryAlarm(others)),
         (null, _) => HealthCheckResult.Unhealthy("no leader is known"),
         (_, { IsBehind: true }) => HealthCheckResult.Unhealthy("the node is catching up with its leader"),
+        (_, { OtherHistories: { } others }) => HealthCheckResult.Degraded(Protocol.NodeStatus.HistoryAlarm(others)),
         (_, { Divergence: { } divergence }) => HealthCheckResult.Degraded(divergence.ToString()),
         (_, { SnapshotProblem: { } problem }) => HealthCheckResult.Degraded(
             $"the log grows, because a snapshot would not restore the state: {problem}"),

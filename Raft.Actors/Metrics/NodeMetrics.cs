@@ -82,6 +82,7 @@ public sealed class NodeMetrics
         ("raft.state.size", "By", "Size of the state, as the state machine reports it"),
         ("raft.state.full", "{alarm}", "1 while the state is over raft.max-state-size and writes are refused"),
         ("raft.state.diverged", "{alarm}", "1 while members differ, 2 if this node is one of those that differ"),
+        ("raft.history.conflicts", "{node}", "Nodes that this node ignores because they belong to another history"),
     ];
 
     static NodeMetrics()
@@ -123,6 +124,7 @@ public sealed class NodeMetrics
             driver.Applier.StateBytes,
             driver.Applier.StateBytes >= driver.Settings.MaxStateBytes ? 1 : 0,
             driver.Comparison.Divergence is not { } found ? 0 : found.Nodes.Contains(replica.Self) ? 2 : 1,
+            driver.Gate.Strangers?.Count ?? 0,
         ];
         for (var i = 0; i < now.Length; i++)
             Volatile.Write(ref _now[i], now[i]);

@@ -12,6 +12,7 @@ internal sealed class NodeLink(TimeProvider time)
     private readonly TaskCompletionSource<bool> _stopped = Timing.SystemTime.NewSource<bool>(time);
     private volatile string? _snapshotProblem;
     private volatile Protocol.Divergence? _divergence;
+    private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
     private volatile bool _isBehind;
 
     /// <summary>The first state machine of the node, or null if the node has stopped without one.</summary>
@@ -35,6 +36,13 @@ internal sealed class NodeLink(TimeProvider time)
     {
         get => _divergence;
         set => _divergence = value;
+    }
+
+    /// <summary>The nodes of other histories that the node hears, or null.</summary>
+    public IReadOnlyList<Protocol.NodeId>? OtherHistories
+    {
+        get => _otherHistories;
+        set => _otherHistories = value;
     }
 
     /// <summary>Whether the node lacks so many committed entries that a linearizable read would not wait.</summary>

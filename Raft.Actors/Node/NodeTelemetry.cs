@@ -53,6 +53,7 @@ internal sealed class NodeTelemetry : TurnObserver
         _enter(driver.Role);
         Publish();
         _setup.Link.Divergence = null;
+        _setup.Link.OtherHistories = null;
         _setup.Link.Changes.Replaced();
         _setup.Link.IsBehind = driver.Role.Replica.Lost.LacksState;
         _setup.Link.HasStarted();
@@ -116,15 +117,6 @@ internal sealed class NodeTelemetry : TurnObserver
         if (turn.IncarnationMismatch is not null)
             _metrics.Refused();
 
-        if (turn.EpochMismatch is { } other)
-        {
-            _metrics.Refused();
-            if (_throttle.Allows(other))
-                _log.Warning(
-                    "Ignores {0}: its data and this node's are from different recoveries or backups of the cluster. "
-                    + "Choose which data to keep. Empty the data folder of the other node and add it again", other);
-        }
-
         if (_applyTimes.End() is { } applied)
             ReportApplied(applied.Took, applied.SlowestIndex, applied.Slowest);
         _traces.TurnEnded();
@@ -171,6 +163,19 @@ internal sealed class NodeTelemetry : TurnObserver
             _log.Error(
                 "Group {0}: {1} Find out which state is right, and reset each other node (raft reset, or the request "
                 + "ResetState)", _setup.Group, divergence);
+    }
+
+    public override void Ignored(Received received) => _metrics.Refused();
+
+    public override void MetOtherHistories(IReadOnlyList<NodeId>? nodes)
+    {
+        var before = _setup.Link.OtherHistories?.Count ?? 0;
+        _setup.Link.OtherHistories = nodes;
+        _metrics.Show(_driver);
+        if (nodes is null)
+            _log.Info("Group {0}: no node of another history sends messages any more", _setup.Group);
+        else if (nodes.Count > before)
+            _log.Error("Group {0}: {1}", _setup.Group, NodeStatus.HistoryAlarm(nodes));
     }
 
     public override void CannotRestore(long index, string problem)

@@ -93,7 +93,7 @@ internal sealed partial class RaftNode
             case PeerEnvelope { Message: RequestVote } candidate: Receive(candidate); break;
             case PeerEnvelope newer when newer.Message.Term > _driver.Ledger.Term: Receive(newer); break;   // §5.1
             case PeerEnvelope forTheNextRole when _driver.IsWriting: Receive(forTheNextRole); break;
-            case PeerEnvelope: break;                           // it is late: the node has had another role
+            case PeerEnvelope late: Receive(late); break;       // it is late: the node has had another role
             case CampaignNow or StepDownNow or BootstrapGroup or PrepareStop: _driver.Receive((Signal)message); break;
             case FetchPart fetch: _answers.Fetch(Sender, fetch); break;
             case ReleaseAnswer release: _answers.Release(Sender, release); break;

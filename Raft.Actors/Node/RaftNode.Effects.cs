@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
@@ -23,15 +24,17 @@ internal sealed partial class RaftNode : INodeEffects
 
     public void Send(NodeId to, PeerMessage message)
     {
-        var ledger = _driver.Ledger;
-        var envelope = new PeerEnvelope(_setup.Settings.ClusterId, Me, ledger.Bootstrap!.Incarnation, to, message)
-        {
-            Epoch = ledger.Epoch,
-            Level = _driver.Applier.MachineLevel,
-            TraceParent = _telemetry.Sends(to, message),
-        };
+        var envelope = _driver.Gate.Envelope(to, message);
+        if (_telemetry.Sends(to, message) is { } traceParent)
+            envelope = envelope with { TraceParent = traceParent };
         _setup.Peers.Send(to, envelope, Self);
     }
+
+    public void Reply(Received to, PeerMessage message) =>
+        ((IActorRef)to.Origin!).Tell(_driver.Gate.Envelope(to.From, message), Self);
+
+    public void RecordSender(Received received) =>
+        _setup.Peers.RecordSender(received.From, (IActorRef)received.Origin!);
 
     public void Forward(NodeId leader, ClientCall call, ICaller caller)
     {

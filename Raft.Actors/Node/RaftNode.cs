@@ -141,15 +141,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             return;
         }
 
-        // A node of another epoch must not get the requests of clients.
-        if (!_driver.Ledger.IsOtherEpoch(envelope.Epoch))
-            _setup.Peers.RecordSender(envelope.From, Sender);
-        _driver.Receive(new Received(envelope.From, envelope.Message, envelope.FromIncarnation)
-        {
-            TraceParent = envelope.TraceParent,
-            Epoch = envelope.Epoch,
-            Level = envelope.Level,
-        });
+        _driver.Receive(Received.Of(envelope, Sender));
     }
 
     private void Receive(ClientCall call)

@@ -88,7 +88,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The journal is damaged or empty, or this node is not among the members.
     /// </exception>
     public Task<JournalReport> Recover(IReadOnlyList<Member> members, string note) =>
-        Change(ledger => RecoveryEvents.Of(ledger, settings.Node, members, note));
+        Change(ledger => RecoveryEvents.Of(ledger, settings.Node, members, note, Random.Shared.NextInt64()));
 
     /// <summary>
     /// Skips an entry that stops all nodes because the state machine throws an exception on it. The entry stays in the

@@ -14,15 +14,17 @@ internal static class RecoveryEvents
     /// they have caught up.
     /// </summary>
     /// <exception cref="InvalidDataException">The journal is empty, or this node is not among the members.</exception>
-    public static IReadOnlyList<RaftEvent> Of(Ledger ledger, NodeId self, IReadOnlyList<Member> members, string note)
+    /// <remarks>The random number gives two recoveries from copies of one disk different epochs.</remarks>
+    public static IReadOnlyList<RaftEvent> Of(
+        Ledger ledger, NodeId self, IReadOnlyList<Member> members, string note, long random = 0)
     {
         if (ledger.Bootstrap is not { } bootstrap)
             throw new InvalidDataException("the journal is empty, so the cluster cannot be recovered from it");
         if (members.All(m => m.Node != self))
             throw new InvalidDataException(
                 $"{self} must be one of the new members, because the cluster continues with its log");
-        var entry = GroupBootstrap.Entry(
-            ledger, self, members, ClusterConfiguration.EpochAfter(ledger.Configuration.Epoch, bootstrap.Incarnation));
+        var epoch = ClusterConfiguration.EpochAfter(ledger.Configuration.Epoch, bootstrap.Incarnation ^ random);
+        var entry = GroupBootstrap.Entry(ledger, self, members, epoch);
         return
         [
             new RecoveryForced(entry.Configuration!, note),
@@ -81,6 +83,7 @@ internal static class RecoveryEvents
     {
         var (header, since) = (backup.Snapshot, time - FirstDay);
         var (epoch, mark) = (header.Configuration.Epoch, (header.Index << 32) ^ header.Checksum);
+        mark ^= (long)FieldHash.Sum(members, member => FieldHash.Empty.And(member.Node.Value).Value);
         if (isShared)
         {
             // The epoch counts the days, and the index begins with the second of the day. So positions repeat only
@@ -96,7 +99,8 @@ internal static class RecoveryEvents
         {
             PreviousImage = 0,
             PreviousPosition = 0,
-            Bootstrap = new NodeBootstrapped(clusterId, self, incarnation, configuration),
+            Bootstrap = new NodeBootstrapped(clusterId, self, incarnation, configuration) { FirstIndex = header.Index },
+            History = null,
             Term = Math.Max(backup.Term, (long)since.TotalSeconds),
             VotedFor = null,
             Snapshot = header with { Configuration = configuration },

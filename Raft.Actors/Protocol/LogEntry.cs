@@ -52,10 +52,16 @@ public sealed record LogEntry
     /// </summary>
     public long Acknowledged { get; init; }
 
-    /// <summary>The command as bytes. For OpenSession: the idle time after which the session ends.</summary>
+    /// <summary>
+    /// The command as bytes. For OpenSession: the idle time after which the session ends. For NoOp: the identity of the
+    /// history, or nothing.
+    /// </summary>
     public ReadOnlyMemory<byte> Payload { get; init; }
 
-    /// <summary>The configuration, if <see cref="Kind"/> is Configuration or Level; otherwise null.</summary>
+    /// <summary>
+    /// The configuration, if <see cref="Kind"/> is Configuration or Level, and in the first entry of a cluster;
+    /// otherwise null.
+    /// </summary>
     public ClusterConfiguration? Configuration { get; init; }
 
     /// <summary>The size of the entry for limits in bytes: its payload and a fixed overhead.</summary>

@@ -68,8 +68,28 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>Whether the node has given up a damaged state, and waits for that of a leader.</summary>
     public bool AwaitsRepair { get; init; }
 
+    /// <summary>
+    /// The identity of the node's history. It is the same on all nodes of a cluster, and changes only with a restore or
+    /// a recovery. Null until it is committed, and from a node of an older version.
+    /// </summary>
+    public string? History { get; init; }
+
+    /// <summary>The nodes that this node ignores because they belong to another history; null if none.</summary>
+    public IReadOnlyList<NodeId>? OtherHistories { get; init; }
+
     /// <summary>The problems that an operator must know of, as sentences, or null.</summary>
-    public string? Alarm() => AwaitsRepair
+    public string? Alarm() => OtherHistories is null
+        ? StateAlarm()
+        : $"{HistoryAlarm(OtherHistories)} {StateAlarm()}".TrimEnd();
+
+    /// <summary>The alarm about nodes of other histories.</summary>
+    internal static string HistoryAlarm(IReadOnlyList<NodeId> others) =>
+        $"This node ignores {string.Join(", ", others)}, whose data is of another history: a second cluster began from "
+        + "empty disks, an edited raft.members, a restore or a recovery. Each side may hold writes that the other "
+        + "lacks, so delete no data folder. Stop the side that clients should not use, move its folders aside, and add "
+        + "its nodes again with raft.join = on. If the side to keep has no majority, recover it first (raft recover).";
+
+    private string? StateAlarm() => AwaitsRepair
         ? "The node has given up its state, and waits until a leader sends it again. Do not remove the node: its "
             + "journal can have acknowledged writes. If there is no leader, start the voters that are down."
         : Divergence is null ? SizeAlarm() : $"{Divergence} {SizeAlarm()}".TrimEnd();

@@ -28,6 +28,9 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// messages of the first version with levels.
     /// </summary>
     public int? Level { get; init; }
+
+    /// <summary>The sender's history; null from a version without identities.</summary>
+    public HistoryClaim? History { get; init; }
 }
 
 /// <summary>Requests a vote (§5.2) or a pre-vote (§9.6 of the thesis).</summary>

@@ -16,7 +16,14 @@ public abstract record RaftEvent;
 /// <param name="Configuration">The first members; empty for a node that joins an existing cluster.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeBootstrapped(
-    string ClusterId, NodeId Node, long Incarnation, ClusterConfiguration Configuration) : RaftEvent;
+    string ClusterId, NodeId Node, long Incarnation, ClusterConfiguration Configuration) : RaftEvent
+{
+    /// <summary>
+    /// The index after which the log of this disk begins: 0, or the end of a restored backup. Null in records of older
+    /// versions.
+    /// </summary>
+    internal long? FirstIndex { get; init; }
+}
 
 /// <summary>The node's term has increased. The node has not voted in the new term yet.</summary>
 /// <param name="Term">The new term.</param>
@@ -54,6 +61,9 @@ public sealed record EntriesAppended(long After, IReadOnlyList<LogEntry> Entries
     /// Null if it has not changed.
     /// </summary>
     public long? LeaseMs { get; init; }
+
+    /// <summary>The history that the disk joins with this event, or null.</summary>
+    internal JoinedHistory? History { get; init; }
 }
 
 /// <summary>
@@ -115,6 +125,9 @@ internal sealed record LedgerSnapshot(
 
     /// <summary>Whether a leader sent the image. Versions before 0.3.0 do not record this.</summary>
     public bool IsFromLeader { get; init; }
+
+    /// <summary>The history to which the disk belongs, or null.</summary>
+    public JoinedHistory? History { get; init; }
 }
 
 /// <summary>What a node had before it gave up its state and its log.</summary>

@@ -94,6 +94,12 @@ public sealed record StatusBody(
     /// <summary>The alarms that this node knows. <see cref="Alarm"/> explains them.</summary>
     public IReadOnlyList<AlarmBody>? Alarms { get; init; }
 
+    /// <summary>The identity of the node's history, once it is committed.</summary>
+    public string? History { get; init; }
+
+    /// <summary>Present while the node ignores these nodes, because they belong to another history.</summary>
+    public IReadOnlyList<string>? OtherHistories { get; init; }
+
     /// <summary>The body for a node's status.</summary>
     /// <param name="status">The status.</param>
     /// <param name="autopilot">What autopilot does, or waits for; null while it is off.</param>
@@ -118,6 +124,8 @@ public sealed record StatusBody(
         autopilot)
     {
         Diverged = status.Divergence is { StopsServing: true } ? true : null,
+        History = status.History,
+        OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
         Version = OwnVersion,
         FeatureLevel = HostMachine.KnownLevel,
         ClusterFeatureLevel = status.Configuration.Level,

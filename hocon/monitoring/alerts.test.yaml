@@ -95,6 +95,20 @@ tests:
               summary: "The nodes of kv have different states"
               action: "Run raft status and raft hash. Find out which state is right, and run raft reset for each other node."
 
+  - name: A node meets another history after a minute
+    interval: 5s
+    input_series:
+      - { series: 'raft_history_conflicts{job="raft",group="kv",node="node-1"}', values: "0x12 2x60" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: RaftHistoryConflict }
+      - eval_time: 70s
+        alertname: RaftHistoryConflict
+        exp_alerts:
+          - exp_labels: { severity: critical, job: raft, group: kv }
+            exp_annotations:
+              summary: "The nodes of kv belong to different clusters"
+              action: "Delete no data folder. Run raft status, choose the side to keep, and stop the other one: see Two histories in operate.md."
+
   - name: All nodes stop after a minute
     interval: 5s
     input_series:

@@ -28,6 +28,13 @@ groups:
           summary: "The nodes of {{ $labels.group }} have different states"
           action: "Run raft status and raft hash. Find out which state is right, and run raft reset for each other node."
 
+      - alert: RaftHistoryConflict
+        expr: max by (job, group) (raft_history_conflicts) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The nodes of {{ $labels.group }} belong to different clusters"
+          action: "Delete no data folder. Run raft status, choose the side to keep, and stop the other one: see Two histories in operate.md."
+
       - alert: RaftStateFull
         expr: max by (job, group) (raft_state_full) > 0
         for: 15s

@@ -93,7 +93,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     public void Heard(Received received)
     {
         var reports = (received.Message as AppendEntries)?.Hashes ?? (received.Message as AppendReply)?.Hashes;
-        if (reports is null || !IsPossible || node.Ledger.IsOtherEpoch(received.Epoch))
+        if (reports is null || !IsPossible)
             return;
         _owesReport |= received.Message is AppendEntries;
         Report();

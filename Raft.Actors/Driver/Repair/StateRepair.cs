@@ -74,7 +74,7 @@ internal sealed class StateRepair(
     public bool Holds(Signal signal)
     {
         if (!IsPending || signal is not Received { Message: AppendEntries or InstallSnapshot } received
-            || received.Message.Term < node.Ledger.Term || node.Ledger.IsOtherEpoch(received.Epoch))
+            || received.Message.Term < node.Ledger.Term)
             return false;
         if (StateComparison.IsFromOutvoted(received))
             AwaitSoundLeader(received.From);

@@ -26,6 +26,8 @@ internal static class NodeReport
             MaxStateBytes = node.Settings.MaxStateBytes,
             AwaitsRepair = replica.Lost.LacksState,
             Divergence = node.Comparison.Divergence,
+            History = ledger is { History: not null, Epoch: not null } ? $"{replica.History.Name:x16}" : null,
+            OtherHistories = node.Gate.Strangers,
             Configuration = configuration,
             Peers = [.. configuration.Members.Values.Where(m => m.Node != node.Settings.Node).Select(Peer)],
         };

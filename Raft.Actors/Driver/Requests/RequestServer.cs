@@ -18,7 +18,9 @@ internal sealed class RequestServer(
     /// <returns>The signal for the role if the request needs a turn, or null.</returns>
     public Signal? Serve(ClientCall call, ICaller caller)
     {
-        if (node.Comparison.Refusal is { } diverged && call.Request is ClientCommand or ClientRead or GetBackup)
+        if (!node.Gate.Admits(call))
+            requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} belongs to another history"));
+        else if (node.Comparison.Refusal is { } diverged && call.Request is ClientCommand or ClientRead or GetBackup)
             requests.Answer(caller, Requests.Refusal(call, diverged));
         else if (node.Role is Leader || IsServedByAnyNode(call.Request))
             return ServeHere(call, caller);
@@ -33,7 +35,7 @@ internal sealed class RequestServer(
             && needed > Replica.Levels.Of(leader))
             requests.Answer(caller, CommandAnswer.NeedsUpgrade.Of(leader));     // an old leader does not check it
         else
-            effects.Forward(leader, call with { IsForwarded = true }, caller);
+            effects.Forward(leader, call with { IsForwarded = true, History = Replica.History.Name }, caller);
         return null;
     }
 

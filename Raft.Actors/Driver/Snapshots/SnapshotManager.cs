@@ -225,6 +225,7 @@ internal sealed partial class SnapshotManager
             PreviousImage = _latest?.Snapshot.ImageNumber ?? 0,
             PreviousPosition = _latest?.Position ?? 0,
             LeaseMs = Ledger.LeaseMs,
+            History = Ledger.History,
             ChangesSince = changesSince,
             IsFromLeader = Replica.Installing,
             Lost = Replica.Lost.LacksState ? Replica.Lost.State! with { End = Replica.LostEnd } : null,

@@ -90,11 +90,12 @@ internal static class ClientCodec
             to.Text(6, traceParent);
         to.Number(7, call.Version);
         to.Number(8, call.FrameBytes);
+        to.Fixed64(9, call.History);
     }
 
     private static ClientCall ReadCall(WireReader from)
     {
-        long call = 0;
+        long call = 0, history = 0;
         var (timeoutMs, version, frameBytes) = (0, 0, 0);
         var isForwarded = false;
         string? traceParent = null;
@@ -110,6 +111,7 @@ internal static class ClientCodec
                 case 6: traceParent = from.Text(); break;
                 case 7: version = from.SmallNumber(); break;
                 case 8: frameBytes = from.SmallNumber(); break;
+                case 9: history = from.Fixed64(); break;
                 case 4: manifest = from.Text(); break;
                 case 5: body = from.Message(); break;
                 default: from.Skip(); break;
@@ -122,6 +124,7 @@ internal static class ClientCodec
             TraceParent = traceParent,
             Version = version,
             FrameBytes = frameBytes,
+            History = history,
         };
     }
 

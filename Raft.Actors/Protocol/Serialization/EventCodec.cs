@@ -22,6 +22,7 @@ internal static class EventCodec
         to.Node(2, bootstrap.Node);
         to.Fixed64(3, bootstrap.Incarnation);
         LogCodec.Write(to, 4, bootstrap.Configuration);
+        to.NumberOrNull(5, bootstrap.FirstIndex);
     }
 
     private static NodeBootstrapped ReadNodeBootstrapped(WireReader from)
@@ -29,6 +30,7 @@ internal static class EventCodec
         var clusterId = "";
         NodeId? node = null;
         long incarnation = 0;
+        long? firstIndex = null;
         var configuration = ClusterConfiguration.Empty;
         while (from.Next())
         {
@@ -38,12 +40,16 @@ internal static class EventCodec
                 case 2: node = from.Node(); break;
                 case 3: incarnation = from.Fixed64(); break;
                 case 4: configuration = LogCodec.ReadConfiguration(from.Message()); break;
+                case 5: firstIndex = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
 
         return new NodeBootstrapped(
-            clusterId, node ?? throw new WireException("the node's name is missing"), incarnation, configuration);
+            clusterId, node ?? throw new WireException("the node's name is missing"), incarnation, configuration)
+        {
+            FirstIndex = firstIndex,
+        };
     }
 
     private static TermStarted ReadTermStarted(WireReader from)
@@ -83,12 +89,14 @@ internal static class EventCodec
         to.Number(3, appended.AfterTerm);
         to.Number(4, appended.Committed);
         to.NumberOrNull(5, appended.LeaseMs);
+        HistoryCodec.Write(to, 6, appended.History);
     }
 
     private static EntriesAppended ReadEntriesAppended(WireReader from)
     {
         long after = 0, afterTerm = 0, committed = 0;
         long? leaseMs = null;
+        JoinedHistory? history = null;
         List<LogEntry> entries = [];
         while (from.Next())
         {
@@ -99,6 +107,7 @@ internal static class EventCodec
                 case 3: afterTerm = from.Number(); break;
                 case 4: committed = from.Number(); break;
                 case 5: leaseMs = from.Number(); break;
+                case 6: history = HistoryCodec.ReadJoined(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
@@ -108,6 +117,7 @@ internal static class EventCodec
             AfterTerm = afterTerm,
             Committed = committed,
             LeaseMs = leaseMs,
+            History = history,
         };
     }
 
@@ -182,6 +192,7 @@ internal static class EventCodec
         }
 
         to.Number(16, ledger.IsFromLeader ? 1 : 0);
+        HistoryCodec.Write(to, 20, ledger.History);
     }
 
     private static void Write(WireWriter to, HighWaterMark mark)
@@ -267,6 +278,7 @@ internal static class EventCodec
         var image = ReadOnlyMemory<byte>.Empty;
         long imageNumber = 0, previousImage = 0, previousPosition = 0, leaseMs = 0;
         long? changesSince = null;
+        JoinedHistory? history = null;
         long lostTerm = 0, lostIndex = 0, lostCommitted = 0;
         var isFromLeader = false;
         var lostMembers = ClusterConfiguration.Empty;
@@ -290,6 +302,7 @@ internal static class EventCodec
                 case 14: lostCommitted = from.Number(); break;
                 case 15: lostMembers = LogCodec.ReadConfiguration(from.Message()); break;
                 case 16: isFromLeader = from.Flag(); break;
+                case 20: history = HistoryCodec.ReadJoined(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
@@ -308,6 +321,7 @@ internal static class EventCodec
             LeaseMs = leaseMs,
             ChangesSince = changesSince,
             IsFromLeader = isFromLeader,
+            History = history,
             Lost = lostCommitted == 0 ? null : new LostState(lostTerm, lostIndex, lostCommitted, lostMembers),
         };
     }

@@ -22,7 +22,7 @@ internal static class PeerCodec
         Format.Message<VoteReply>("VR", Write, ReadVoteReply),
         Format.Message<AppendEntries>("AE", Write, ReadAppendEntries),
         Format.Message<AppendReply>("AR", Write, ReadAppendReply),
-        Format.Message<TimeoutNow>("TN", (to, m) => to.Numbers(m.Term), ReadTimeoutNow),
+        Format.Message<TimeoutNow>("TN", (to, m) => to.Numbers(m.Term), from => new TimeoutNow(ReadTerm(from))),
         Format.Message<ReadIndexRequest>("RI", (to, m) => to.Numbers(m.Term, m.Read), ReadReadIndexRequest),
         Format.Message<ReadIndexReply>("RR", (to, m) => to.Numbers(m.Term, m.Read, m.Index), ReadReadIndexReply),
         Format.Message<InstallSnapshot>("IS", Write, ReadInstallSnapshot),
@@ -30,6 +30,7 @@ internal static class PeerCodec
             "SR",
             (to, m) => to.Numbers(m.Term, m.SnapshotIndex, m.NextOffset, Bit(m.Installed), m.Round),
             ReadSnapshotReply),
+        Format.Message<OtherHistory>("OH", (to, m) => to.Numbers(m.Term), from => new OtherHistory(ReadTerm(from))),
     ];
 
     private static readonly FrozenDictionary<Type, int> Fields = Messages
@@ -51,6 +52,7 @@ internal static class PeerCodec
             to.Text(5, traceParent);
         to.NumberOrNull(6, envelope.Epoch);
         to.NumberOrNull(7, envelope.Level);
+        HistoryCodec.Write(to, 8, envelope.History);
         var start = to.Open(field);
         Messages[field - FirstMessageField].Write(to, envelope.Message);
         to.Close(start);
@@ -63,6 +65,7 @@ internal static class PeerCodec
         long incarnation = 0;
         string? traceParent = null;
         long? epoch = null, level = null;
+        HistoryClaim? history = null;
         PeerMessage? message = null;
         while (from.Next())
         {
@@ -75,6 +78,7 @@ internal static class PeerCodec
                 case 5: traceParent = from.Text(); break;
                 case 6: epoch = from.Number(); break;
                 case 7: level = from.SmallNumber(); break;
+                case 8: history = HistoryCodec.ReadClaim(from.Message()); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
                     break;
@@ -92,6 +96,7 @@ internal static class PeerCodec
             TraceParent = traceParent,
             Epoch = epoch,
             Level = (int?)level,
+            History = history,
         };
     }
 
@@ -199,11 +204,11 @@ internal static class PeerCodec
         };
     }
 
-    private static TimeoutNow ReadTimeoutNow(WireReader from)
+    private static long ReadTerm(WireReader from)
     {
         Span<long> field = stackalloc long[2];
         from.Numbers(field);
-        return new TimeoutNow(field[1]);
+        return field[1];
     }
 
     private static ReadIndexRequest ReadReadIndexRequest(WireReader from)

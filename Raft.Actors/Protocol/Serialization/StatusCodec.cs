@@ -25,6 +25,9 @@ internal static class StatusCodec
         to.NumberOrNull(13, status.StateBytes);
         to.NumberOrNull(14, status.MaxStateBytes);
         to.Number(15, status.AwaitsRepair ? 1 : 0);
+        to.Text(16, status.History ?? "");
+        foreach (var other in status.OtherHistories ?? [])
+            to.Node(17, other);
         HashCodec.Write(to, status.Divergence);
     }
 
@@ -36,6 +39,8 @@ internal static class StatusCodec
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
         var awaitsRepair = false;
+        string? history = null;
+        List<NodeId>? otherHistories = null;
         List<PeerStatus> peers = [];
         var configuration = ClusterConfiguration.Empty;
         while (from.Next())
@@ -57,6 +62,8 @@ internal static class StatusCodec
                 case 13: stateBytes = from.Number(); break;
                 case 14: maxStateBytes = from.Number(); break;
                 case 15: awaitsRepair = from.Flag(); break;
+                case 16: history = from.Text(); break;
+                case 17: (otherHistories ??= []).Add(from.Node()); break;
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
                 default: from.Skip(); break;
             }
@@ -78,6 +85,8 @@ internal static class StatusCodec
             MaxStateBytes = maxStateBytes,
             Divergence = divergence,
             AwaitsRepair = awaitsRepair,
+            History = history,
+            OtherHistories = otherHistories,
             Configuration = configuration,
             Peers = peers,
         };

@@ -59,7 +59,7 @@ public sealed class Readiness(int maxApplyLag)
         if (now.AwaitsRepair)
             return now.Alarm();
         if (now.Leader is null)
-            return "No leader is known.";
+            return now.OtherHistories is null ? "No leader is known." : $"No leader is known. {now.Alarm()}";
         if (now is { AppliedIndex: 0, AnnouncedCommit: > 0 })
             return "The node has no data yet.";
         return now.ApplyLag() <= maxApplyLag ? null : string.Create(

@@ -8,33 +8,6 @@ namespace Raft.Specs.Pure.Consensus;
 /// <summary>A cluster that started again in a new epoch, and nodes of the old epoch.</summary>
 public sealed class EpochSpecs
 {
-    private static readonly RequestVote Vote = new(9, 9, 9, PreVote: false, Transfer: false);
-
-    [Fact]
-    public void A_message_of_another_epoch_changes_nothing()
-    {
-        var follower = Follower(term: 1, log: [1]);
-
-        var turn = follower.On(new Received(Other, Vote) { Epoch = 7 }, Start + TimeSpan.FromSeconds(5));
-
-        Assert.Equal(Other, turn.EpochMismatch);
-        Assert.Empty(turn.Events);
-        Assert.Empty(turn.Promises);
-        Assert.Same(follower, turn.Role);
-    }
-
-    [Theory]
-    [InlineData(0L)]
-    [InlineData(null)]
-    public void A_message_of_the_same_epoch_or_of_a_node_without_members_is_handled(long? epoch)
-    {
-        var turn = Follower(term: 1, log: [1])
-            .On(new Received(Other, Vote) { Epoch = epoch }, Start + TimeSpan.FromSeconds(5));
-
-        Assert.Null(turn.EpochMismatch);
-        Assert.True(turn.Sent<VoteReply>(Other).Granted);
-    }
-
     [Fact]
     public void A_recovered_cluster_uses_no_index_of_the_old_epoch_again()
     {

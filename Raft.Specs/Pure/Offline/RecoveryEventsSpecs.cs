@@ -102,7 +102,9 @@ public sealed class RecoveryEventsSpecs
         Assert.Equal("voters(n1)", restored.Snapshot.Configuration.ToString());
         Assert.True(restored.Snapshot.Configuration.Epoch > taken.Configuration.Epoch);
         Assert.Equal(taken, restored.Snapshot with { Configuration = taken.Configuration });
-        Assert.Equal(new NodeBootstrapped("new", Me, 77, restored.Snapshot.Configuration), restored.Bootstrap);
+        Assert.Equal(
+            new NodeBootstrapped("new", Me, 77, restored.Snapshot.Configuration) { FirstIndex = backup.Snapshot.Index },
+            restored.Bootstrap);
         Assert.Equal((null, 0, 0), (restored.VotedFor, restored.PreviousImage, restored.PreviousPosition));
         Assert.Empty(restored.Tail);
         // All nodes of the new cluster must come to the same epoch.

@@ -23,10 +23,17 @@ public sealed class RestoredTwiceSpecs
     {
         var (first, second) = (Restored(Third, Tuesday, true), Restored(Me, Tuesday.AddSeconds(1), true));
 
-        var turn = Follower(first).On(HeartbeatOf(second), Start);
+        Assert.True(first.IsOtherEpoch(second.Epoch));
+    }
 
-        Assert.Empty(turn.Committed);           // otherwise it applies its own entry, which the others do not have
-        Assert.Equal(Me, turn.EpochMismatch);
+    [Fact]
+    public void Restores_with_other_members_have_other_epochs()
+    {
+        static long EpochOf(Member[] members) =>
+            RecoveryEvents.Restore(Backup, "c", Me, 1, members, Tuesday, false).Snapshot.Configuration.Epoch;
+
+        Assert.NotEqual(EpochOf(Members), EpochOf(Members[..1]));
+        Assert.Equal(EpochOf(Members), EpochOf([Members[2], Members[0], Members[1]]));
     }
 
     [Fact]

@@ -20,7 +20,9 @@ internal sealed class Samples(int seed)
             TraceParent = s.TraceParent(),
             Epoch = s.Coin() ? s.Number() : null,
             Level = s.Coin() ? s._random.Next() : null,
+            History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },
+        [typeof(OtherHistory)] = s => new OtherHistory(s.Number()),
         [typeof(RequestVote)] = s => new RequestVote(s.Number(), s.Number(), s.Number(), s.Coin(), s.Coin())
         {
             IsOrdered = s.Coin(),
@@ -50,7 +52,7 @@ internal sealed class Samples(int seed)
         [typeof(InstallSnapshot)] = s => new InstallSnapshot(
             s.Number(), s.Header(), s.Number(), s.Bytes(), (uint)s.Number(), s.Number()),
         [typeof(SnapshotReply)] = s => new SnapshotReply(s.Number(), s.Number(), s.Number(), s.Coin(), s.Number()),
-        [typeof(NodeBootstrapped)] = s => s.Bootstrap(),
+        [typeof(NodeBootstrapped)] = s => s.Bootstrap() with { FirstIndex = s.Coin() ? s.Number() : null },
         [typeof(TermStarted)] = s => new TermStarted(s.Number()),
         [typeof(VoteCast)] = s => new VoteCast(s.Number(), s.Node()),
         [typeof(EntriesAppended)] = s => new EntriesAppended(s.Number(), s.Entries())
@@ -58,6 +60,7 @@ internal sealed class Samples(int seed)
             AfterTerm = s.Number(),
             Committed = s.Number(),
             LeaseMs = s.Coin() ? s.Number() : null,
+            History = s.Joined(),
         },
         [typeof(RecoveryForced)] = s => new RecoveryForced(s.Configuration(), s.Text()),
         [typeof(LedgerSnapshot)] = s => new LedgerSnapshot(
@@ -70,6 +73,7 @@ internal sealed class Samples(int seed)
             IsFromLeader = s.Coin(),
             ChangesSince = s.Coin() ? s.Number() : null,
             Lost = s.Coin() ? new LostState(s.Number(), s.Number(), s.Number() | 1, s.Configuration()) : null,
+            History = s.Joined(),
         },
         [typeof(ImagePart)] = s => new ImagePart(
             s.Coin() ? s.Header() : null, s.Number(), (uint)s.Number(), s.Bytes()),
@@ -98,6 +102,7 @@ internal sealed class Samples(int seed)
             TraceParent = s.TraceParent(),
             Version = s._random.Next(1, 4),
             FrameBytes = s._random.Next(),
+            History = s.Number(),
         },
         [typeof(AnswerOffer)] = s => new AnswerOffer(s.Number(), s.Text(), s.Bytes(), s.Number(), s._random.Next()),
         [typeof(FetchPart)] = s => new FetchPart(s.Number(), s.Coin() ? s.Number() : null),
@@ -271,6 +276,8 @@ internal sealed class Samples(int seed)
         }),
     ];
 
+    private JoinedHistory? Joined() => Coin() ? new JoinedHistory(Number(), Number()) : null;
+
     private NodeStatus Status() => new()
     {
         Node = Node(),
@@ -286,6 +293,8 @@ internal sealed class Samples(int seed)
         StateBytes = Coin() ? Number() : null,
         MaxStateBytes = Coin() ? Number() : null,
         AwaitsRepair = Coin(),
+        History = Coin() ? $"{Number():x16}" : null,
+        OtherHistories = Coin() ? [Node(), Node()] : null,
         Divergence = Coin() ? new Divergence(Number(), [Node(), Node()], Coin(), Coin()) : null,
         Configuration = Configuration(),
         Peers = [.. Enumerable.Range(0, _random.Next(5)).Select(_ => new PeerStatus(

@@ -20,7 +20,8 @@ internal static class Structure
         nameof(NodeStatus.AnnouncedCommit), nameof(ClientCall.TraceParent), nameof(EntriesAppended.AfterTerm),
         nameof(LedgerSnapshot.ImageNumber), nameof(LedgerSnapshot.PreviousImage),
         nameof(LedgerSnapshot.PreviousPosition), nameof(EntriesAppended.Committed), nameof(PeerEnvelope.Epoch),
-        nameof(NodeStatus.AwaitsRepair),
+        nameof(NodeStatus.AwaitsRepair), nameof(NodeStatus.History), nameof(NodeStatus.OtherHistories),
+        nameof(NodeBootstrapped.FirstIndex),
         nameof(ClientRead.MinIndex), nameof(NodeStatus.StateBytes), nameof(NodeStatus.MaxStateBytes),
         nameof(ChangeMembership.ExpectedConfigurationIndex), nameof(ChangeMembership.ChangedNode),
         nameof(ClusterConfiguration.Demoted), nameof(AppendEntries.PauseMs),
@@ -35,7 +36,7 @@ internal static class Structure
 
     /// <summary>The newer parts of a type.</summary>
     public static IEnumerable<string> LaterPartsOf(Type type) =>
-        type.GetProperties().Select(p => p.Name).Intersect(Later);
+        PropertiesOf(type).Select(p => p.Name).Intersect(Later);
 
     public static string Of(object? value) => value switch
     {
@@ -49,8 +50,12 @@ internal static class Structure
         _ => value.GetType().Name + " { " + string.Join(", ", Parts(value)) + " }",
     };
 
+    private static IEnumerable<PropertyInfo> PropertiesOf(Type type) =>
+        type.GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
+            .Where(property => property.GetMethod!.IsPublic || Later.Contains(property.Name));
+
     private static IEnumerable<string> Parts(object value) =>
-        from property in value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)
+        from property in PropertiesOf(value.GetType())
         where property.GetIndexParameters().Length == 0
         orderby property.MetadataToken
         let part = property.GetValue(value)

@@ -55,7 +55,7 @@ internal static partial class MutantList
         new("takes every write for that of a batch", nameof(Turn),
             "(_saved, IsWritingBatch) = (Events.Count, false);", "_saved = Events.Count;"),
         new("counts a round of another term during a write", nameof(Role),
-            "received.Message.Term == Ledger.Term && !Ledger.IsOtherEpoch", "!Ledger.IsOtherEpoch")
+            "received.Message.Term == Ledger.Term && ConcernsReads", "ConcernsReads")
         {
             IsForSpecs = true,
         },

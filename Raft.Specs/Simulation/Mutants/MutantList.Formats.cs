@@ -108,7 +108,7 @@ internal static partial class MutantList
         new("a recovered node waits for the nodes that are lost", nameof(GroupBootstrap),
             "Create(known, [self], target: target)", "Create(known, known.Select(m => m.Node), target: target)"),
         new("a recovered cluster stays in its old epoch", nameof(RecoveryEvents),
-            "ClusterConfiguration.EpochAfter(ledger.Configuration.Epoch, bootstrap.Incarnation)",
+            "ClusterConfiguration.EpochAfter(ledger.Configuration.Epoch, bootstrap.Incarnation ^ random)",
             "ledger.Configuration.Epoch"),
         new("a recovered cluster stays in its old term", nameof(RecoveryEvents),
             "new TermStarted(entry.Term),", ""),

@@ -151,13 +151,11 @@ internal sealed partial class SimulatedCluster
         }
 
         last = Now + delay > last ? Now + delay : last;
-        var ledger = from.Replica.Ledger;
-        var (received, disks) =
-            (new Received(from.Id, message, ledger.Bootstrap!.Incarnation)
-            {
-                Epoch = from.IsOld ? null : ledger.Epoch,
-                Level = from.IsOld ? null : from.Level,
-            }, to.Disks);
+        var (received, disks) = (Received.Of(from.Envelope(to.Id, message), from), to.Disks);
+        if (from.IsOld)
+            received = received with { Epoch = null, Level = null };
+        if (from.IsOld || to.IsOld)
+            received = received with { History = null };
         if (from.IsOld)
             Count(FaultKinds.OldFormat);
         After(delay, () =>

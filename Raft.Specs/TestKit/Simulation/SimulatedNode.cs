@@ -43,9 +43,6 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
 
     public RegisterMachine Machine { get; private set; } = new();
 
-    /// <summary>The feature level of the state machine. Only while the node runs.</summary>
-    public int Level => _driver!.Applier.MachineLevel;
-
     /// <summary>A hash of all applied entries.</summary>
     public ulong? StateHash => _driver?.Applier.Hashes.At(AppliedIndex).Hash;
 
@@ -68,6 +65,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
 
     /// <summary>The picture of the node after a turn, for observers.</summary>
     internal NodePicture Picture(Turn turn) => NodePicture.Of(_driver!, turn);
+
+    internal PeerEnvelope Envelope(NodeId to, PeerMessage message) => _driver!.Gate.Envelope(to, message);
 
     /// <summary>Starts the node. It recovers from its disk.</summary>
     public void Start(ClusterConfiguration first)
@@ -200,7 +199,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             () =>
             {
                 if (failure is null)
-                    Disk.Save(snapshot, position);
+                    Disk.Save(IsOld ? OldFormat.WithoutHistory(snapshot) : snapshot, position);
             },
             _ => done(failure))));
     }

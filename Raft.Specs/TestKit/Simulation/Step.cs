@@ -72,6 +72,9 @@ internal sealed class StepObserver(SimulatedNode node, SimulatedCluster cluster)
             throw new CheckFailed($"{node.Id} raises an alarm: {divergence}");
     }
 
+    public override void MetOtherHistories(IReadOnlyList<NodeId>? nodes) =>
+        throw new CheckFailed($"{node.Id} takes {nodes?[0]} for a node of another history");
+
     public override void PassedWrite(Signal signal, Turn turn) =>
         cluster.PassedWrite(new Step(node, signal, turn.Role) { Turn = turn });
 

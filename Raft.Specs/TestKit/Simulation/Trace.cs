@@ -129,6 +129,7 @@ internal static class Trace
     {
         TermStarted started => $"term {started.Term}",
         VoteCast cast => $"votes for {cast.Candidate}",
+        EntriesAppended { History: not null } => "joins the history",
         EntriesAppended { LeaseMs: { } length } => $"keeps a lease of {length} ms",
         EntriesAppended { Entries.Count: 0 } appended => $"log ends at {appended.After}",
         EntriesAppended appended => string.Concat(

@@ -52,6 +52,7 @@ internal sealed class TurnChecker
         var (lastTerm, lastIndex) = (step.LastTermBefore, step.LastIndexBefore);
         var mayHaveLease = step.Node.Replica.Lease > TimeSpan.Zero && (!request.Transfer || request.IsOrdered);
         return request.Term < step.TermBefore || step.Node.Replica.LacksEntries || request.AsksLogEnd
+            || step.Node.Replica.History.IsTooShort(request.LastLogIndex)
             || mayHaveLease || (!request.Transfer && (hearsAnother || step.Before is Leader))
             || request.LastLogTerm < lastTerm || (request.LastLogTerm == lastTerm && request.LastLogIndex < lastIndex)
             || (request.Term == step.TermBefore && step.VoteBefore is { } given && given != candidate);

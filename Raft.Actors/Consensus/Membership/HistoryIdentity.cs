@@ -1,0 +1,104 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Consensus;
+
+/// <summary>
+/// Gives a history its identity. Raft takes two entries with the same index and term for the same entry, which is only
+/// true within one history. So a leader proposes a random number in an entry, and stores it when that entry is
+/// committed. Followers store it when their leader says so. A proposal that is never committed binds nobody.
+/// </summary>
+/// <param name="replica">The state that all roles of the node use.</param>
+/// <param name="random">A random number of this start of the node.</param>
+internal sealed class HistoryIdentity(Replica replica, long random)
+{
+    private readonly Dictionary<NodeId, HistoryClaim> _followers = [];
+
+    private Ledger Ledger => replica.Ledger;
+
+    /// <summary>The stored identity, or else the proposed one, or else 0.</summary>
+    public long Id => Ledger.History?.Id ?? Ledger.ProposedHistory?.Id ?? 0;
+
+    /// <summary>
+    /// The identity together with the epoch, as one number for clients and operators; 0 while either is unknown.
+    /// </summary>
+    public long Name => Id != 0 && Ledger.Epoch is { } epoch ? (long)FieldHash.Empty.And(Id).And(epoch).Value : 0;
+
+    /// <summary>
+    /// Whether the log begins with a proposal that is not known to be committed. A leader appends no commands until
+    /// then, so each disk that has a command also has the identity.
+    /// </summary>
+    public bool IsFounding => Ledger is { History: null, ProposedHistory.Index: var index }
+        && index - 1 == Ledger.Bootstrap!.FirstIndex && Math.Max(replica.CommitIndex, Ledger.Committed) < index;
+
+    /// <summary>
+    /// Whether a log lacks entries that were committed when this disk joined. Its owner must not lead: its members may
+    /// be those of a configuration file, and their disks may all be empty.
+    /// </summary>
+    public bool IsTooShort(long lastIndex) => Ledger.PositionOf(lastIndex) < Ledger.History?.Awaited;
+
+    /// <summary>What a message to a peer says about the history.</summary>
+    public HistoryClaim ClaimFor(NodeId to) => new(
+        Id,
+        Ledger.History is null ? 0 : Math.Max(1, Ledger.PositionOf(Math.Max(replica.CommitIndex, Ledger.Committed))),
+        Ledger.Configuration.Members.GetValueOrDefault(to)?.Incarnation ?? 0);
+
+    /// <summary>
+    /// The first entry of a new leader. In a new log it proposes the identity, and repeats the members, because the
+    /// files from which the other nodes started may list others.
+    /// </summary>
+    public LogEntry FirstEntry(LogEntry noOp)
+    {
+        _followers.Clear();
+        if (Ledger.History is null && Ledger.Log.LastIndex == Ledger.Bootstrap!.FirstIndex)
+            return noOp.Proposing(NewId()) with { Configuration = Ledger.Configuration };
+        return Missing() is { } id ? noOp.Proposing(id) : noOp;
+    }
+
+    /// <summary>
+    /// The identity that a leader should propose now for a log without one, or null. An earlier version leaves the
+    /// identity out of its snapshots, so a member may know one that the leader has lost. That is why a new identity
+    /// needs the word of all members, and not only of a majority.
+    /// </summary>
+    public long? Missing()
+    {
+        if (Id != 0)
+            return null;
+        if (_followers.Values.FirstOrDefault(claim => claim.Committed > 0) is { } stored)
+            return stored.Id;
+        var members = Ledger.Configuration;
+        var isSilent = members.Members.Values.Any(member => member.Node != replica.Self
+            && (members.IsVoter(member.Node) || member.Incarnation != 0) && !_followers.ContainsKey(member.Node));
+        return isSilent ? null : _followers.Values.FirstOrDefault(claim => claim.Id != 0)?.Id ?? NewId();
+    }
+
+    /// <summary>A leader has committed entries. It stores the identity before it answers any client.</summary>
+    public void Committed(Turn turn)
+    {
+        if (Ledger is { History: null, ProposedHistory: var (index, id) } && index <= replica.CommitIndex)
+            Join(new JoinedHistory(id, 0), turn);
+    }
+
+    /// <summary>Takes the claim of a message of the current term.</summary>
+    public void Heard(Received received, Turn turn)
+    {
+        if (Ledger.History is not null || received.History is not { } claim)
+            return;
+        if (received.Message is AppendReply && Ledger.Configuration.IsMember(received.From))
+            _followers[received.From] = claim;
+        if (received.Message is not (AppendEntries or InstallSnapshot) || replica.Installing)
+            return;
+        // The first entries of two histories can have the same term, so the usual check would not tell them apart.
+        if (IsFounding && claim.Id != 0 && claim.Id != Id)
+            turn.Record(new EntriesAppended(Ledger.ProposedHistory!.Value.Index - 1, []));
+        if (claim.Committed == 0)
+            return;
+        Join(new JoinedHistory(claim.Id, claim.Committed), turn);
+        if (claim.ReceiverDisk != 0 && claim.ReceiverDisk != Ledger.Bootstrap!.Incarnation)
+            turn.Note(new Decision.DiskReplaced(received.From));
+    }
+
+    private void Join(JoinedHistory history, Turn turn) =>
+        turn.Record(new EntriesAppended(Ledger.Log.LastIndex, []) { History = history });
+
+    private long NewId() => (long)FieldHash.Empty.And(random).And(Ledger.Bootstrap!.Incarnation).Value | 1;
+}

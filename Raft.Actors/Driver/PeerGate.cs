@@ -1,0 +1,132 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Keeps other histories out. Each message of a peer and each forwarded request passes here before any other part of
+/// the node sees it.
+/// </summary>
+internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserver observer)
+{
+    private static readonly TimeSpan AnswerInterval = TimeSpan.FromSeconds(1);
+
+    private readonly SortedDictionary<NodeId, (TimeSpan HeardAt, TimeSpan AnswerAt)> _strangers = [];
+
+    private enum Sender
+    {
+        Ours,
+        Stranger,
+
+        /// <summary>It proposes another identity. Mostly it is a first leader that was replaced.</summary>
+        Unsettled,
+    }
+
+    /// <summary>The nodes of other histories that were heard recently, or null.</summary>
+    public IReadOnlyList<NodeId>? Strangers { get; private set; }
+
+    private Ledger Ledger => node.Ledger;
+
+    private Replica Replica => node.Role.Replica;
+
+    /// <summary>Long enough for a broken connection to be opened again.</summary>
+    private TimeSpan Memory => TimeSpan.FromSeconds(10)
+        + (2 * (node.Settings.Consensus.IdlePause + node.Settings.Consensus.ElectionTimeoutMax));
+
+    /// <summary>Puts a message into the envelope that the gate of its receiver checks.</summary>
+    public PeerEnvelope Envelope(NodeId to, PeerMessage message) =>
+        new(node.Settings.ClusterId, node.Settings.Node, Ledger.Bootstrap!.Incarnation, to, message)
+        {
+            Epoch = Ledger.Epoch,
+            Level = node.Applier.MachineLevel,
+            History = Replica.History.ClaimFor(to),
+        };
+
+    /// <summary>Whether the node may handle a message. A stranger is reported, and is told so.</summary>
+    public bool Admits(Received received)
+    {
+        var sender = Judge(received);
+        if (sender == Sender.Ours)
+        {
+            effects.RecordSender(received);
+            return true;
+        }
+
+        observer.Ignored(received);
+        if (sender == Sender.Stranger)
+            Report(received);
+        return false;
+    }
+
+    /// <summary>Whether the node may handle a request.</summary>
+    public bool Admits(ClientCall call) =>
+        call.History == 0 || (Replica.History.Name is var own && (own == 0 || own == call.History));
+
+    /// <summary>Ends the alarm for the strangers that have become silent.</summary>
+    public void TurnEnded()
+    {
+        if (Strangers is null)
+            return;
+        foreach (var stranger in Strangers)
+        {
+            if (node.Now - _strangers[stranger].HeardAt > Memory)
+                _strangers.Remove(stranger);
+        }
+
+        Publish();
+    }
+
+    private Sender Judge(Received received)
+    {
+        if (received.Message is OtherHistory || Ledger.IsOtherEpoch(received.Epoch))
+            return Sender.Stranger;
+        var own = Replica.History.Id;
+        if (received.History is not { } claim || (claim.Id == own && own != 0))
+            return Sender.Ours;
+        if (Ledger.History is not null && claim.Committed > 0)
+            return Sender.Stranger;
+        var leads = received.Message is AppendEntries or InstallSnapshot;
+        if (!leads && (received.Message is not RequestVote || claim.Id == 0))
+            return Sender.Ours;                 // it has no identity yet, and answers or asks like an empty disk
+        if (Ledger.History is not null && claim.Id != 0)
+            return Sender.Unsettled;
+        if (leads && received.Message.Term == Ledger.Term && Replica.History.IsFounding
+            && Replica.Leader is { } leader && leader != received.From)
+            return Sender.Unsettled;
+        return !HasNoCommonDisk(received, claim) ? Sender.Ours : leads ? Sender.Stranger : Sender.Unsettled;
+    }
+
+    /// <summary>
+    /// Data of an earlier version has no identity, but it lists the disks of its members. Once this node's disk is in a
+    /// committed configuration, each leader of its history knows that disk, unless it was removed.
+    /// </summary>
+    private bool HasNoCommonDisk(Received received, HistoryClaim claim)
+    {
+        var (self, disk, members) = (node.Settings.Node, Ledger.Bootstrap!.Incarnation, Ledger.Configuration.Members);
+        var committed = Ledger.ConfigurationAt(Math.Max(Ledger.Committed, Replica.CommitIndex));
+        return committed.Members.GetValueOrDefault(self)?.Incarnation == disk && members.ContainsKey(self)
+            && claim.ReceiverDisk != disk
+            && members.GetValueOrDefault(received.From)?.Incarnation != received.Incarnation;
+    }
+
+    private void Report(Received received)
+    {
+        var now = node.Now;
+        if (!_strangers.TryGetValue(received.From, out var known) && _strangers.Count >= MemberRules.MaxMembers)
+            return;
+        // An earlier version cannot read the answer.
+        var answers = received is { History: not null, Message: not OtherHistory } && now >= known.AnswerAt;
+        _strangers[received.From] = (now, answers ? now + AnswerInterval : known.AnswerAt);
+        if (answers)
+            effects.Reply(received, new OtherHistory(0));
+        Publish();
+    }
+
+    private void Publish()
+    {
+        if (_strangers.Count == (Strangers?.Count ?? 0))
+            return;
+        Strangers = _strangers.Count == 0 ? null : [.. _strangers.Keys];
+        observer.MetOtherHistories(Strangers);
+    }
+}
