@@ -48,7 +48,7 @@ internal sealed partial class NodeDriver
     }
 
     private NodeBootstrapped NewDisk(long incarnation) =>
-        new(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration) { FirstIndex = 0 };
+        new(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration) { StartIndex = 0 };
 
     /// <summary>Continues the start. If the journal lost a term or a vote, this writes them again first.</summary>
     private void Continue(StartingPoint start)

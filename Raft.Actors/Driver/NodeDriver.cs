@@ -185,15 +185,12 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     /// <summary>Handles what an input means for reads at once. Returns whether that is all of it.</summary>
     private bool PassWrite(NodeInput input)
     {
-        Signal? signal = input switch
-        {
-            { Call: { Request: ClientRead read } call } when Role.ServesDuringWrite(read) && Gate.Admits(call) =>
-                _server.Serve(call, input.Caller!),
-            { Signal: Received received } when Role.ServesDuringWrite(received) && Gate.Admits(received) => received,
-            _ => null,
-        };
+        var isRead = input.Call?.Request is ClientRead read && Role.ServesDuringWrite(read);
+        var signal = isRead ? _server.Serve(input.Call!, input.Caller!)
+            : input.Signal is Received received && Role.ServesDuringWrite(received) && Gate.Admits(received) ? received
+            : null;
         if (signal is null)
-            return false;
+            return isRead;                      // a read without a signal was refused
         _isWorking = true;
         var turn = Role.DuringWrite(signal, Now);
         Send(turn.Requests);

@@ -103,10 +103,10 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     private bool HasNoCommonDisk(Received received, HistoryClaim claim)
     {
         var (self, disk, members) = (node.Settings.Node, Ledger.Bootstrap!.Incarnation, Ledger.Configuration.Members);
-        var committed = Ledger.ConfigurationAt(Math.Max(Ledger.Committed, Replica.CommitIndex));
-        return committed.Members.GetValueOrDefault(self)?.Incarnation == disk && members.ContainsKey(self)
-            && claim.ReceiverDisk != disk
-            && members.GetValueOrDefault(received.From)?.Incarnation != received.Incarnation;
+        var listed = members.GetValueOrDefault(received.From)?.Incarnation;
+        var mayBeUnaware = listed == 0 && Ledger.ConfigurationIndex > Math.Max(Ledger.Committed, Replica.CommitIndex);
+        return members.GetValueOrDefault(self)?.Incarnation == disk && claim.ReceiverDisk != disk
+            && listed != received.Incarnation && !mayBeUnaware;
     }
 
     private void Report(Received received)

@@ -123,7 +123,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The disk is not empty, or it cannot be read. Or the only member has autopilot, and is not its founder.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
-        Restore(backup.Snapshot, Copier(backup), members, null);
+        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), members, null);
 
     /// <summary>
     /// Restores a backup to an empty disk. The same backup may have been restored before: nodes, sessions and locks of
@@ -139,7 +139,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The disk is not empty, or it cannot be read. Or the only member has autopilot, and is not its founder.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members, DateTimeOffset time) =>
-        Restore(backup.Snapshot, Copier(backup), members, time);
+        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), members, time);
 
     /// <summary>Restores a state to an empty disk.</summary>
     /// <param name="backup">The record of the state.</param>
@@ -162,23 +162,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             time?.ToUniversalTime() ?? DateTimeOffset.UtcNow, isShared: time is not null);
         if (_images.StateFolder is { } state && Directory.Exists(state))
             Directory.Delete(state, recursive: true);       // of a node whose other files were deleted
-        var number = _images.FirstNumber;
-        var (length, checksum, small) = _images.Write(number, image => write(image, snapshot.Snapshot));
         // The snapshot has the identity of the disk, so it is the only record. Half of a restore would be a node that
         // starts without the data.
-        return await Change(_ => [], snapshot with
-        {
-            Snapshot = snapshot.Snapshot with { SizeBytes = length, Checksum = checksum },
-            ImageNumber = small.IsEmpty ? number : 0,
-            Image = small,
-        }).ConfigureAwait(false);
+        return await Change(_ => [], RestoredImage.Write(_images, snapshot, write)).ConfigureAwait(false);
     }
-
-    private static Action<Stream, SnapshotHeader> Copier(Backup backup) => (image, header) =>
-    {
-        backup.Image.Position = 0;              // the same backup may be restored on several nodes
-        Applier.Copy(backup.Image, image, header.Index);
-    };
 
     /// <summary>A temporary folder for a state. The caller uses its state machine for as long as it wants.</summary>
     /// <param name="state">The node's folder.</param>

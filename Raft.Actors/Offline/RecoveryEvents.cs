@@ -99,7 +99,7 @@ internal static class RecoveryEvents
         {
             PreviousImage = 0,
             PreviousPosition = 0,
-            Bootstrap = new NodeBootstrapped(clusterId, self, incarnation, configuration) { FirstIndex = header.Index },
+            Bootstrap = new NodeBootstrapped(clusterId, self, incarnation, configuration) { StartIndex = header.Index },
             History = null,
             Term = Math.Max(backup.Term, (long)since.TotalSeconds),
             VotedFor = null,

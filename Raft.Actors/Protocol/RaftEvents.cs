@@ -22,7 +22,7 @@ public sealed record NodeBootstrapped(
     /// The index after which the log of this disk begins: 0, or the end of a restored backup. Null in records of older
     /// versions.
     /// </summary>
-    internal long? FirstIndex { get; init; }
+    internal long? StartIndex { get; init; }
 }
 
 /// <summary>The node's term has increased. The node has not voted in the new term yet.</summary>

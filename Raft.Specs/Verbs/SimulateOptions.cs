@@ -9,7 +9,7 @@ internal sealed record SimulateOptions
 {
     public const string Usage =
         "[--seeds N] [--seed S] [--nodes K] [--minutes M] [--trace] [--record FILE] [--mutants | --mutant NAME,…]"
-        + " [--store] [--only Kind,…] [--without Kind,…] [--clients C] [--for TICKS]";
+        + " [--store | --operator] [--only Kind,…] [--without Kind,…] [--clients C] [--for TICKS]";
 
     public int? Seeds { get; private init; }
 
@@ -30,6 +30,9 @@ internal sealed record SimulateOptions
     /// <summary>Whether the nodes run the state machine of the program, on real files.</summary>
     public bool Store { get; private init; }
 
+    /// <summary>Whether an operator works on the clusters, and makes mistakes.</summary>
+    public bool Operator { get; private init; }
+
     public bool Trace { get; private init; }
 
     /// <summary>The file for a recording of one seed, or null.</summary>
@@ -47,7 +50,10 @@ internal sealed record SimulateOptions
         for (var i = 0; i < args.Length; i++)
             options = options.With(
                 args[i], () => ++i < args.Length ? args[i] : throw new FormatException($"{args[i - 1]} needs a value"));
-        return options;
+        var others = options with { Seeds = null, Seed = null, Minutes = null, Trace = false, Operator = false };
+        return options.Operator && others != new SimulateOptions()
+            ? throw new FormatException("--operator takes only --seeds, --seed, --minutes and --trace")
+            : options;
     }
 
     /// <summary>Applies the options to the plan of a seed.</summary>
@@ -72,6 +78,7 @@ internal sealed record SimulateOptions
         "--only" => this with { Only = Kinds(value()) },
         "--without" => this with { Without = Kinds(value()) },
         "--store" => this with { Store = true },
+        "--operator" => this with { Operator = true },
         "--trace" => this with { Trace = true },
         "--record" => this with { Record = value() },
         "--mutants" => this with { Mutants = true },

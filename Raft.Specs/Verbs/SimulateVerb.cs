@@ -1,5 +1,6 @@
 using System.Globalization;
 using Raft.Host.Output;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 using Spectre.Console;
 
@@ -37,6 +38,8 @@ internal static class SimulateVerb
     private static int TraceOne(SimulateOptions options)
     {
         using var output = new StreamWriter(Console.OpenStandardOutput(), bufferSize: 1 << 16) { NewLine = "\n" };
+        if (options.Operator)
+            return OperatorRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         var result = SimulationRun.Run(options.Narrow(SimulationPlan.Draw(options.Seed ?? 1)), output.WriteLine);
         return result.Failure is null ? 0 : 1;
     }
@@ -61,6 +64,8 @@ internal static class SimulateVerb
         var seeds = options.Seeds
             ?? (options.Seed is not null ? 1 : options.Minutes is null ? DefaultSeeds : int.MaxValue);
         var limit = options.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : (TimeSpan?)null;
+        if (options.Operator)
+            return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command);
         var live = !Console.IsOutputRedirected;
         batch.Run(seeds, limit, () => Progress(batch, live));
         if (live)

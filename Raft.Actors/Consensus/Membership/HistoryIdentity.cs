@@ -28,7 +28,7 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     /// then, so each disk that has a command also has the identity.
     /// </summary>
     public bool IsFounding => Ledger is { History: null, ProposedHistory.Index: var index }
-        && index - 1 == Ledger.Bootstrap!.FirstIndex && Math.Max(replica.CommitIndex, Ledger.Committed) < index;
+        && index - 1 == Ledger.Bootstrap!.StartIndex && Math.Max(replica.CommitIndex, Ledger.Committed) < index;
 
     /// <summary>
     /// Whether a log lacks entries that were committed when this disk joined. Its owner must not lead: its members may
@@ -49,7 +49,7 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     public LogEntry FirstEntry(LogEntry noOp)
     {
         _followers.Clear();
-        if (Ledger.History is null && Ledger.Log.LastIndex == Ledger.Bootstrap!.FirstIndex)
+        if (Ledger.History is null && Ledger.Log.LastIndex == Ledger.Bootstrap!.StartIndex)
             return noOp.Proposing(NewId()) with { Configuration = Ledger.Configuration };
         return Missing() is { } id ? noOp.Proposing(id) : noOp;
     }

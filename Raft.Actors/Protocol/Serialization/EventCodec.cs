@@ -22,7 +22,7 @@ internal static class EventCodec
         to.Node(2, bootstrap.Node);
         to.Fixed64(3, bootstrap.Incarnation);
         LogCodec.Write(to, 4, bootstrap.Configuration);
-        to.NumberOrNull(5, bootstrap.FirstIndex);
+        to.NumberOrNull(5, bootstrap.StartIndex);
     }
 
     private static NodeBootstrapped ReadNodeBootstrapped(WireReader from)
@@ -30,7 +30,7 @@ internal static class EventCodec
         var clusterId = "";
         NodeId? node = null;
         long incarnation = 0;
-        long? firstIndex = null;
+        long? startIndex = null;
         var configuration = ClusterConfiguration.Empty;
         while (from.Next())
         {
@@ -40,7 +40,7 @@ internal static class EventCodec
                 case 2: node = from.Node(); break;
                 case 3: incarnation = from.Fixed64(); break;
                 case 4: configuration = LogCodec.ReadConfiguration(from.Message()); break;
-                case 5: firstIndex = from.Number(); break;
+                case 5: startIndex = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
@@ -48,7 +48,7 @@ internal static class EventCodec
         return new NodeBootstrapped(
             clusterId, node ?? throw new WireException("the node's name is missing"), incarnation, configuration)
         {
-            FirstIndex = firstIndex,
+            StartIndex = startIndex,
         };
     }
 

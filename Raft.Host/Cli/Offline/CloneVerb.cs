@@ -78,6 +78,7 @@ internal sealed class CloneVerb : Verb
             ("--only", "KIND,…", "Only these kinds of faults"),
             ("--without", "KIND,…", "All but these kinds of faults"),
             ("--store", null, "With the state machine of the program, on real files"),
+            ("--operator", null, "With an operator who adds, restores and repairs nodes, and makes mistakes"),
             ("--trace", null, "Print every event of one seed"),
             ("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it"),
             ("--mutants", null, "Break the source in known ways, and show which faults are found"),

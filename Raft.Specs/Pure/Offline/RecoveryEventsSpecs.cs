@@ -103,7 +103,7 @@ public sealed class RecoveryEventsSpecs
         Assert.True(restored.Snapshot.Configuration.Epoch > taken.Configuration.Epoch);
         Assert.Equal(taken, restored.Snapshot with { Configuration = taken.Configuration });
         Assert.Equal(
-            new NodeBootstrapped("new", Me, 77, restored.Snapshot.Configuration) { FirstIndex = backup.Snapshot.Index },
+            new NodeBootstrapped("new", Me, 77, restored.Snapshot.Configuration) { StartIndex = backup.Snapshot.Index },
             restored.Bootstrap);
         Assert.Equal((null, 0, 0), (restored.VotedFor, restored.PreviousImage, restored.PreviousPosition));
         Assert.Empty(restored.Tail);

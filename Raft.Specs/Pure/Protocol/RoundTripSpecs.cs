@@ -12,6 +12,7 @@ public class RoundTripSpecs
     [
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
         typeof(Divergence), typeof(HashReport), typeof(LostState),
+        typeof(HistoryClaim), typeof(JoinedHistory),
     ];
 
     // This answer stays in the process, because a state can be larger than a frame.

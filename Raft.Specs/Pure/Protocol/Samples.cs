@@ -52,7 +52,7 @@ internal sealed class Samples(int seed)
         [typeof(InstallSnapshot)] = s => new InstallSnapshot(
             s.Number(), s.Header(), s.Number(), s.Bytes(), (uint)s.Number(), s.Number()),
         [typeof(SnapshotReply)] = s => new SnapshotReply(s.Number(), s.Number(), s.Number(), s.Coin(), s.Number()),
-        [typeof(NodeBootstrapped)] = s => s.Bootstrap() with { FirstIndex = s.Coin() ? s.Number() : null },
+        [typeof(NodeBootstrapped)] = s => s.Bootstrap() with { StartIndex = s.Coin() ? s.Number() : null },
         [typeof(TermStarted)] = s => new TermStarted(s.Number()),
         [typeof(VoteCast)] = s => new VoteCast(s.Number(), s.Node()),
         [typeof(EntriesAppended)] = s => new EntriesAppended(s.Number(), s.Entries())

@@ -13,6 +13,9 @@ internal sealed record Mutant(string Name, string Type, string Original, string 
     /// </summary>
     public bool IsForSpecs { get; init; }
 
+    /// <summary>Whether random seeds of the operator's simulation must find it, without any other proof.</summary>
+    public bool IsForOperator { get; init; }
+
     /// <summary>A seed that found it before. It runs first, which saves the others their time. 0: none.</summary>
     public int Seed { get; init; }
 

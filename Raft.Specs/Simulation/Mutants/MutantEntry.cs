@@ -1,3 +1,4 @@
+using Raft.Specs.Pure.Operations;
 using Raft.Specs.Simulation.ScriptedScenarios;
 using Raft.Testing.Simulation;
 
@@ -12,6 +13,9 @@ public static class MutantEntry
     /// <summary>Runs a seed and writes its trace. Returns the failure, or null.</summary>
     public static string? Trace(int seed, Action<string> line) =>
         SimulationRun.Run(SimulationPlan.Draw(seed), line).Failure;
+
+    /// <summary>Runs a seed with an operator, and perhaps writes its trace. Returns the failure, or null.</summary>
+    public static string? Operate(int seed, Action<string>? line) => OperatorRun.Of(seed, line).Failure;
 
     /// <summary>Runs the specs, those of a class or a folder first. Returns the failure, or null.</summary>
     public static string? Check(string first) => PureSpecs.FirstFailure(first);

@@ -18,10 +18,10 @@ internal static partial class MutantList
         new("a node stops serving without a majority against it", nameof(Differences),
             "!IsMajority(agreeing, configuration)", "agreeing.Count == 0"),
         new("an outvoted leader sends its snapshot", nameof(SnapshotSender),
-            "replica.OutvotedAt > 0", "replica.OutvotedAt < 0") { Spec = nameof(VerdictSpecs) },
+            "replica.OutvotedAt > 0", "replica.OutvotedAt < 0") { IsForOperator = true },
         new("a verdict ends with its witnesses", nameof(Differences),
             "IsAcquitted(node, configuration) ?", "IsAcquitted(node, configuration) || !_outvoted.ContainsKey(node) ?")
-        { Spec = nameof(VerdictSpecs) },
+        { IsForOperator = true },
         new("a copy is a witness", nameof(Standing), " && !IsCopy;", ";") { Spec = nameof(VerdictSpecs) },
         new("an outvoted leader sends the entries before its verdict", nameof(Replication),
             "progress.Next <= _replica.OutvotedAt", "_replica.OutvotedAt < 0") { Spec = nameof(VerdictSpecs) },

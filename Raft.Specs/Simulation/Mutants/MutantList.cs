@@ -8,7 +8,7 @@ internal static partial class MutantList
 {
     public static IReadOnlyList<Mutant> All =>
     [
-        .. OfTheConsensus, .. OfTheDriver, .. OfTheHashes,
+        .. OfTheConsensus, .. OfTheDriver, .. OfTheHashes, .. HistoryMutants.All,
         .. ForSpecs.Select(mutant => mutant with { IsForSpecs = true }),
     ];
 

@@ -20,6 +20,9 @@ internal sealed class MutantRunner
     // One of the first seeds finds most mutants. All scenarios together take as long as two seeds.
     private const int SeedsBeforeScenarios = 3;
 
+    // Only a few seeds of an operator have any one sequence of operations.
+    private const int OperatorFactor = 5;
+
     // A simulated cluster consists of these sources.
     private static readonly string[] SimulatedSources =
     [
@@ -101,7 +104,8 @@ internal sealed class MutantRunner
 
     /// <summary>Runs a seed with a mutant and writes its trace. Returns whether no proof failed.</summary>
     public bool Trace(Mutant mutant, int seed, Action<string> line) =>
-        CompiledCore.Entry<Func<int, Action<string>, string?>>(Load(Mutate(mutant)), "Trace")(seed, line) is null;
+        CompiledCore.Entry<Func<int, Action<string>, string?>>(
+            Load(Mutate(mutant)), mutant.IsForOperator ? "Operate" : "Trace")(seed, line) is null;
 
     /// <summary>Finds the place of a mutant.</summary>
     /// <exception cref="InvalidOperationException">The mutant is out of date.</exception>
@@ -137,7 +141,9 @@ internal sealed class MutantRunner
         return Assembly.Load(image.ToArray());
     }
 
-    private Verdict Kill(Mutant mutant, CompiledCore core, int seeds) => mutant.IsForSpecs
+    private Verdict Kill(Mutant mutant, CompiledCore core, int seeds) => mutant.IsForOperator
+        ? BySeeds(mutant, core, 1, seeds * OperatorFactor) ?? new Verdict(mutant, null, seeds * OperatorFactor)
+        : mutant.IsForSpecs
         ? BySpecs(mutant, core, mutant.Spec.Length > 0 ? mutant.Spec : PlaceOf(mutant).File.Split('/')[1])
         : BySimulation(mutant, core, seeds);
 
@@ -160,7 +166,7 @@ internal sealed class MutantRunner
     {
         for (var seed = from; seed <= to; seed++)
         {
-            if (core.Run(seed) is { } failure)
+            if ((mutant.IsForOperator ? core.Operate(seed) : core.Run(seed)) is { } failure)
                 return new Verdict(mutant, $"seed {seed}: {failure}", seed, seed);
         }
 
@@ -202,6 +208,10 @@ internal sealed class MutantRunner
 
         /// <summary>Runs a seed. Returns the failure, or null.</summary>
         public string? Run(int seed) => Chosen(_run, seed);
+
+        /// <summary>Runs a seed with an operator. Returns the failure, or null.</summary>
+        public string? Operate(int seed) =>
+            Chosen(run => run(seed, null), Entry<Func<int, Action<string>?, string?>>(assembly, "Operate"));
 
         /// <summary>Runs a scenario. Returns the first difference from its file, or null.</summary>
         public string? Play(string scenario) => Chosen(_play, scenario);

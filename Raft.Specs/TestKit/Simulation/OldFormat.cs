@@ -14,7 +14,7 @@ internal static class OldFormat
     public static T WithoutHistory<T>(T record)
         where T : RaftEvent => (T)(RaftEvent)(record switch
         {
-            NodeBootstrapped bootstrap => bootstrap with { FirstIndex = null },
+            NodeBootstrapped bootstrap => bootstrap with { StartIndex = null },
             EntriesAppended appended => appended with { History = null },
             LedgerSnapshot snapshot => snapshot with { History = null, Bootstrap = WithoutHistory(snapshot.Bootstrap) },
             _ => record,

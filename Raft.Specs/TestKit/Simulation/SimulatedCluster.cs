@@ -345,7 +345,8 @@ internal sealed partial class SimulatedCluster
     private static bool IsConfirmed(Replica replica) =>
         replica.CommitIndex > 0 && replica.Ledger.Log.TermAt(replica.CommitIndex) == replica.Ledger.Term;
 
-    private SimulatedNode Make(NodeId id)
+    /// <summary>Creates a node that does not run yet.</summary>
+    public SimulatedNode Make(NodeId id)
     {
         if (_all.Count == MaxNodes)
             throw new InvalidOperationException($"a simulated cluster has room for {MaxNodes} nodes");

@@ -1,3 +1,4 @@
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
@@ -108,6 +109,26 @@ internal sealed class SimulatedDisk : MemoryImages
         for (var i = (int)(position - _deleted); i < _events.Count; i++)
             driver.Recover(_events[i], ++position);
         LastIndex = driver.Ledger.Log.LastIndex;
+    }
+
+    /// <summary>Whether no node has used the disk, and nothing was restored to it.</summary>
+    public bool IsEmpty => Written == 0 && _snapshots.Count == 0;
+
+    /// <summary>Stores the snapshot of a restore on an empty disk.</summary>
+    public void Restore(LedgerSnapshot snapshot)
+    {
+        Save(snapshot, 0);
+        Term = snapshot.Term;
+    }
+
+    /// <summary>The ledger that the tools for a stopped node read.</summary>
+    public Ledger ReadLedger()
+    {
+        var ledger = new Ledger();
+        var covered = (int)(_snapshots.Keys.LastOrDefault() - _deleted);
+        foreach (var happened in _snapshots.Values.TakeLast(1).Concat(_events.Skip(covered)))
+            ledger.Apply(happened);
+        return ledger;
     }
 
     /// <summary>Loses all data, as a new disk does.</summary>

@@ -50,7 +50,13 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// Whether the node runs the previous version: its events have fewer fields, its messages tell no feature level,
     /// and it cannot read all entries. Its second restart is an upgrade.
     /// </summary>
-    public bool IsOld => cluster.MixesVersions && ordinal % 2 == 1 && Crashes < 2;
+    public bool IsOld => RunsOldVersion ?? (cluster.MixesVersions && ordinal % 2 == 1 && Crashes < 2);
+
+    /// <summary>An operator's choice of the version, or null.</summary>
+    public bool? RunsOldVersion { get; set; }
+
+    /// <summary>Replaces the usual checks, which assume that all nodes have one history; or null.</summary>
+    public TurnObserver? Observer { get; set; }
 
     /// <summary>The number of crashes.</summary>
     public long Crashes { get; private set; }
@@ -81,7 +87,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
         settings = IsOld ? settings with { CompareInterval = TimeSpan.Zero } : settings;
         var driver = new NodeDriver(
             settings, this, onFiles?.Start(this, Machine) ?? Machine, Disk, new Random(cluster.Random.Next()),
-            new StepObserver(this, cluster), IsOld ? null : Disk.Archive);
+            Observer ?? new StepObserver(this, cluster), IsOld ? null : Disk.Archive);
         (_driver, _isStarting) = (driver, true);
         Disk.Recover(driver);
         driver.Start(incarnation, _repairs);
