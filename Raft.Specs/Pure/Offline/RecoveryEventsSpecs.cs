@@ -110,7 +110,7 @@ public sealed class RecoveryEventsSpecs
         // All nodes of the new cluster must come to the same epoch.
         Assert.Equal(
             restored.Snapshot.Configuration.Epoch,
-            RecoveryEvents.Restore(backup, "new", Members[1].Node, 78, Members, Time.AddMinutes(1), isShared: false)
+            RecoveryEvents.Restore(backup, "new", Me, 78, Members[..1], Time.AddMinutes(1), isShared: false)
                 .Snapshot.Configuration.Epoch);
     }
 
