@@ -122,7 +122,9 @@ public sealed record RaftSettings : NodeSettings
             MaxCommandBytes = (int)read.Size("max-command-size", 1, 16 << 20),
             MaxBatchEntries = read.Count("batch.max-entries", 1, 100_000),
             MaxBatchBytes = (int)read.Size("batch.max-size", 1, 64 << 20),
-            MaxUncommittedBatches = read.Count("batch.max-uncommitted", 1, 1024),
+            FixedUncommittedBatches = read.Text("batch.max-uncommitted") == "auto"
+                ? null
+                : read.Count("batch.max-uncommitted", 1, 1024),
             MaxPendingProposals = read.Count("pending.max-commands", 1, 1_000_000),
             MaxPendingBytes = read.Size("pending.max-size", 1, 4L << 30),
             MaxPendingReads = read.Count("pending.max-reads", 1, 1_000_000),

@@ -58,10 +58,17 @@ public sealed record ConsensusSettings
     public int MaxBatchBytes { get; init; } = 1 << 20;
 
     /// <summary>
-    /// The most batches that are appended and not committed. Use 1 in a fast network, and more if the round trip is
-    /// long.
+    /// The most batches that are appended and not committed. Unless you set it, a leader uses more than one when the
+    /// round trip to its followers is long.
     /// </summary>
-    public int MaxUncommittedBatches { get; init; } = 1;
+    public int MaxUncommittedBatches
+    {
+        get => FixedUncommittedBatches ?? 1;
+        init => FixedUncommittedBatches = value;
+    }
+
+    /// <summary>The same, or null if the leader decides.</summary>
+    internal int? FixedUncommittedBatches { get; init; }
 
     /// <summary>The most proposals that wait for a batch. Above this limit the answer is Busy.</summary>
     public int MaxPendingProposals { get; init; } = 16_384;

@@ -41,9 +41,9 @@ internal sealed partial class Leader
     private void ConfirmReads(Turn turn)
     {
         _reads.Release(turn);
-        if (turn.IsWritingBatch ? !_reads.NeedsRound : _reads.RoundAt > turn.Now)
+        if (_reads.RoundAt > turn.Now && !(turn.IsWritingBatch && _reads.NeedsRound))
             return;
-        _reads.BeginsRound();
+        _reads.BeginsRound(turn.Now);
         BeginRound(turn);
     }
 }

@@ -38,8 +38,9 @@ internal sealed partial class Leader : Role
         _pace = new HeartbeatPace(replica.Settings, now);
         (_rounds, _leases) = (new Rounds(replica.Self, now), new Rounds(replica.Self, now));
         _replication = new Replication(replica, _rounds, _pace, _peers);
-        _proposals = new ProposalQueue(replica.Settings);
-        _reads = new ReadIndexQueue(replica, _rounds, _noOpIndex);
+        var distance = new Distance();
+        _proposals = new ProposalQueue(replica.Settings, distance);
+        _reads = new ReadIndexQueue(replica, _rounds, _noOpIndex, distance);
         _change = new MembershipChange(replica, _noOpIndex, now, _clock.Ms);
         _transfer = new LeadershipTransfer(replica, _pace);
     }
@@ -268,7 +269,7 @@ internal sealed partial class Leader : Role
     private void Append(IReadOnlyList<LogEntry> batch, Turn turn)
     {
         turn.Record(new EntriesAppended(Log.LastIndex, batch));
-        _proposals.Appended(Log.LastIndex);
+        _proposals.Appended(Log.LastIndex, turn.Now);
     }
 
     /// <summary>

@@ -11,18 +11,23 @@ namespace Raft.Actors.Consensus;
 /// <param name="noOpIndex">
 /// The first entry of this leader's term. Until it is committed, the leader's commit index may be too low.
 /// </param>
-internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIndex)
+/// <param name="distance">Gets the times of all rounds. If it is long, rounds overlap.</param>
+internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIndex, Distance distance)
 {
     private readonly Queue<WaitingRead> _waiting = new();
     private readonly List<(Read Read, TimeSpan Until)> _early = [];     // for entries that the log does not have yet
     private readonly BatchPace _pace = new();
+    private readonly Overlap _overlap = new(distance);
+    private long _measured;                     // the last round whose time is known
     private long _newest;                       // the round that the latest read waits for
 
     /// <summary>
     /// The time at which the waiting reads need a new round. Zero means at once. During a round new reads wait, and the
-    /// next round confirms them all.
+    /// next round confirms them all, unless the majority is far away.
     /// </summary>
-    public TimeSpan RoundAt => NeedsRound ? _pace.BeginAt(_waiting.Count) : TimeSpan.MaxValue;
+    public TimeSpan RoundAt => NeedsRound ? (_overlap.IsUseful ? TimeSpan.Zero : _pace.BeginAt(_waiting.Count))
+        : _newest > rounds.Latest ? _overlap.NextAt((int)(rounds.Latest - rounds.Confirmed))
+        : TimeSpan.MaxValue;
 
     /// <summary>The number of waiting reads.</summary>
     public int Count => _waiting.Count;
@@ -60,11 +65,22 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
     }
 
     /// <summary>A round begins for the waiting reads.</summary>
-    public void BeginsRound() => _pace.Began(_waiting.Count);
+    public void BeginsRound(TimeSpan now)
+    {
+        _pace.Began(_waiting.Count);
+        _overlap.Began(now);
+    }
 
     /// <summary>Answers the reads whose round a majority has answered.</summary>
     public void Release(Turn turn)
     {
+        if (rounds.Confirmed > _measured)
+        {
+            _measured = rounds.Confirmed;
+            distance.Measured(turn.Now - rounds.MajorityAt, turn.Now);
+            _overlap.Ended(turn.Now - rounds.MajorityAt);
+        }
+
         if (_early.Count > 0)
             _early.RemoveAll(early => EndsWait(early.Read, early.Until, turn));
         var before = _waiting.Count;

@@ -7,11 +7,13 @@ namespace Raft.Actors.Consensus;
 /// then become one batch: one journal event, and one AppendEntries per follower. This is what makes writes fast.
 /// </summary>
 /// <param name="settings">The bounds.</param>
-internal sealed class ProposalQueue(ConsensusSettings settings)
+/// <param name="distance">The distance of a majority. If it is long, batches overlap.</param>
+internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distance = null)
 {
     private readonly Queue<Propose> _pending = new();
     private readonly Dictionary<long, long> _tickets = [];          // index -> ticket, until the entry is committed
-    private readonly Queue<long> _batches = new();                  // last index of each uncommitted batch
+    private readonly Queue<(long Last, TimeSpan At)> _batches = new();      // the uncommitted ones
+    private readonly Overlap _overlap = new((settings.FixedUncommittedBatches is null ? distance : null) ?? new());
     private readonly BatchPace _pace = new();
     private int _answered;                                          // commands since the last call of _pace
 
@@ -25,8 +27,9 @@ internal sealed class ProposalQueue(ConsensusSettings settings)
     /// The time at which the next batch begins. Zero means at once, after the messages that are in the mailbox now.
     /// </summary>
     public TimeSpan BatchAt =>
-        _pending.Count == 0 || _batches.Count >= settings.MaxUncommittedBatches ? TimeSpan.MaxValue
-        : IsBatchFull ? TimeSpan.Zero
+        _pending.Count == 0 ? TimeSpan.MaxValue
+        : _batches.Count >= settings.MaxUncommittedBatches ? _overlap.NextAt(_batches.Count, IsBatchFull)
+        : IsBatchFull || _overlap.IsUseful ? TimeSpan.Zero
         : _pace.BeginAt(_pending.Count);
 
     private bool IsBatchFull => _pending.Count >= settings.MaxBatchEntries || Bytes >= settings.MaxBatchBytes;
@@ -89,7 +92,11 @@ internal sealed class ProposalQueue(ConsensusSettings settings)
     /// <summary>
     /// Records a batch that ends at <paramref name="last"/>. It counts as uncommitted until that entry is committed.
     /// </summary>
-    public void Appended(long last) => _batches.Enqueue(last);
+    public void Appended(long last, TimeSpan now = default)
+    {
+        _batches.Enqueue((last, now));
+        _overlap.Began(now);
+    }
 
     /// <summary>
     /// Records that the entry at <paramref name="index"/> is committed. Removes and returns its ticket, or returns 0.
@@ -98,9 +105,9 @@ internal sealed class ProposalQueue(ConsensusSettings settings)
     {
         if (_tickets.Remove(index, out var ticket))
             _answered++;
-        while (_batches.TryPeek(out var last) && last <= index)
+        while (_batches.TryPeek(out var batch) && batch.Last <= index)
         {
-            _batches.Dequeue();
+            _overlap.Ended(now - _batches.Dequeue().At);
             if (_batches.Count > 0)
                 continue;
             _pace.Answered(_answered, _pending.Count, now);

@@ -11,7 +11,7 @@ public sealed class ReadIndexQueueSpecs
     private readonly Rounds _rounds = new(Me, Start);
     private readonly ReadIndexQueue _queue;
 
-    public ReadIndexQueueSpecs() => _queue = new ReadIndexQueue(_replica, _rounds, noOpIndex: 3);
+    public ReadIndexQueueSpecs() => _queue = new ReadIndexQueue(_replica, _rounds, noOpIndex: 3, new Distance());
 
     private void Add(long ticket) =>
         _queue.Add(new Read(ticket, ReadConsistency.Linearizable), holdsLease: false, Turn(_replica));

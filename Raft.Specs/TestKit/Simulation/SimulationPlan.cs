@@ -119,7 +119,7 @@ internal sealed record SimulationPlan
         PreVote = random.Next(4) != 0,
         CheckQuorum = random.Next(8) != 0,
         LeaseReads = random.Next(2) == 0,
-        MaxUncommittedBatches = 1 + random.Next(4),
+        FixedUncommittedBatches = random.Next(4) switch { 0 => 1, 3 => 4, _ => null },
         MaxBatchEntries = 1 + random.Next(12),
         MaxBatchBytes = random.Next(3) == 0 ? 300 : 1 << 20,
         WindowMessages = 1 + random.Next(8),

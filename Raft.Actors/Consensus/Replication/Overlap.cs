@@ -1,0 +1,41 @@
+namespace Raft.Actors.Consensus;
+
+/// <summary>
+/// Decides when a batch or a round may begin while earlier ones are on their way. The network carries many at once, but
+/// a disk or a processor handles one at a time. So they follow each other by the time that they need beyond the round
+/// trip. If they queue up somewhere, that time grows, and they become fewer and larger.
+/// </summary>
+/// <param name="distance">The distance of a majority.</param>
+internal sealed class Overlap(Distance distance)
+{
+    private const int MostInFlight = 16;
+
+    /// <summary>With so many in a round trip, a request waits for about 4 % of it.</summary>
+    private const int PerRoundTrip = 12;
+
+    /// <summary>Below this round trip a second batch would cost more time than it saves.</summary>
+    private static readonly TimeSpan Near = TimeSpan.FromMilliseconds(3);
+
+    private TimeSpan _work;                     // the mean time beyond the round trip
+    private TimeSpan _beganAt;
+
+    /// <summary>Whether the network takes at least a third of the time.</summary>
+    public bool IsUseful => distance.RoundTrip >= Near && distance.RoundTrip * 2 >= _work;
+
+    /// <summary>The time of the next one, or <see cref="TimeSpan.MaxValue"/> if it waits for an answer.</summary>
+    /// <param name="inFlight">How many are on their way.</param>
+    /// <param name="isFull">Whether it cannot grow by waiting. Then the leader works while the followers do.</param>
+    public TimeSpan NextAt(int inFlight, bool isFull = false)
+    {
+        if (inFlight >= MostInFlight || !(isFull ? distance.RoundTrip >= Near : IsUseful))
+            return TimeSpan.MaxValue;
+        var (work, share) = (isFull ? _work / 2 : _work, distance.RoundTrip / PerRoundTrip);
+        return _beganAt + (work > share ? work : share);
+    }
+
+    /// <summary>One begins.</summary>
+    public void Began(TimeSpan now) => _beganAt = now;
+
+    /// <summary>A majority has answered one.</summary>
+    public void Ended(TimeSpan took) => _work += (took - distance.RoundTrip - _work) / 4;
+}
