@@ -23,6 +23,8 @@ jobs:
             verb: simulate --seeds 100000 --seed ${{ github.run_number }}00000
           - name: 5,000 seeds with the store
             verb: simulate --store --seeds 5000 --seed ${{ github.run_number }}00000
+          - name: 50,000 seeds with an operator
+            verb: simulate --operator --seeds 50000 --seed ${{ github.run_number }}00000
           - name: mutants
             verb: simulate --mutants
           - name: chaos, three nodes

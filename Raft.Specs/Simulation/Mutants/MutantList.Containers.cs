@@ -167,6 +167,10 @@ internal static partial class MutantList
             "(4 << _failures)", "4"),
         new("an offer that was accepted counts as refused", nameof(PriorityOffers),
             "if (leader == _to)", "if (leader != _to)"),
+        new("batches overlap whatever the disks need", nameof(Overlap), "work > share ? work : share", "share")
+        { Spec = nameof(DistanceSpecs) },
+        new("the distance never grows", nameof(Distance), " || now - _since >= Period", "")
+        { Spec = nameof(DistanceSpecs) },
         new("counts an answer to a round that has not begun", nameof(Rounds), "round > Latest ||", ""),
         new("queues any number of commands", nameof(ProposalQueue), "|| _pendingBytes >= settings.MaxPendingBytes", ""),
         new("a call is due in the wrong round of the wheel", nameof(DueCalls),
