@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
@@ -27,7 +26,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
     // The requests of a stream stay in memory until it ends, and small ones count in no budget.
     private const int MaxRequests = 128;
 
-    private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
+    private const int MaxPooledBytes = 256 << 10;
 
     public override void AddMethod<TRequest, TResponse>(
         Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
@@ -93,40 +92,34 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
             body.AdvanceTo(read.Buffer.Start, read.Buffer.End);
             read = await body.ReadAsync(context.RequestAborted);
         }
-        var bytes = read.Buffer.ToArray();
+
+        // The pool keeps its arrays, so the largest ones are left to the garbage collector.
+        var length = (int)read.Buffer.Length;
+        var pooled = length <= MaxPooledBytes ? ArrayPool<byte>.Shared.Rent(length) : null;
+        var bytes = (pooled ?? GC.AllocateUninitializedArray<byte>(length)).AsSpan(0, length);
+        read.Buffer.CopyTo(bytes);
         body.AdvanceTo(read.Buffer.End);
-        if (RequestSize.HasMoreFields(bytes, edge.MaxFields))
-            throw EtcdError.TooLarge;
-        var json = bytes.AsSpan(bytes.AsSpan().StartsWith("\uFEFF"u8) ? "\uFEFF"u8.Length : 0);
-        var empty = EmptyRequest.Of(method);
-        try
-        {
-            var texts = method.Type == MethodType.DuplexStreaming ? Split(json) : [Encoding.UTF8.GetString(json)];
-            return texts is [] or [""]
-                ? [empty]
-                : texts.ConvertAll(text => (TRequest)Parser.Parse(text, ((IMessage)empty!).Descriptor));
-        }
-        catch (Exception invalid) when (invalid is not (OutOfMemoryException or RpcException))
-        {
-            // Whatever the parser throws, the text is its cause.
-            throw EtcdError.Malformed(invalid.Message);
-        }
+        var requests = Parse(method, bytes);
+        if (pooled is not null)
+            ArrayPool<byte>.Shared.Return(pooled);
+        return requests;
     }
 
-    private static List<string> Split(ReadOnlySpan<byte> json)
+    private List<TRequest> Parse<TRequest, TResponse>(Method<TRequest, TResponse> method, ReadOnlySpan<byte> body)
     {
-        var texts = new List<string>();
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { AllowMultipleValues = true });
-        while (reader.Read())
+        if (RequestSize.HasMoreFields(body, edge.MaxFields))
+            throw EtcdError.TooLarge;
+        var json = body[(body.StartsWith("\uFEFF"u8) ? "\uFEFF"u8.Length : 0)..];
+        var (empty, most) = (EmptyRequest.Of(method), method.Type == MethodType.DuplexStreaming ? MaxRequests : 1);
+        try
         {
-            if (texts.Count == MaxRequests)
-                throw EtcdError.TooLarge;
-            var start = (int)reader.TokenStartIndex;
-            reader.Skip();
-            texts.Add(Encoding.UTF8.GetString(json[start..(int)reader.BytesConsumed]));
+            return [.. RequestJson.Read(json, ((IMessage)empty!).Descriptor, most)
+                .Cast<TRequest>().DefaultIfEmpty(empty)];
         }
-
-        return texts;
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
+        {
+            throw EtcdError.Malformed(invalid.Message);
+        }
     }
 
     private static Task WriteError(HttpContext context, Status status)
