@@ -7,12 +7,12 @@ namespace Raft.Specs.Measure;
 
 /// <summary>
 /// <c>./raft measure etcd</c>: three nodes and three members of etcd get the same loads by turns. It needs the programs
-/// <c>etcd</c>, <c>etcdctl</c> and <c>h2load</c>, and a machine that does nothing else.
+/// <c>etcd</c>, <c>etcdctl</c>, <c>h2load</c> and <c>strace</c>, and a machine that does nothing else.
 /// </summary>
 internal static class BesideEtcd
 {
     public const string Usage =
-        "etcd [start|rates|http|get|pages|watchers|memory…]: three nodes beside three members of etcd";
+        "etcd [start|rates|http|get|pages|watchers|memory|zones|regions…]: three nodes beside three members of etcd";
 
     private const int Rounds = 5;
     private const int Keys = GrpcLoad.Keys;
@@ -30,6 +30,8 @@ internal static class BesideEtcd
         ["pages"] = () => ForEach(ShowPages),
         ["watchers"] = () => ForEach(ShowWatchers),
         ["memory"] = () => ForEach(ShowMemory),
+        ["zones"] = () => ShowApart(roundTripMs: 4, fsyncMs: 4),
+        ["regions"] = () => ShowApart(roundTripMs: 60, fsyncMs: 2),
     };
 
     /// <summary>Measures some parts, or all. Returns the exit code.</summary>
@@ -49,7 +51,7 @@ internal static class BesideEtcd
         }
         catch (Win32Exception missing)
         {
-            Console.Error.WriteLine($"raft: measure etcd needs etcd, etcdctl and h2load: {missing.Message}");
+            Console.Error.WriteLine($"raft: measure etcd needs etcd, etcdctl, h2load and strace: {missing.Message}");
             return 3;
         }
     }
@@ -58,7 +60,7 @@ internal static class BesideEtcd
     {
         foreach (var start in new[] { Contender.StartEtcd, Contender.StartRaft })
         {
-            await using var target = await start();
+            await using var target = await start(null);
             await measure(target);
         }
     }
@@ -90,13 +92,34 @@ internal static class BesideEtcd
         }
     }
 
-    /// <summary>Each ratio is of two loads in a row, because the speed of the machine changes.</summary>
-    private static void Show(string load, List<(Rate Etcd, Rate Raft)> pairs)
+    private static async Task ShowApart(int roundTripMs, int fsyncMs)
     {
-        var ratios = pairs.ConvertAll(pair => pair.Raft.PerSecond / pair.Etcd.PerSecond);
+        using var place = new Placement(roundTripMs, fsyncMs);
+        await using var etcd = await Contender.StartEtcd(place);
+        await using var raft = await Contender.StartRaft(place);
+        var small = await ByTurns(DistantLoads.AtRandom);
+        Show($"{place}, puts at random times", small.ConvertAll(two => (two.Etcd.Puts, two.Raft.Puts)), true);
+        Show($"{place}, reads at random times", small.ConvertAll(two => (two.Etcd.Reads, two.Raft.Reads)), true);
+        Show($"{place}, 64 clients, 64 KiB by gRPC", await ByTurns(DistantLoads.LargeByGrpc));
+        Show($"{place}, 64 clients, 64 KiB by JSON", await ByTurns(DistantLoads.LargeByJson));
+
+        async Task<List<(T Etcd, T Raft)>> ByTurns<T>(Func<Contender, Task<T>> load)
+        {
+            var pairs = new List<(T, T)>();
+            for (var round = 0; round < Rounds; round++)
+                pairs.Add((await load(etcd), await load(raft)));
+            return pairs;
+        }
+    }
+
+    /// <summary>Each ratio is of two loads in a row, because the speed of the machine changes.</summary>
+    private static void Show(string load, List<(Rate Etcd, Rate Raft)> pairs, bool isLatency = false)
+    {
+        var ratios = pairs.ConvertAll(
+            pair => isLatency ? pair.Raft.P50Ms / pair.Etcd.P50Ms : pair.Raft.PerSecond / pair.Etcd.PerSecond);
         Console.WriteLine($"{load} | etcd {Rate.Median(pairs.ConvertAll(pair => pair.Etcd))} | raft "
             + $"{Rate.Median(pairs.ConvertAll(pair => pair.Raft))} | {Rate.Median(ratios):F2} times "
-            + $"({ratios.Min():F2} to {ratios.Max():F2})");
+            + (isLatency ? "as long " : "") + $"({ratios.Min():F2} to {ratios.Max():F2})");
     }
 
     private static async Task ShowGet()

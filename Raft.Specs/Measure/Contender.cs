@@ -19,13 +19,17 @@ internal sealed record Contender(
     /// <summary>The CPU time of all processes so far.</summary>
     public TimeSpan Cpu => HostProcess.CpuOf(Processes);
 
-    public static async Task<Contender> StartRaft()
+    public static async Task<Contender> StartRaft(Placement? place = null)
     {
         var cluster = ProcessCluster.Prepare(3);
         foreach (var node in Three)
         {
             await File.AppendAllTextAsync(cluster.ConfigOf(node), ProcessCluster.UsualElections);
-            cluster.Start(node);
+            var port = place?.Relay(new Uri(cluster.RemoteAddressOf(node)).Port);
+            if (place is null)
+                cluster.Start(node);
+            else
+                cluster.StartAfter(place.Command, node, "--set", $"akka.remote.dot-netty.tcp.port={port}");
         }
 
         var leader = cluster.AddressOf(await cluster.Leader());
@@ -34,15 +38,18 @@ internal sealed record Contender(
             cluster.DisposeAsync);
     }
 
-    public static async Task<Contender> StartEtcd()
+    public static async Task<Contender> StartEtcd(Placement? place = null)
     {
         var folder = Directory.CreateTempSubdirectory("raft-etcd-").FullName;
         var (nodes, peers) = (Addresses(), Addresses());
         var all = string.Join(',', peers.Select((peer, i) => $"e{i}={peer}"));
-        var processes = nodes.Select((node, i) => HostProcess.StartFile(
-            "etcd", "--name", $"e{i}", "--data-dir", Path.Combine(folder, $"e{i}"), "--listen-client-urls", node,
-            "--advertise-client-urls", node, "--listen-peer-urls", peers[i], "--initial-advertise-peer-urls", peers[i],
-            "--initial-cluster", all)).ToList();
+        string[] etcd = [.. place?.Command ?? [], "etcd"];
+        var processes = nodes.Select((node, i) => HostProcess.StartFile(etcd[0],
+        [
+            .. etcd[1..], "--name", $"e{i}", "--data-dir", Path.Combine(folder, $"e{i}"), "--listen-client-urls", node,
+            "--advertise-client-urls", node, "--initial-advertise-peer-urls", peers[i], "--initial-cluster", all,
+            "--listen-peer-urls", place is null ? peers[i] : $"http://127.0.0.1:{place.Relay(new Uri(peers[i]).Port)}",
+        ])).ToList();
         Uri[] addresses = [.. nodes.Select(node => new Uri(node))];
         return new Contender("etcd", processes, addresses, await LeaderOf(addresses), async () =>
         {

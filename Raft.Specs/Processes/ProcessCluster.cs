@@ -111,6 +111,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
         _processes[node - 1] = HostProcess.StartWith(
             Variables, ["node", "--config", ConfigOf(node), "--data", Data, .. more]);
 
+    /// <summary>Starts a node with another command before it.</summary>
+    public void StartAfter(string[] command, int node, params string[] more) => _processes[node - 1] =
+        HostProcess.StartAfter(command, ["node", "--config", ConfigOf(node), "--data", Data, .. more]);
+
     /// <summary>Starts a node with the program of another version, or with the present one for null.</summary>
     public void StartProgram(int node, string? program)
     {
