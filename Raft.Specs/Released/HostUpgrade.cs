@@ -116,18 +116,7 @@ internal sealed class HostUpgrade : IUpgradeCluster
             Seen.Add(await _releasedClient.End());
         }
 
-        Assert.NotEmpty(_clients.Acknowledged);
-        var lost = new List<string>();
-        foreach (var node in MixedCluster.Members)
-        {
-            foreach (var (key, value) in _clients.Acknowledged)
-            {
-                if (await Nodes.Get(node, key) is var stored && stored != value)
-                    lost.Add($"{key} is {stored} on node-{node}, and {value} was acknowledged");
-            }
-        }
-
-        Assert.Empty(lost);
+        await _cluster.AssertHas(_clients.Acknowledged, MixedCluster.Members);
     }
 
     public async ValueTask DisposeAsync()

@@ -77,6 +77,23 @@ internal sealed class MixedCluster : IAsyncDisposable
         return true;
     });
 
+    /// <summary>Each of these nodes has the last acknowledged value of each key.</summary>
+    public async Task AssertHas(IReadOnlyDictionary<string, string> acknowledged, params IEnumerable<int> nodes)
+    {
+        Assert.NotEmpty(acknowledged);
+        var lost = new List<string>();
+        foreach (var node in nodes)
+        {
+            foreach (var (key, value) in acknowledged)
+            {
+                if (await Nodes.Get(node, key) is var stored && stored != value)
+                    lost.Add($"{key} is {stored} on node-{node}, and {value} was acknowledged");
+            }
+        }
+
+        Assert.Empty(lost);
+    }
+
     public ValueTask DisposeAsync() => Nodes.DisposeAsync();
 
     private void AssertNoAlarm(int node) =>
