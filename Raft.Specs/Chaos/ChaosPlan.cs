@@ -11,13 +11,17 @@ namespace Raft.Specs.Chaos;
 /// </param>
 internal sealed record ChaosPlan(TimeSpan Length, int Nodes, int Seed, string? History)
 {
-    public const string Usage = "[--minutes M] [--nodes N] [--history FILE] [--seed S] [--splits K] [--restarts R]";
+    public const string Usage =
+        "[--minutes M] [--nodes N] [--history FILE] [--seed S] [--splits K] [--restarts R] [--operations P]";
 
     /// <summary>The number of Akka.Clusters to split instead. A Raft group has their lease.</summary>
     public int Splits { get; init; }
 
     /// <summary>How often to restart each node under load instead.</summary>
     public int Restarts { get; init; }
+
+    /// <summary>The number of operations and mistakes of an operator instead.</summary>
+    public int Operations { get; init; }
 
     /// <summary>Enough clients to overlap on every key, and not too many for two cores.</summary>
     public const int Clients = 12;
@@ -42,13 +46,15 @@ internal sealed record ChaosPlan(TimeSpan Length, int Nodes, int Seed, string? H
                     plan with { Splits = (int)splits },
                 "--restarts" when Number(value) is >= 1 and <= 1000 and var rounds && rounds == (int)rounds =>
                     plan with { Restarts = (int)rounds },
+                "--operations" when Number(value) is >= 1 and <= 1000 and var count && count == (int)count =>
+                    plan with { Operations = (int)count },
                 "--history" when value.Length > 0 => plan with { History = Path.GetFullPath(value) },
                 _ => null,
             };
             if (next is null)
             {
                 problem = $"{arguments[i]} {value}".TrimEnd() + ": the arguments are " + Usage
-                    + ", M above 0 and up to 1440, N from 1 to 7, K and R from 1 to 1000";
+                    + ", M above 0 and up to 1440, N from 1 to 7, K, R and P from 1 to 1000";
                 return null;
             }
 

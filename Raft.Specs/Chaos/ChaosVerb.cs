@@ -1,5 +1,6 @@
 using System.Globalization;
 using Raft.Host.Output;
+using Raft.Specs.Chaos.Operator;
 using Raft.Specs.Verbs;
 using Spectre.Console;
 
@@ -22,6 +23,7 @@ internal static class ChaosVerb
         {
             { Splits: > 0 } => Split(plan, stop),
             { Restarts: > 0 } => Restart(plan, stop),
+            { Operations: > 0 } => Operate(plan, stop),
             _ => Show(plan, stop),
         });
     }
@@ -58,6 +60,15 @@ internal static class ChaosVerb
         var isGood = result.Failures.Count == 0 && result.LongestPause <= RestartResult.MaxPause;
         Terminal.Out.WriteLine($"{result}", isGood ? Style.Plain : new Style(Color.Red));
         return isGood ? 0 : 1;
+    }
+
+    private static async Task<int> Operate(ChaosPlan plan, CancellationToken stop)
+    {
+        var error = await new OperatorRun(Terminal.Out.WriteLine, stop).Run(plan.Operations, plan.Seed);
+        Terminal.Out.WriteLine(
+            error ?? $"{plan.Operations} operations from seed {plan.Seed}: no error",
+            error is null ? Style.Plain : new Style(Color.Red));
+        return error is null ? 0 : 1;
     }
 
     private static string Describe(ChaosProgress now) =>

@@ -41,6 +41,7 @@ internal sealed class CloneVerb : Verb
                 ("--history", "FILE", "Write all operations to this file, for check-history"),
                 ("--splits", "K", "Instead, split an Akka.Cluster K times; a Raft group has its lease"),
                 ("--restarts", "R", "Instead, restart the nodes one by one R times, under load"),
+                ("--operations", "P", "Instead, run P operations and mistakes of an operator, under load"),
             ],
             ["raft chaos", "raft chaos --minutes 10 --nodes 5 --seed 4711 --history chaos.jsonl"]),
         new CloneVerb("fuzz", "Send broken and hostile input to real nodes.",
