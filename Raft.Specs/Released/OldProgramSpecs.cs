@@ -80,6 +80,6 @@ public sealed partial class OldProgramSpecs
         Using().Matches(File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "RaftAkka.Actors.props")))
             .Select(match => $"global using {match.Groups[1].Value};\n"));
 
-    [GeneratedRegex("<Using Include=\"(.+?)\"")]
+    [GeneratedRegex("<_RaftUsing Include=\"(.+?)\"")]
     private static partial Regex Using();
 }

@@ -24,13 +24,14 @@ public sealed class GlobalUsingSpecs : IDisposable
                 <RestorePackagesPath>obj/packages</RestorePackagesPath>
               </PropertyGroup>
               <ItemGroup><PackageReference Include="RaftAkka.Actors" Version="*" /></ItemGroup>
+              <ItemGroup><Compile Remove="Domain/**" /><ProjectReference Include="Domain/*.csproj" /></ItemGroup>
             </Project>
             """);
         var first = Directory.GetFiles(Release.All[0].Folder, "*.cs.txt")
             .Select(file => (Name: Path.GetFileName(file)[..^4], file));
         foreach (var (name, file) in first)
             await _folder.Write(name, await File.ReadAllTextAsync(file));
-        Assert.Equal(["global using Raft.Actors.Client;"], await Build());
+        Assert.Equal(["using Raft.Actors.Client;"], await Build());
 
         foreach (var (name, _) in first)
             await _folder.Write(name, "");
@@ -42,12 +43,18 @@ public sealed class GlobalUsingSpecs : IDisposable
             namespace Shop.Domain { public sealed record Backup; }
             """);
         Assert.Empty(await Build());
+
+        Directory.CreateDirectory(Path.Combine(_folder.Path, "Domain"));
+        await _folder.Write("Domain/Backup.cs", "namespace Shop.Domain; public sealed record Backup;");
+        await _folder.Write("Domain/Domain.csproj", """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+            </Project>
+            """);
+        await _folder.Write("Own.cs", "using Raft.Actors; using Shop.Domain; record Nightly(Backup A, RaftGroup B);");
+        Assert.Empty(await Build());
     }
 
-    private async Task<IEnumerable<string>> Build()
-    {
-        await _folder.Dotnet("build", "-v", "q");
-        var usings = Path.Combine(_folder.Path, "obj", "Debug", "net10.0", "program.GlobalUsings.g.cs");
-        return (await File.ReadAllLinesAsync(usings)).Where(line => line.Contains("Raft", StringComparison.Ordinal));
-    }
+    private async Task<IEnumerable<string>> Build() => (await _folder.Dotnet("build", "-v", "m", "-tl:off"))
+        .Split("Add this to your code: ").Skip(1).Select(rest => rest.Split('\n')[0].Trim());
 }
