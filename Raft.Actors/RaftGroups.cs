@@ -233,7 +233,7 @@ public sealed class RaftGroupsExtension : IExtension
         SpinWait.SpinUntil(() => _system.Provider.Guardian.GetSingleChild(name).IsNobody(), StopLimit);
         var (time, create) = (SystemTime.Of(_system), setup.Machine);
         var link = new NodeLink(time);
-        setup = setup with { Link = link, Machine = () => link.Created(Announce(setup.Group, create())) };
+        setup = setup with { Link = link, Machine = () => link.Created(Announce(setup.Group, settings, create())) };
         var guardian = _system.ActorOf(RaftGuardian.Props(setup, stopped), name);
         var client = new GatewaySetup
         {
@@ -248,6 +248,7 @@ public sealed class RaftGroupsExtension : IExtension
         var group = new RaftGroup(
             _system, setup.Group, settings, guardian,
             new RaftClient(gateway, client.Ended.Task) { Time = time, Link = link }, stopped.Task);
+        link.Runner = handlers => AgendaRunner.Props(group.Name, settings.Node, group.Client, handlers);
         link.Front = GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership);
         lock (_starts)
         {
@@ -259,8 +260,18 @@ public sealed class RaftGroupsExtension : IExtension
         return group;
     }
 
-    private IStateMachine Announce(string group, IStateMachine machine)
+    private IStateMachine Announce(string group, RaftSettings settings, IStateMachine machine)
     {
+        if (machine is IObjectMachine typed)
+        {
+            typed.Start(problem => _system.Log.Warning("The state machine of group {0}: {1}", group, problem));
+            if (settings.MaxStateBytes < SettingsReader.Defaults().GetByteSize("raft.max-state-size")
+                && !typed.HasSize && machine.StateBytes == 0)
+                _system.Log.Warning(
+                    "raft.max-state-size has no effect on group {0}, because {1} does not report the size of its "
+                    + "state. Override EstimatedBytes", group, machine.GetType().Name);
+        }
+
         if (Driver.ImageCheck.SkipsRestoreOf(machine))
             _system.Log.Info(
                 "Group {0} does not check that {1} can restore its snapshots, before they replace the log. Override "

@@ -1,6 +1,7 @@
 using Raft.Specs.Chaos;
 using Raft.Specs.Chaos.Fuzz;
 using Raft.Specs.Measure;
+using Raft.Specs.Processes;
 using Raft.Specs.Processes.Shipped;
 using Raft.Specs.Released;
 using Raft.Specs.Simulation.Linearizability;
@@ -22,6 +23,7 @@ internal static class Program
         [ContainerNode.Verb] = ("FILE: a node of a group with containers", args => ContainerNode.Run(args[0]).Result),
         ["fuzz"] = (FuzzPlan.Usage + ": throw nonsense at real processes, and see whether they bear it", FuzzVerb.Run),
         [GroupsMember.Verb] = ("FILE: one of the processes of measure groups", GroupsMember.Run),
+        [MachineMember.Verb] = ("FILE: a node of a group with a RaftMachine", MachineMember.Run),
         ["measure"] = (MeasureVerb.Usage, MeasureVerb.Run),
         [SplitMember.Verb] = ("FILE: one of the processes of chaos --splits", SplitMember.Run),
         [SocketFilter.Verb] = ("FAMILIES PROGRAM…: run a program with few kinds of sockets", SocketFilter.Run),

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
+using Raft.Actors.Protocol;
 using Raft.Actors.Security;
 using Raft.Actors.Timing;
 
@@ -20,6 +21,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     private readonly Dictionary<IActorRef, Queue<Pending>> _bySender = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly TimeProvider _time = SystemTime.Of(Context.System);
+    private readonly LogThrottle _throttle = new(MachineClock.Of(Context.System));
     private readonly TimeSpan _timeout;
     private readonly RaftClient? _local;
     private readonly GroupSubscribers? _subscribers;
@@ -49,7 +51,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
         if (_local is null)
             return;
         Become(AwaitingMachine);
-        _local.Link!.Machine.PipeTo(Self, success: machine => new Created(machine as ITypedMachine));
+        _local.Link!.Machine.PipeTo(Self, success: machine => new Created(machine as IObjectMachine));
     }
 
     protected override void PostStop()
@@ -99,7 +101,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
         if (created.Machine is { } machine)
         {
             _requests = TypedRequests.Of(machine, _local!, Context.System);
-            _subscribers!.Use(machine.Bytes, _requests.Types);
+            _subscribers!.Use(machine);
         }
 
         Become(OnReceive);
@@ -164,11 +166,19 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     {
         if (!sender.Equals(Context.System.DeadLetters))
             sender.Tell(response, _local is null ? Self : Context.Parent);
+        else if (response is ICommandResponse { Content: ({ } command, not CommandAnswer.Committed and var outcome) })
+        {
+            Context.System.EventStream.Publish(new Dropped(command, $"{outcome}", sender, Self));
+            if (_throttle.Allows(outcome.GetType()))
+                _log.Warning(
+                    "A {0} without a sender has the outcome {1}. Each such command is published as Dropped. To get "
+                    + "the outcome, use Ask or a client, or send it from an actor", command.GetType().Name, outcome);
+        }
     }
 
     private sealed record Pending(object Request, long At);
 
-    private sealed record Created(ITypedMachine? Machine) : INoSerializationVerificationNeeded;
+    private sealed record Created(IObjectMachine? Machine) : INoSerializationVerificationNeeded;
 
     private sealed record Done(IActorRef Sender, object Response)
         : INoSerializationVerificationNeeded, IDeadLetterSuppression;

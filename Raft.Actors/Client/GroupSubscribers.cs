@@ -13,10 +13,12 @@ internal sealed class GroupSubscribers
     private readonly string _group;
     private readonly HashSet<IActorRef> _ofLeadership = [];
     private readonly HashSet<IActorRef> _ofChanges = [];
+    private readonly Dictionary<IActorRef, SubscriberBacklog> _backlogs = [];
     private Func<ChangeFeed.Change, (object? Command, object? Answer)> _read =
         change => (change.Command.ToArray(), change.Answer.Result.ToArray());
 
     private LeadershipChanged? _role;
+    private bool _awaitsRoom;
 
     public GroupSubscribers(IActorContext actor, ChangeFeed feed, Leadership leadership)
     {
@@ -25,8 +27,7 @@ internal sealed class GroupSubscribers
     }
 
     /// <summary>The state machine is typed, so subscribers get objects instead of bytes.</summary>
-    public void Use(TypedBytes bytes, (Type Command, Type Answer) types) => _read = change =>
-        (bytes.Read(change.Command, types.Command).Value, bytes.ReadAnswer(change.Answer.Result, types.Answer).Value);
+    public void Use(IObjectMachine machine) => _read = change => machine.Read(change.Command, change.Answer.Result);
 
     /// <summary>Handles a message if it concerns subscriptions.</summary>
     /// <param name="message">The message.</param>
@@ -42,6 +43,7 @@ internal sealed class GroupSubscribers
             case Terminated ended: Remove(ended.ActorRef); break;
             case LeadershipChanged changed: Publish(changed); break;
             case ChangeFeed.Change change: Publish(change); break;
+            case CheckRoom: EndGaps(); break;
             case ChangeFeed.Gap:
                 _feed.TakenGap();
                 Tell(_ofChanges, Missed);
@@ -76,6 +78,7 @@ internal sealed class GroupSubscribers
 
     private void Remove(IActorRef subscriber)
     {
+        _backlogs.Remove(subscriber);
         if (_ofLeadership.Remove(subscriber) | _ofChanges.Remove(subscriber))
             _actor.Unwatch(subscriber);
         _feed.Reader = _ofChanges.Count > 0 ? _actor.Self : null;
@@ -92,11 +95,37 @@ internal sealed class GroupSubscribers
     private void Publish(ChangeFeed.Change change)
     {
         _feed.Taken(change);
-        Tell(
-            _ofChanges,
-            _read(change) is ({ } command, { } answer)
-                ? new CommandApplied(_group, change.Answer.Index, command, answer)
-                : Missed);
+        object message = _read(change) is ({ } command, { } answer)
+            ? new CommandApplied(_group, change.Answer.Index, command, answer)
+            : Missed;
+        foreach (var subscriber in _ofChanges)
+        {
+            if (!_backlogs.TryGetValue(subscriber, out var backlog))
+                _backlogs[subscriber] = backlog = new(subscriber);
+            if (backlog.Admits(change.Bytes))
+                subscriber.Tell(message, _actor.Parent);
+            else if (!_awaitsRoom)
+                AwaitRoom();
+        }
+    }
+
+    // A mailbox does not tell when it has room again.
+    private void AwaitRoom()
+    {
+        _awaitsRoom = true;
+        _actor.System.Scheduler.ScheduleTellOnce(100, _actor.Self, new CheckRoom(), ActorRefs.NoSender);
+    }
+
+    private void EndGaps()
+    {
+        _awaitsRoom = false;
+        foreach (var (subscriber, backlog) in _backlogs)
+        {
+            if (backlog.EndsGap())
+                subscriber.Tell(Missed, _actor.Parent);
+            else if (backlog.HasGap && !_awaitsRoom)
+                AwaitRoom();
+        }
     }
 
     private void Tell(HashSet<IActorRef> all, object message)
@@ -104,4 +133,6 @@ internal sealed class GroupSubscribers
         foreach (var subscriber in all)
             subscriber.Tell(message, _actor.Parent);
     }
+
+    private sealed record CheckRoom : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
 }

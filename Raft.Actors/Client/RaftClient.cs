@@ -1,5 +1,7 @@
+using System.Text.Json;
 using Akka.Actor;
 using Raft.Actors.Driver;
+using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
@@ -52,8 +54,9 @@ public sealed class RaftClient
         : null;
 
     /// <summary>
-    /// Creates a client, over Akka.Remote, of a group without a node in this actor system. The address of one node is
-    /// enough. If the nodes have a secret, this system needs the same <c>raft.secret</c>; otherwise the nodes drop its
+    /// Creates a client, over Akka.Remote, of a group without a node in this actor system. Pass the addresses of all
+    /// nodes: the client uses no others, so it needs one of them to run.
+    /// If the nodes have a secret, this system needs the same <c>raft.secret</c>; otherwise the nodes drop its
     /// messages. Create one client for each group and keep it: it has an actor that runs as long as the actor system.
     /// </summary>
     /// <param name="system">
@@ -86,6 +89,13 @@ public sealed class RaftClient
             Time = SystemTime.Of(system),
         };
     }
+
+    /// <summary>Returns a client with the commands and queries of a <see cref="RaftMachine{TState}"/>.</summary>
+    /// <typeparam name="TMachine">The group's state machine.</typeparam>
+    /// <param name="timeout">The time limit of each request; 30 s by default.</param>
+    /// <param name="json">In a process without a node: the options of the state machine, if it has some.</param>
+    public IRaftClient<TMachine> For<TMachine>(TimeSpan? timeout = null, JsonSerializerOptions? json = null)
+        where TMachine : RaftMachine => new MachineClient<TMachine>(() => Task.FromResult(this), timeout, json);
 
     /// <summary>Replicates a command. The state machine applies it once.</summary>
     /// <param name="command">The command as bytes, in the format of the state machine.</param>

@@ -8,11 +8,17 @@ using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
 
+/// <summary>A <see cref="TypedAnswer{TAnswer}"/> of any type.</summary>
+internal interface ICommandResponse
+{
+    (object? Request, CommandAnswer Outcome) Content { get; }
+}
+
 /// <summary>The outcome of a typed command.</summary>
 /// <typeparam name="TAnswer">The type of the state machine's answers.</typeparam>
 /// <param name="Outcome">The outcome. It is Refused if the state machine could not read the command.</param>
 /// <param name="Value">The state machine's answer, if the outcome is <see cref="CommandAnswer.Committed"/>.</param>
-public sealed record TypedAnswer<TAnswer>(CommandAnswer Outcome, TAnswer? Value)
+public sealed record TypedAnswer<TAnswer>(CommandAnswer Outcome, TAnswer? Value) : ICommandResponse
 {
     /// <summary>
     /// Whether the command is committed and has succeeded. Then there is a value. It is false for
@@ -22,6 +28,23 @@ public sealed record TypedAnswer<TAnswer>(CommandAnswer Outcome, TAnswer? Value)
 
     /// <summary>In the response of the group's actor: the command. Otherwise null.</summary>
     public object? Request { get; init; }
+
+    (object? Request, CommandAnswer Outcome) ICommandResponse.Content => (Request, Outcome);
+
+    /// <summary>Reads the answer in an outcome.</summary>
+    internal static TypedAnswer<TAnswer> Of(CommandAnswer outcome, TypedBytes bytes)
+    {
+        if (outcome is not CommandAnswer.Committed committed)
+            return new(outcome, default);
+        var read = bytes.ReadAnswer(committed.Result, typeof(TAnswer));
+        if (read.Value is TAnswer || read.IsNull)
+            return new(outcome, (TAnswer?)read.Value);
+        return new(
+            TypedBytes.IsRefusal(committed.Result)
+                ? new CommandAnswer.Refused(read.Problem)
+                : new CommandAnswer.Unknown($"the command is applied, but its response cannot be read: {read.Problem}"),
+            default);
+    }
 
     // The bytes of the answer in the outcome say nothing to a reader.
     private bool PrintMembers(StringBuilder text)
@@ -45,6 +68,17 @@ public sealed record TypedReadAnswer<TAnswer>(ReadAnswer Outcome, TAnswer? Value
 
     /// <summary>In the response of the group's actor: the query. Otherwise null.</summary>
     public object? Request { get; init; }
+
+    /// <summary>Reads the answer in an outcome.</summary>
+    internal static TypedReadAnswer<TAnswer> Of(ReadAnswer outcome, TypedBytes bytes)
+    {
+        if (outcome is not ReadAnswer.Value value)
+            return new(outcome, default);
+        var read = bytes.ReadAnswer(value.Result, typeof(TAnswer));
+        return read.Value is TAnswer || read.IsNull
+            ? new(outcome, (TAnswer?)read.Value)
+            : new(new ReadAnswer.Unavailable(read.Problem), default);
+    }
 
     private bool PrintMembers(StringBuilder text)
     {
@@ -89,9 +123,9 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
         var (bytes, begun) = (_bytes ?? await Prepare(cancel).ConfigureAwait(false), client.Time.GetTimestamp());
         for (var asJson = bytes.HasJson; ; asJson = false)
         {
-            if (bytes.TryWrite(command, typeof(TCommand), asJson, out var problem) is not { } written)
+            if (bytes.TryWriteCommand(command, typeof(TCommand), asJson, out var problem) is not { } written)
                 return new TypedAnswer<TAnswer>(new CommandAnswer.Refused(problem), default);
-            var answer = AnswerOf(
+            var answer = TypedAnswer<TAnswer>.Of(
                 await client.Submit(new ClientCommand(written), Left(timeout, begun), cancel).ConfigureAwait(false),
                 bytes);
             // Both mean that it is not applied. While a cluster moves to JSON, some nodes cannot read it.
@@ -141,28 +175,10 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
                 return new TypedReadAnswer<TAnswer>(new ReadAnswer.Unavailable(problem), default);
             var outcome = await client.Read(options with { Query = written }, Left(timeout, begun), cancel)
                 .ConfigureAwait(false);
-            if (outcome is not ReadAnswer.Value value)
-                return new TypedReadAnswer<TAnswer>(outcome, default);
-            var read = bytes.ReadAnswer(value.Result, typeof(TAnswer));
-            if (read.Value is TAnswer answer)
-                return new TypedReadAnswer<TAnswer>(outcome, answer);
-            if (!asJson || !TypedBytes.IsRefusal(value.Result) || !TypeNames.MovesFromAkka(typeof(TCommand)))
-                return new TypedReadAnswer<TAnswer>(new ReadAnswer.Unavailable(read.Problem), default);
+            if (!asJson || outcome is not ReadAnswer.Value value || !TypedBytes.IsRefusal(value.Result)
+                || !TypeNames.MovesFromAkka(typeof(TCommand)))
+                return TypedReadAnswer<TAnswer>.Of(outcome, bytes);
         }
-    }
-
-    private static TypedAnswer<TAnswer> AnswerOf(CommandAnswer outcome, TypedBytes bytes)
-    {
-        if (outcome is not CommandAnswer.Committed committed)
-            return new TypedAnswer<TAnswer>(outcome, default);
-        var read = bytes.ReadAnswer(committed.Result, typeof(TAnswer));
-        if (read.Value is TAnswer answer)
-            return new TypedAnswer<TAnswer>(outcome, answer);
-        return new TypedAnswer<TAnswer>(
-            TypedBytes.IsRefusal(committed.Result)
-                ? new CommandAnswer.Refused(read.Problem)
-                : new CommandAnswer.Unknown($"the command is applied, but its response cannot be read: {read.Problem}"),
-            default);
     }
 
     private async Task<TypedBytes> Prepare(CancellationToken cancel)
@@ -171,7 +187,7 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
         if (json is null && client.Link is { } node && TypeNames.Below(typeof(TCommand)).Count > 0)
         {
             var isCreated = node.Machine.IsCompleted;
-            json = (await node.Machine.WaitAsync(cancel).ConfigureAwait(false) as ITypedMachine)?.Bytes.Json;
+            json = (await node.Machine.WaitAsync(cancel).ConfigureAwait(false) as IObjectMachine)?.Bytes.Json;
             if (!isCreated)
                 await client.Time.Resume();
         }

@@ -8,15 +8,14 @@ namespace Raft.Actors.Client;
 internal abstract class TypedRequests
 {
     /// <summary>The requests of a machine, sent with a client.</summary>
-    public static TypedRequests Of(ITypedMachine machine, RaftClient client, ActorSystem system) =>
-        machine.Accept(new Factory(client, system));
+    public static TypedRequests Of(IObjectMachine machine, RaftClient client, ActorSystem system) =>
+        machine is ITypedMachine typed
+            ? typed.Accept(new Factory(client, system))
+            : new MachineRequests(new MachineClient(() => Task.FromResult(client), null, null));
 
     /// <summary>The command or the query in an envelope, or else the message itself.</summary>
     public static object ContentOf(object message) =>
         (message as TypedCommand)?.Command ?? (message as TypedQuery)?.Query ?? message;
-
-    /// <summary>The types of the commands and of the responses.</summary>
-    public abstract (Type Command, Type Answer) Types { get; }
 
     /// <summary>Puts a command or a query into its envelope. Otherwise returns null and the reason.</summary>
     public abstract object? Wrap(object message, out string problem);
@@ -25,10 +24,22 @@ internal abstract class TypedRequests
     public abstract Task<object> Send(object request, TimeSpan timeout);
 
     /// <summary>The response to a request of <see cref="Wrap"/> that was not sent.</summary>
-    public abstract object NotSent(object request, string reason, bool isBusy);
+    public object NotSent(object request, string reason, bool isBusy) => isBusy
+        ? Without(request, new CommandAnswer.Busy(reason), new ReadAnswer.Busy(reason))
+        : Without(request, new CommandAnswer.NotCommitted(reason), new ReadAnswer.Unavailable(reason));
 
     /// <summary>The response to a request of <see cref="Wrap"/> whose outcome is not known.</summary>
-    public abstract object Abandoned(object request, string reason);
+    public object Abandoned(object request, string reason) =>
+        Without(request, new CommandAnswer.Unknown(reason), new ReadAnswer.Unavailable(reason));
+
+    // The sender can be remote, and Akka's JSON reads an array but not each kind of list.
+    protected static TypedAnswer<T> ResponseTo<T>(object command, TypedAnswer<T> answer) =>
+        answer.Outcome is CommandAnswer.NeedsUpgrade old
+            ? answer with { Request = command, Outcome = old with { Nodes = old.Nodes.ToArray() } }
+            : answer with { Request = command };
+
+    /// <summary>The response without a value, for a command or for a query.</summary>
+    protected abstract object Without(object request, CommandAnswer command, ReadAnswer query);
 
     private sealed class Factory(RaftClient client, ActorSystem system) : ITypedMachine.IVisitor<TypedRequests>
     {
@@ -47,8 +58,6 @@ internal sealed class TypedRequests<TCommand, TQuery, TAnswer>(TypedClient<TComm
     where TQuery : notnull
     where TAnswer : notnull
 {
-    public override (Type Command, Type Answer) Types => (typeof(TCommand), typeof(TAnswer));
-
     public override object? Wrap(object message, out string problem)
     {
         var name = ContentOf(message).GetType().Name;
@@ -78,21 +87,11 @@ internal sealed class TypedRequests<TCommand, TQuery, TAnswer>(TypedClient<TComm
         }
 
         var command = ((TypedCommand)request).Command;
-        var answer = await client.Execute((TCommand)command, timeout).ConfigureAwait(false);
-        // The sender can be remote, and Akka's JSON reads an array but not each kind of list.
-        return answer.Outcome is CommandAnswer.NeedsUpgrade old
-            ? answer with { Request = command, Outcome = old with { Nodes = old.Nodes.ToArray() } }
-            : answer with { Request = command };
+        return ResponseTo(command, await client.Execute((TCommand)command, timeout).ConfigureAwait(false));
     }
 
-    public override object NotSent(object request, string reason, bool isBusy) => isBusy
-        ? Without(request, new CommandAnswer.Busy(reason), new ReadAnswer.Busy(reason))
-        : Without(request, new CommandAnswer.NotCommitted(reason), new ReadAnswer.Unavailable(reason));
-
-    public override object Abandoned(object request, string reason) =>
-        Without(request, new CommandAnswer.Unknown(reason), new ReadAnswer.Unavailable(reason));
-
-    private static object Without(object request, CommandAnswer command, ReadAnswer query) => request is TypedQuery read
-        ? new TypedReadAnswer<TAnswer>(query, default) { Request = read.Query }
-        : new TypedAnswer<TAnswer>(command, default) { Request = ((TypedCommand)request).Command };
+    protected override object Without(object request, CommandAnswer command, ReadAnswer query) =>
+        request is TypedQuery read
+            ? new TypedReadAnswer<TAnswer>(query, default) { Request = read.Query }
+            : new TypedAnswer<TAnswer>(command, default) { Request = ((TypedCommand)request).Command };
 }

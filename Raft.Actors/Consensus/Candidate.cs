@@ -142,6 +142,8 @@ internal sealed class Candidate : Role
             return;
         if (reply.AskedBy != 0 && reply.AskedBy != Ledger.Bootstrap!.Incarnation)
             return;
+        if (!IsPreVote)                         // a late pre-vote can be for an earlier log of this node
+            Replica.IdleClock.Heard(Log.LastTerm, reply.IdleClockMs);
         _votes.Note(from, reply.Granted);
         CheckVotes(turn);
     }

@@ -205,6 +205,7 @@ internal sealed class Follower : Role
     {
         RecordLeader(leader, TimeSpan.FromMilliseconds(Math.Clamp(append.PauseMs, 0, MaxWaitMs)), turn);
         Replica.AnnouncedCommit = Math.Max(Replica.AnnouncedCommit, append.LeaderCommit);
+        Replica.IdleClock.Heard(append.Term, append.IdleClockMs);
         _reads.Expire(turn);
         if (Replica.Installing)
         {

@@ -32,7 +32,7 @@ internal sealed partial class Leader : Role
     private Leader(Replica replica, TimeSpan now)
         : base(replica)
     {
-        _clock = new ClusterClock(replica.Ledger, now);
+        _clock = new ClusterClock(replica.Ledger, replica.IdleClock, now);
         _noOpIndex = replica.Ledger.Log.LastIndex + 1;
         _electedAt = now;
         _pace = new HeartbeatPace(replica.Settings, now);
@@ -213,7 +213,7 @@ internal sealed partial class Leader : Role
         if (turn.Now >= BatchAt
             && _proposals.TakeBatch(Log.LastIndex + 1, Ledger.Term, ClockMs(turn.Now), turn.Now) is { } batch)
         {
-            Append(batch, turn);
+            Append(Replica.Rehearse?.Invoke(batch) ?? batch, turn);
             turn.IsWritingBatch = true;
             _replication.SendEntries(turn);
         }
@@ -242,6 +242,7 @@ internal sealed partial class Leader : Role
 
     private void Heartbeat(Turn turn)
     {
+        Replica.IdleClock.Heard(Ledger.Term, ClockMs(turn.Now));
         _pace.Plan(turn.Now, HasWork(turn.Now));
         BeginRound(turn);
     }

@@ -37,6 +37,7 @@ internal sealed class Replica
         _random = random;
         Offers = new PriorityOffers(settings);
         _lastRead = random.NextInt64(long.MaxValue / 2);
+        IdleClock = new IdleClock(ledger);
         Levels = new FeatureLevels(self, ledger, level);
         History = new HistoryIdentity(this, _lastRead);
     }
@@ -52,6 +53,12 @@ internal sealed class Replica
 
     /// <summary>The log together with its archive on the disk.</summary>
     public ArchivedLog Archived { get; init; }
+
+    /// <summary>The cluster's time after the last entry.</summary>
+    public IdleClock IdleClock { get; }
+
+    /// <summary>Replaces the payloads of a batch before the leader appends it, or null.</summary>
+    public Func<IReadOnlyList<LogEntry>, IReadOnlyList<LogEntry>>? Rehearse { get; init; }
 
     /// <summary>The time at which this node started.</summary>
     public TimeSpan StartedAt { get; }

@@ -327,7 +327,10 @@ internal abstract class Role(Replica replica)
         turn.Note(refusal is null
             ? new Decision.VoteGranted(from, request.Term, request.PreVote)
             : new Decision.VoteRefused(from, request.Term, request.PreVote, refusal));
-        turn.Promise(from, new VoteReply(Ledger.Term, request.Term, refusal is null, request.PreVote, incarnation));
+        turn.Promise(from, new VoteReply(Ledger.Term, request.Term, refusal is null, request.PreVote, incarnation)
+        {
+            IdleClockMs = replica.IdleClock.MsOf(request.LastLogTerm),
+        });
     }
 
     /// <summary>The reason to refuse a request without adopting its later term, or null.</summary>

@@ -22,6 +22,7 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     private long _epoch;
     private int _level;
     private (long StateBytes, int Level)? _beforeRestore;
+    private Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer>? _rehearse;
 
     /// <summary>
     /// Whether another thread restores the state machine. Then the node's thread must not call it, and reports the size
@@ -79,6 +80,18 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     /// <summary>The index of the entry at a position, or 0 if the position is from an earlier epoch.</summary>
     public long IndexOf(long position) => Math.Max(0, position - PositionOf(0));
 
+    /// <summary>Whether the leader runs each command before it appends it.</summary>
+    public bool IsRehearsed => machine.Rehearsal is not null;
+
+    /// <summary>A copy that gives its commands to a function, and leaves the state machine as it is.</summary>
+    public Applier Fork(Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer> rehearse)
+    {
+        using var head = new BinaryReader(new MemoryStream(Head(ImageVersion)));
+        var copy = new Applier(machine) { _epoch = _epoch, _level = _level, _rehearse = rehearse };
+        (copy.AppliedIndex, copy.ClockMs, _, copy._sessions) = ReadHead(head, ImageVersion);
+        return copy;
+    }
+
     /// <summary>Applies the next entry and returns the answer for the client.</summary>
     public CommandAnswer Apply(LogEntry entry)
     {
@@ -95,7 +108,8 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         try
         {
             var answer = ApplyKind(entry);
-            Hashes.Add(entry, ClockMs, answer, _executed == entry.Index, null);
+            if (_rehearse is null)
+                Hashes.Add(entry, ClockMs, answer, _executed == entry.Index, null);
             return answer;
         }
         catch (ResultDroppedException dropped)
@@ -278,6 +292,8 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         try
         {
             var context = new CommandContext(position, entry.Term, ClockMs) { Level = _level };
+            if (_rehearse is not null)
+                return _rehearse(context, entry.Payload);
             var result = machine.Apply(context, entry.Payload);
             return new CommandAnswer.Committed(position, entry.Term, result);
         }

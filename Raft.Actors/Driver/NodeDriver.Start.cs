@@ -77,6 +77,7 @@ internal sealed partial class NodeDriver
             Settings.Node, Settings.Consensus, Ledger, _random, now, latest, _start.Receiving, Applier.MachineLevel)
         {
             Image = latest is null ? null : _snapshots.Whole.Latest?.Snapshot,
+            Rehearse = Machine.Rehearsal is { } machine ? new BatchRehearsal(this, machine, _observer).Run : null,
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };

@@ -95,4 +95,9 @@ internal abstract class TurnObserver
     }
 
     private sealed class Nothing : TurnObserver;
+
+    /// <summary>A handler has thrown an exception on the leader, so its command fails.</summary>
+    public virtual void HandlerThrew(string reason, Exception bug)
+    {
+    }
 }

@@ -26,6 +26,7 @@ internal sealed class HostedGroup(
 
     private readonly Lock _gate = new();
     private volatile RaftGroup? _group;
+    private IStateMachine? _machine;
 
     /// <summary>The options of the node.</summary>
     public RaftGroupOptions Options => options;
@@ -71,6 +72,7 @@ internal sealed class HostedGroup(
         (_, { Divergence: { } divergence }) => HealthCheckResult.Degraded(divergence.ToString()),
         (_, { SnapshotProblem: { } problem }) => HealthCheckResult.Degraded(
             $"the log grows, because a snapshot would not restore the state: {problem}"),
+        (_, { EffectProblem: { } problem }) => HealthCheckResult.Degraded(problem),
         var (leader, _) => HealthCheckResult.Healthy($"{leader} is the leader"),
     };
 
@@ -92,10 +94,39 @@ internal sealed class HostedGroup(
             SnapshotPluginId = PluginFor(settings.SnapshotPluginId, config, system),
         };
         CheckPort(system);
-        var group = groups.Start(name, settings, () => machine(services(system), system), setup => setup, config);
+        var group = groups.Start(name, settings, () => Create(system), setup => setup, config);
+        group.Link.Release = () => Replace(null, system);
         group.ShutdownTransferLimit = options.TransferTimeout;
         _ = group.Leadership;                   // the health checks need the leader
         return group;
+    }
+
+    private IStateMachine Create(ActorSystem system)
+    {
+        var created = machine(services(system), system);
+        Replace(created, system);
+        return created;
+    }
+
+    /// <summary>The host has created the machines, so it disposes of them. The node closes a durable one.</summary>
+    private void Replace(IStateMachine? next, ActorSystem system)
+    {
+        _ = Dispose(Interlocked.Exchange(ref _machine, next is IDurableStateMachine ? null : next));
+
+        async Task Dispose(IStateMachine? old)
+        {
+            try
+            {
+                if (old is IDisposable now)
+                    now.Dispose();
+                else if (old is IAsyncDisposable later)
+                    await later.DisposeAsync().ConfigureAwait(false);
+            }
+            catch (Exception broken)
+            {
+                system.Log.Warning(broken, "The state machine of group {0} has failed in Dispose", name);
+            }
+        }
     }
 
     /// <summary>Refuses unknown keys. A program that has run with them gets a warning, and they stay unused.</summary>

@@ -42,7 +42,7 @@ public static class RaftAkkaHosting
     /// are added after it. CoordinatedShutdown stops it, after it has transferred its leadership.
     /// </summary>
     /// <remarks>
-    /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>: their settings then override those that the group
+    /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>: what you set there overrides what the group
     /// brings for Akka.Remote. Without them, the node listens at its own address in <see
     /// cref="RaftGroupOptions.Members"/>. <c>IRequiredActor&lt;TMachine&gt;</c> is the node; see <see
     /// cref="GetRaftGroup"/>. If a setting is not valid, the start of the host fails with a <see

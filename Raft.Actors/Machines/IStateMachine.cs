@@ -65,6 +65,9 @@ public interface IStateMachine
     /// <summary>Whether snapshots are restored into a second machine, by the node or by the machine itself.</summary>
     internal bool HasSecond => CreateEmpty() is not null;
 
+    /// <summary>Runs commands before the leader appends them, or null if the machine cannot do that.</summary>
+    internal IRehearsal? Rehearsal => null;
+
     /// <summary>
     /// The approximate size of the state in bytes, or 0 if the state machine does not measure it. The node reads it
     /// often, so it must be fast.
@@ -120,7 +123,7 @@ public readonly record struct LevelRequest(int Level, bool IsRequired = false);
 /// <param name="ClockMs">
 /// The cluster's time in milliseconds. It is the same on all nodes and never decreases. It is the only time that a
 /// state machine may use. It starts at 0 with the cluster, and runs only while there is a leader, at the speed of the
-/// leader's clock.
+/// leader's clock. After a stop of all nodes it continues from the last entry.
 /// </param>
 public readonly record struct CommandContext(long Index, long Term, long ClockMs = 0)
 {
@@ -150,7 +153,8 @@ public interface IMachineImage
 /// <summary>
 /// Throw this in a state machine that cannot carry out a command and has not changed its state. The caller gets
 /// <see cref="Protocol.CommandAnswer.Failed"/>, and the group continues. All nodes must throw it for the same command.
-/// Any other exception stops the node, because its state is unknown.
+/// Any other exception stops the node, because its state is unknown. In a <c>RaftMachine</c> a handler can throw any
+/// exception at any time, and its client throws this one.
 /// </summary>
 /// <param name="reason">The reason for the client, as a sentence.</param>
 public sealed class CommandFailedException(string reason) : Exception(reason);

@@ -16,7 +16,8 @@ public sealed class NodeMetrics
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Raft.Actors";
 
-    private static readonly Meter Meter = new(MeterName);
+    internal static readonly Meter Meter = new(MeterName);
+
     private static readonly ConcurrentDictionary<NodeMetrics, bool> Active = new();
 
     private static readonly Counter<long> Elections =

@@ -11,6 +11,7 @@ internal sealed class NodeLink(TimeProvider time)
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _stopped = Timing.SystemTime.NewSource<bool>(time);
     private volatile string? _snapshotProblem;
+    private volatile string? _effectProblem;
     private volatile Protocol.Divergence? _divergence;
     private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
     private volatile bool _isBehind;
@@ -29,6 +30,13 @@ internal sealed class NodeLink(TimeProvider time)
     {
         get => _snapshotProblem;
         set => _snapshotProblem = value;
+    }
+
+    /// <summary>On the leader: why effects fail, or null.</summary>
+    public string? EffectProblem
+    {
+        get => _effectProblem;
+        set => _effectProblem = value;
     }
 
     /// <summary>The members whose states differ, or null.</summary>
@@ -55,8 +63,17 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>The applied commands, for subscribers.</summary>
     public ChangeFeed Changes { get; } = new();
 
+    /// <summary>The states of a <see cref="RaftMachine{TState}"/>, for readers.</summary>
+    public StateFeed States { get; } = new(time);
+
+    /// <summary>The actor for the timers and effects of a leader, or null before the group exists.</summary>
+    public Func<Handlers, Props>? Runner { get; set; }
+
     /// <summary>The actor for the messages of the application, or null before the group exists.</summary>
     public Props? Front { get; set; }
+
+    /// <summary>Called when the node has stopped, or null.</summary>
+    public Action? Release { get; set; }
 
     public IStateMachine Created(IStateMachine machine)
     {
@@ -67,6 +84,8 @@ internal sealed class NodeLink(TimeProvider time)
     public void HasStopped()
     {
         _created.TrySetResult(null);
+        Release?.Invoke();
+        States.End();
         _stopped.TrySetResult(true);
     }
 

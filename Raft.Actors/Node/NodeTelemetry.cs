@@ -26,6 +26,8 @@ internal sealed class NodeTelemetry : TurnObserver
     private readonly NodeTraces _traces;
     private readonly LogThrottle _throttle;
     private readonly ApplyTimes _applyTimes;
+    private readonly IActorContext _actor;
+    private MachineOutlet? _outlet;
     private NodeDriver _driver = null!;
     private (NodeRole, bool, long, NodeId? Leader, bool, bool)? _published;
     private ClusterConfiguration? _members;
@@ -39,7 +41,7 @@ internal sealed class NodeTelemetry : TurnObserver
     public NodeTelemetry(NodeSetup setup, IActorContext context, Action<Role> enter)
     {
         (_setup, _enter, _events) = (setup, enter, context.System.EventStream);
-        _log = context.GetLogger();
+        (_actor, _log) = (context, context.GetLogger());
         _metrics = new NodeMetrics(setup.Group, setup.Settings.Node);
         _replicationTimes = new ReplicationTimes(_metrics);
         _traces = new NodeTraces(setup.Group, setup.Settings.Node);
@@ -50,6 +52,8 @@ internal sealed class NodeTelemetry : TurnObserver
     public override void Started(NodeDriver driver)
     {
         _driver = driver;
+        if (driver.Machine.Rehearsal is Machines.MachineCore machine)
+            (_outlet ??= new MachineOutlet(driver, machine, _setup.Link, _actor)).Update();
         _enter(driver.Role);
         Publish();
         _setup.Link.Divergence = null;
@@ -100,7 +104,20 @@ internal sealed class NodeTelemetry : TurnObserver
         // A command that was sent again has the answer of its first entry.
         if (entry.Kind == EntryKind.Command && answer is CommandAnswer.Committed done
             && done.Index == _driver.Applier.Position && _driver.Comparison.Divergence is not { StopsServing: true })
-            _setup.Link.Changes.Applied(entry.Payload, done);
+        {
+            if (_outlet is null)
+                _setup.Link.Changes.Applied(entry.Payload, done);
+            else
+                _outlet.Applied(done);
+        }
+    }
+
+    public override void HandlerThrew(string reason, Exception bug)
+    {
+        if (_throttle.Allows(bug.GetType()))
+            _log.Error(
+                bug, "A command of group {0} has failed and changed nothing: {1}. Correct the handler, or throw a "
+                + "CommandFailedException to reject a command on purpose", _setup.Group, reason.TrimEnd('.'));
     }
 
     public override void Ends(Turn turn)
@@ -122,6 +139,7 @@ internal sealed class NodeTelemetry : TurnObserver
         _traces.TurnEnded();
         Publish();
         _setup.Link.IsBehind = IsBehind(turn.Role.Replica);
+        _outlet?.Update();
         _metrics.Show(_driver);
         Draw(turn);
     }
@@ -255,6 +273,7 @@ internal sealed class NodeTelemetry : TurnObserver
     /// <summary>Ends the node's metrics and its open traces.</summary>
     public void End()
     {
+        _outlet?.StopRunner();
         _metrics.End();
         _traces.End();
     }

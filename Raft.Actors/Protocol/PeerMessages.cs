@@ -78,6 +78,9 @@ internal sealed record VoteReply(long Term, long Asked, bool Granted, bool PreVo
     /// <summary>The term of that entry.</summary>
     public long LogEndTerm { get; init; }
 
+    /// <summary>The latest time that the voter has from the leader of the candidate's last entry, or 0.</summary>
+    public long IdleClockMs { get; init; }
+
     /// <summary>Whether the voter had that log, and gave it up for a repair.</summary>
     public bool LacksState { get; init; }
 }
@@ -107,6 +110,9 @@ internal sealed record AppendEntries(
     /// other node, whatever its own settings are.
     /// </summary>
     public long LeaseMs { get; init; }
+
+    /// <summary>The cluster's time if the leader has appended nothing for a while; otherwise 0.</summary>
+    public long IdleClockMs { get; init; }
 
     /// <summary>From time to time the hashes of the leader and of the other followers; otherwise null.</summary>
     public IReadOnlyList<HashReport>? Hashes { get; init; }

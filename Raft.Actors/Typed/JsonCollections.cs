@@ -23,14 +23,14 @@ internal sealed class JsonCollections : JsonConverterFactory
         typeof(Dictionary<,>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>), typeof(SortedDictionary<,>),
         typeof(SortedList<,>), typeof(OrderedDictionary<,>), typeof(ConcurrentDictionary<,>),
         typeof(ReadOnlyDictionary<,>), typeof(ImmutableDictionary<,>), typeof(IImmutableDictionary<,>),
-        typeof(ImmutableSortedDictionary<,>), typeof(FrozenDictionary<,>),
+        typeof(ImmutableSortedDictionary<,>), typeof(FrozenDictionary<,>), typeof(RaftMap<,>),
     ];
 
     private static readonly Type[] SetTypes =
     [
         typeof(HashSet<>), typeof(ISet<>), typeof(IReadOnlySet<>), typeof(SortedSet<>), typeof(ImmutableHashSet<>),
         typeof(IImmutableSet<>), typeof(ImmutableSortedSet<>), typeof(FrozenSet<>), typeof(Stack<>),
-        typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>),
+        typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>), typeof(RaftSet<>),
     ];
 
     private static readonly Dictionary<string, StringComparer> Comparers = new(StringComparer.Ordinal)
@@ -42,7 +42,11 @@ internal sealed class JsonCollections : JsonConverterFactory
     };
 
     /// <summary>A converter of this class. The type arguments of its collection are the types of the items.</summary>
-    internal interface IConverter;
+    internal interface IConverter
+    {
+        /// <summary>Reads a large collection item by item.</summary>
+        object Read(JsonStream json);
+    }
 
     public override bool CanConvert(Type typeToConvert) =>
         typeToConvert.IsGenericType && MapTypes.Concat(SetTypes).Contains(typeToConvert.GetGenericTypeDefinition());
@@ -66,7 +70,7 @@ internal sealed class JsonCollections : JsonConverterFactory
     };
 
     /// <summary>The collection that has the comparer: a read-only wrapper does not show it.</summary>
-    private static object Unwrapped(object all)
+    public static object Unwrapped(object all)
     {
         for (var type = all.GetType(); type is not null; type = type.BaseType)
         {
@@ -96,16 +100,13 @@ internal sealed class JsonCollections : JsonConverterFactory
     {
         public override TAll Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
-            var (kind, comparer) = (typeof(TAll).Name, default(StringComparer));
-            var hasHead = reader.TokenType == JsonTokenType.StartObject;
+            if (reader.TokenType == JsonTokenType.Number)
+                return (TAll)JsonStream.Part(reader.GetInt32());
+            var (hasHead, head) = (reader.TokenType == JsonTokenType.StartObject, "");
             if (hasHead)
             {
                 Next(ref reader, JsonTokenType.PropertyName);
-                var head = reader.GetString()!;
-                if (head.StartsWith(Sorted, StringComparison.Ordinal))
-                    (kind, head) = (typeof(TAll).IsInterface ? SortedKindOf(kind) : kind, head[Sorted.Length..]);
-                if (head.Length > 0 && !Comparers.TryGetValue(head, out comparer))
-                    throw new JsonException();
+                head = reader.GetString()!;
                 reader.Read();
             }
 
@@ -116,12 +117,30 @@ internal sealed class JsonCollections : JsonConverterFactory
                 items.Add(ReadItem(ref reader, options));
             if (hasHead)
                 Next(ref reader, JsonTokenType.EndObject);
-            return (TAll)Create(kind, items, comparer as IEqualityComparer<TKey>, comparer as IComparer<TKey>);
+            return Create(head, items);
+        }
+
+        public object Read(JsonStream json)
+        {
+            var head = json.Take('{') ? json.ReadName() : null;
+            if (head is not null)
+                json.Expect(':');
+            json.Expect('[');
+            var items = new List<TItem>();
+            do
+                items.Add(ReadItem(json));
+            while (json.Take(','));
+            json.Expect(']');
+            if (head is not null)
+                json.Expect('}');
+            return Create(head ?? "", items);
         }
 
         public override void Write(Utf8JsonWriter writer, TAll value, JsonSerializerOptions options)
         {
             var inner = Unwrapped(value);
+            if (typeof(TAll).IsInterface && inner.GetType().Name == "RaftMap`2")
+                throw new NotSupportedException("a RaftMap comes back as another collection. Declare it as a RaftMap");
             var isSorted = typeof(TAll).IsInterface && inner.GetType().Name.Contains(Sorted, StringComparison.Ordinal);
             var head = $"{(isSorted ? Sorted : "")}{NameOf(ComparerOf(inner))}";
             if (head.Length > 0)
@@ -145,6 +164,8 @@ internal sealed class JsonCollections : JsonConverterFactory
 
         protected abstract TItem ReadItem(ref Utf8JsonReader reader, JsonSerializerOptions options);
 
+        protected abstract TItem ReadItem(JsonStream json);
+
         protected abstract void WriteItem(Utf8JsonWriter writer, TItem item, JsonSerializerOptions options);
 
         protected abstract TKey KeyOf(TItem item);
@@ -155,6 +176,19 @@ internal sealed class JsonCollections : JsonConverterFactory
 
         protected abstract object Create(
             string kind, List<TItem> items, IEqualityComparer<TKey>? equal, IComparer<TKey>? order);
+
+        private TAll Create(string head, List<TItem> items)
+        {
+            var (kind, comparer) = (typeof(TAll).Name, default(StringComparer));
+            if (head.StartsWith(Sorted, StringComparison.Ordinal))
+                (kind, head) = (typeof(TAll).IsInterface ? SortedKindOf(kind) : kind, head[Sorted.Length..]);
+            if (head.Length > 0 && !Comparers.TryGetValue(head, out comparer))
+                throw new JsonException();
+            if (kind is "RaftMap`2" or "RaftSet`1" && head is not ("" or "Ordinal"))
+                throw new JsonException(
+                    $"the stored keys have the comparer {head}, which a {TypeNames.Show(typeof(TAll))} cannot keep");
+            return (TAll)Create(kind, items, comparer as IEqualityComparer<TKey>, comparer as IComparer<TKey>);
+        }
 
         private static string? NameOf(object? comparer) =>
             comparer is null || comparer.Equals(EqualityComparer<TKey>.Default)
@@ -181,6 +215,16 @@ internal sealed class JsonCollections : JsonConverterFactory
             return new(key!, value!);
         }
 
+        protected override KeyValuePair<TKey, TValue> ReadItem(JsonStream json)
+        {
+            json.Expect('[');
+            var key = json.Read<TKey>();
+            json.Expect(',');
+            var value = json.Read<TValue>();
+            json.Expect(']');
+            return new(key, value);
+        }
+
         protected override void WriteItem(
             Utf8JsonWriter writer, KeyValuePair<TKey, TValue> item, JsonSerializerOptions options)
         {
@@ -202,6 +246,7 @@ internal sealed class JsonCollections : JsonConverterFactory
             ImmutableDictionary<TKey, TValue> map => map.KeyComparer,
             ImmutableSortedDictionary<TKey, TValue> map => map.KeyComparer,
             FrozenDictionary<TKey, TValue> map => map.Comparer,
+            RaftMap<string, TValue> => StringComparer.Ordinal,
             _ => null,
         };
 
@@ -220,6 +265,7 @@ internal sealed class JsonCollections : JsonConverterFactory
                 "ReadOnlyDictionary`2" => items.ToDictionary(equal).AsReadOnly(),
                 "ImmutableDictionary`2" or "IImmutableDictionary`2" => items.ToImmutableDictionary(equal),
                 "ImmutableSortedDictionary`2" => items.ToImmutableSortedDictionary(order),
+                "RaftMap`2" => new RaftMap<TKey, TValue>(items),
                 "FrozenDictionary`2" => items.ToFrozenDictionary(equal),
                 _ => items.ToDictionary(equal),
             };
@@ -230,6 +276,8 @@ internal sealed class JsonCollections : JsonConverterFactory
     {
         protected override T ReadItem(ref Utf8JsonReader reader, JsonSerializerOptions options) =>
             JsonSerializer.Deserialize(ref reader, Contract<T>(options))!;
+
+        protected override T ReadItem(JsonStream json) => json.Read<T>();
 
         protected override void WriteItem(Utf8JsonWriter writer, T item, JsonSerializerOptions options) =>
             JsonSerializer.Serialize(writer, item, Contract<T>(options));
@@ -243,6 +291,7 @@ internal sealed class JsonCollections : JsonConverterFactory
             ImmutableHashSet<T> set => set.KeyComparer,
             ImmutableSortedSet<T> set => set.KeyComparer,
             FrozenSet<T> set => set.Comparer,
+            RaftSet<string> => StringComparer.Ordinal,
             _ => null,
         };
 
@@ -255,6 +304,7 @@ internal sealed class JsonCollections : JsonConverterFactory
                 "SortedSet`1" => new SortedSet<T>(items, order),
                 "ImmutableHashSet`1" or "IImmutableSet`1" => items.ToImmutableHashSet(equal),
                 "ImmutableSortedSet`1" => items.ToImmutableSortedSet(order),
+                "RaftSet`1" => new RaftSet<T>(items),
                 "FrozenSet`1" => items.ToFrozenSet(equal),
                 "Stack`1" => new Stack<T>(Enumerable.Reverse(items)),
                 "ConcurrentStack`1" => new ConcurrentStack<T>(Enumerable.Reverse(items)),

@@ -34,6 +34,7 @@ internal static class JsonContracts
                 LeaveOutDefault(contract, member, version);
             else
                 StoreAlways(contract, member);
+            WatchValues(contract, member);
         }
 
         CheckTypeOnWrite(contract);
@@ -41,8 +42,7 @@ internal static class JsonContracts
 
     /// <summary>The version that has added a member.</summary>
     public static int VersionOf(JsonPropertyInfo member) =>
-        (ParameterOf(member)?.GetCustomAttribute<SinceAttribute>()
-            ?? (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<SinceAttribute>()) is { } since
+        (OwnMark(member) ?? MarkOfBase(member)) is { } since
             ? TypeNames.Checked(since.Version, $"{member.DeclaringType.Name}.{member.Name}")
             : 1;
 
@@ -63,7 +63,42 @@ internal static class JsonContracts
         ? RuntimeHelpers.GetUninitializedObject(type)
         : null;
 
-    private static void NameSubclasses(JsonTypeInfo contract)
+    /// <summary>Notes what no converter of this library sees: a null, and an enum with a user's converter.</summary>
+    public static void WatchValues(JsonTypeInfo contract, JsonPropertyInfo member)
+    {
+        var (get, type) = (member.Get!, Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType);
+        var note = type.IsEnum && member.CustomConverter is not null ? JsonValues.NoteOf(type) : null;
+        var needsValue = !member.IsGetNullable && (!type.IsValueType || type.Name == "ImmutableArray`1")
+            && ParameterOf(member) is not { HasDefaultValue: true, DefaultValue: null }
+            && !(VersionOf(member) > 1 && TryInitialValue(contract, member, out var unset) && IsNull(unset));
+        if (note is null && !needsValue)
+            return;
+        member.Get = owner =>
+        {
+            var value = get(owner);
+            if (needsValue && JsonFormat.RefusesNull && IsNull(value))
+                throw new ArgumentException($"{contract.Type.Name}.{member.Name} is null, but is not nullable");
+            note?.Invoke(value as Enum);
+            return value;
+        };
+
+        static bool IsNull(object? value) => value is null || ValueComparer.IsDefaultArray(value);
+    }
+
+    private static SinceAttribute? OwnMark(JsonPropertyInfo member) =>
+        ParameterOf(member)?.GetCustomAttribute<SinceAttribute>()
+        ?? (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<SinceAttribute>();
+
+    // The mark of a positional record is on its parameter, which the constructor of a subclass does not show.
+    private static SinceAttribute? MarkOfBase(JsonPropertyInfo member) => member.AttributeProvider is MemberInfo own
+        ? own.DeclaringType!.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            .SelectMany(constructor => constructor.GetParameters())
+            .Where(parameter => own.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))
+            .SelectMany(parameter => parameter.GetCustomAttributes<SinceAttribute>()).FirstOrDefault()
+        : null;
+
+    /// <summary>Stores each subclass with its name.</summary>
+    public static void NameSubclasses(JsonTypeInfo contract)
     {
         if (contract.Type.IsSealed || contract.PolymorphismOptions is not null)
             return;
@@ -72,7 +107,7 @@ internal static class JsonContracts
     }
 
     // System.Text.Json would write a subclass as its base class, without its own members.
-    private static void CheckTypeOnWrite(JsonTypeInfo contract)
+    public static void CheckTypeOnWrite(JsonTypeInfo contract)
     {
         var (type, own) = (contract.Type, contract.OnSerializing);
         var version = TypeNames.Of(type)?.Version ?? 1;
@@ -123,7 +158,7 @@ internal static class JsonContracts
         };
     }
 
-    private static ParameterInfo? ParameterOf(JsonPropertyInfo member) =>
+    public static ParameterInfo? ParameterOf(JsonPropertyInfo member) =>
         member.AssociatedParameter?.AttributeProvider as ParameterInfo
         ?? (member is { DeclaringType.IsValueType: true, AttributeProvider: MemberInfo own }
             && member.DeclaringType.GetConstructors() is [var only]
@@ -147,6 +182,18 @@ internal static class JsonContracts
     private static void LeaveOutDefault(JsonTypeInfo contract, JsonPropertyInfo member, int version)
     {
         var parameter = ParameterOf(member);
+        if (OwnMark(member) is null
+            && (member.IsRequired || !(parameter?.HasDefaultValue ?? TryInitialValue(contract, member, out _))))
+        {
+            // The subclass has no default for a member of its base. So it is always stored, and needs its version.
+            member.ShouldSerialize = (_, _) =>
+            {
+                JsonFormat.Needs(version);
+                return true;
+            };
+            return;
+        }
+
         if (parameter is { HasDefaultValue: false } || member.IsRequired)
             throw new InvalidOperationException(
                 $"{contract.Type.Name}.{member.Name} has [Since], so it needs a default value for older data");
@@ -157,7 +204,7 @@ internal static class JsonContracts
                 + "value varies or depends on the constructor. Make it an optional parameter of the constructor");
         member.ShouldSerialize = (_, value) =>
         {
-            if (ValueComparer.OfAllFields(value, unset) is null)
+            if (ValueComparer.OfMessage(value, unset) is null)
                 return false;
             JsonFormat.Needs(version);
             return true;
@@ -165,7 +212,7 @@ internal static class JsonContracts
     }
 
     /// <summary>Gets the initial value of a property, if objects with different arguments have the same.</summary>
-    private static bool TryInitialValue(JsonTypeInfo contract, JsonPropertyInfo member, out object? initial)
+    public static bool TryInitialValue(JsonTypeInfo contract, JsonPropertyInfo member, out object? initial)
     {
         initial = null;
         if (Sample(contract, DefaultOf) is not { } first
@@ -174,7 +221,7 @@ internal static class JsonContracts
         try
         {
             initial = member.Get!(first);
-            return ValueComparer.OfAllFields(initial, member.Get(second)) is null;
+            return ValueComparer.OfMessage(initial, member.Get(second)) is null;
         }
         catch (Exception unset) when (unset is not OutOfMemoryException)
         {

@@ -5,6 +5,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
@@ -14,22 +15,28 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class JsonFormat
 {
+    /// <summary>The problem of a read that has found a null.</summary>
+    public const string IsNull = "it is null";
+
     private const int MaxDepth = 256;
 
-    private static readonly Lazy<JsonFormat> Default = new(() => new JsonFormat(null));
-    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonFormat> ByOptions = [];
+    private static readonly JsonSerializerOptions None = new();
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonFormat> Open = [], Closed = [];
 
     /// <summary>The highest version of the types, members and enum values that this thread has written.</summary>
     [ThreadStatic]
     private static int _written;
 
+    [ThreadStatic]
+    private static bool _refusesNull;
+
     private readonly JsonSerializerOptions _options;
     private readonly ConcurrentDictionary<Type, int> _versions = new();
 
-    private JsonFormat(JsonSerializerOptions? given)
+    private JsonFormat(JsonSerializerOptions given, bool isClosed)
     {
-        Given = given;
-        _options = new JsonSerializerOptions(given ?? new JsonSerializerOptions())
+        (Given, IsClosed) = (given == None ? null : given, isClosed);
+        _options = new JsonSerializerOptions(given)
         {
             UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
             RespectRequiredConstructorParameters = true,
@@ -37,9 +44,18 @@ internal sealed class JsonFormat
             NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
             IncludeFields = true,
             MaxDepth = MaxDepth,
-            TypeInfoResolver = (given?.TypeInfoResolver ?? new DefaultJsonTypeInfoResolver())
-                .WithAddedModifier(JsonContracts.Complete),
+            TypeInfoResolver = isClosed
+                ? new DefaultJsonTypeInfoResolver { Modifiers = { FieldContracts.Complete } }
+                : new CompleteContracts(given.TypeInfoResolver),
         };
+        if (isClosed)
+        {
+            (_options.ReferenceHandler, _options.RespectNullableAnnotations) = (null, false);
+            _options.PreferredObjectCreationHandling = JsonObjectCreationHandling.Replace;
+            _options.Converters.Add(new FieldContracts());
+        }
+
+        _options.Converters.Insert(0, new JsonValues.LaterEnums());
         _options.Converters.Add(new JsonValues());
         _options.Converters.Add(new JsonCollections());
         _options.MakeReadOnly();
@@ -48,48 +64,107 @@ internal sealed class JsonFormat
     /// <summary>The options of the user, or null.</summary>
     public JsonSerializerOptions? Given { get; }
 
+    /// <summary>Whether it has only <see cref="StorableTypes"/>, which need not be read back as a check.</summary>
+    public bool IsClosed { get; }
+
+    /// <summary>Whether this thread writes a new request. Stored data can have a null anywhere.</summary>
+    public static bool RefusesNull => _refusesNull;
+
     /// <summary>The format with the converters and the resolver of the user's options.</summary>
     public static JsonFormat Of(JsonSerializerOptions? given) =>
-        given is null ? Default.Value : ByOptions.GetValue(given, static one => new JsonFormat(one));
+        Open.GetValue(given ?? None, static one => new JsonFormat(one, isClosed: false));
+
+    /// <summary>The format for <see cref="StorableTypes"/>, with the converters of the user's options.</summary>
+    public static JsonFormat OfStorable(JsonSerializerOptions? given) =>
+        Closed.GetValue(given ?? None, static one => new JsonFormat(one, isClosed: true));
 
     /// <summary>Notes that the present write needs a version.</summary>
     public static void Needs(int version) => _written = Math.Max(_written, version);
 
     /// <summary>Checks a type and all that it contains. Returns the highest version among them.</summary>
     /// <exception cref="InvalidOperationException">A type cannot be stored.</exception>
-    public int Check(Type type) => _versions.GetOrAdd(type, one => Check(one, TypeNames.Show(one), []));
+    public int Check(Type type, string? place = null)
+    {
+        if (_versions.TryGetValue(type, out var known))
+            return known;
+        place ??= TypeNames.Show(type);
+        if (IsClosed)
+            new StorableTypes(Given).Check(type, place);
+        return _versions[type] = Check(type, place, []);
+    }
+
+    /// <summary>The problems of the <see cref="DoubtfulTypes"/> in some types, as sentences.</summary>
+    public IEnumerable<string> DoubtsAbout(params Type[] types)
+    {
+        var seen = new Dictionary<Type, string>();
+        Array.ForEach(types, type => Check(type, TypeNames.Show(type), seen));
+        foreach (var (type, place) in seen.Where(one => Nullable.GetUnderlyingType(one.Key) is null))
+        {
+            if (DoubtfulTypes.ProblemOf(_options.GetTypeInfo(type)) is { } problem)
+                yield return $"{place} is a {TypeNames.Show(type)}, which {problem}";
+        }
+
+        if (Given?.ReferenceHandler is not null)
+            yield return "A ReferenceHandler does not keep the identity of objects in dictionaries and sets, so a "
+                + "state that needs this never replaces the log. Store each object once, and refer to it by its key";
+    }
 
     /// <summary>Writes an object. Returns the name of its type, and the first version that can read it.</summary>
-    public (string Name, int Version, ReadOnlyMemory<byte> Json) Write(object value, Type declared)
+    public (string Name, int Version) Write(
+        object? value, Type declared, IBufferWriter<byte> target, bool refusesNull = false)
     {
-        var name = TypeNames.KeyOf(value.GetType());
-        var type = name.Length > 0 ? value.GetType() : declared;
-        var buffer = new ArrayBufferWriter<byte>();
-        _written = TypeNames.Of(type)?.Version ?? 1;
-        using (var writer = new Utf8JsonWriter(
-            buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
+        var name = value is null ? "" : TypeNames.KeyOf(value.GetType());
+        var type = name.Length > 0 ? value!.GetType() : declared;
+        if (IsClosed && type != declared && Named(name, declared) != type)
+            throw new NotSupportedException($"{type.Name} must be in the assembly of {declared.Name}");
+        (_written, _refusesNull) = (TypeNames.Of(type)?.Version ?? 1, refusesNull);
+        try
+        {
+            using var writer = new Utf8JsonWriter(
+                target, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
             JsonSerializer.Serialize(writer, value, _options.GetTypeInfo(type));
-        return (name, _written, buffer.WrittenMemory);
+            return (name, _written);
+        }
+        finally
+        {
+            _refusesNull = false;
+        }
     }
 
     /// <summary>Reads an object, or returns the reason why it cannot.</summary>
-    public (object? Value, string Problem) Read(string name, ReadOnlyMemory<byte> json, Type expected)
+    public (object? Value, string Problem) Read(string name, ReadOnlyMemory<byte> json, Type expected) =>
+        Read(name, expected, json, static (json, type, options) =>
+            JsonSerializer.Deserialize(json.Span, options.GetTypeInfo(type)));
+
+    /// <summary>Reads an object of any size, or returns the reason why it cannot.</summary>
+    public (object? Value, string Problem) Read(string name, Stream json, long length, Type expected) =>
+        Read(name, expected, json, (json, type, options) => new JsonStream(json, length, options).Read(type));
+
+    private static Type? Named(string name, Type expected) => name.Length == 0
+        ? expected
+        : TypeNames.Below(Nullable.GetUnderlyingType(expected) ?? expected).GetValueOrDefault(name);
+
+    private (object? Value, string Problem) Read<T>(
+        string name, Type expected, T json, Func<T, Type, JsonSerializerOptions, object?> read)
     {
-        if ((name.Length == 0 ? expected : TypeNames.Below(expected).GetValueOrDefault(name)) is not { } type)
+        if (Named(name, expected) is not { } type)
             return (null, $"no {TypeNames.Show(expected)} has the [RaftType] '{name}'");
         try
         {
-            return (JsonSerializer.Deserialize(json.Span, _options.GetTypeInfo(type)), "it is null");
+            return (read(json, type, _options), IsNull);
         }
-        catch (Exception broken) when (broken is not OutOfMemoryException)
+        catch (Exception broken) when (broken is not OutOfMemoryException && !(json is Stream && IsOfTheDisk(broken)))
         {
             return (null, broken.Message.TrimEnd('.'));
         }
+
+        static bool IsOfTheDisk(Exception broken) =>
+            broken is IOException or OperationCanceledException || DamagedFileException.In(broken) is not null;
     }
 
-    private int Check(Type type, string place, HashSet<Type> seen)
+    private int Check(Type type, string place, Dictionary<Type, string> seen)
     {
-        if (!seen.Add(type))
+        if (!seen.TryAdd(type, place))
             return 1;
         if (Nullable.GetUnderlyingType(type) is { } inner)
             return Check(inner, place, seen);
@@ -112,6 +187,9 @@ internal sealed class JsonFormat
                 version = Math.Max(version, JsonContracts.VersionOf(member));
                 if (member.CustomConverter is null)
                     parts.Add((member.PropertyType, $"{type.Name}.{member.Name}"));
+                else if ((Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType)
+                    is { IsEnum: true } choice)
+                    version = Math.Max(version, JsonValues.VersionOf(choice));
             }
         }
 

@@ -15,6 +15,20 @@ internal sealed class JsonValues : JsonConverterFactory
     /// <summary>The highest version among the values of an enum.</summary>
     public static int VersionOf(Type choice) => LaterValues(choice).Select(one => one.Version).Append(1).Max();
 
+    /// <summary>Returns a function that notes the version that a value of an enum needs.</summary>
+    public static Action<Enum?> NoteOf(Type choice)
+    {
+        var (all, isFlags) = (LaterValues(choice).ToList(), choice.IsDefined(typeof(FlagsAttribute)));
+        return value =>
+        {
+            foreach (var (later, version) in all)
+            {
+                if (value is not null && (isFlags ? value.HasFlag(later) : value.Equals(later)))
+                    JsonFormat.Needs(version);
+            }
+        };
+    }
+
     public override bool CanConvert(Type typeToConvert) =>
         typeToConvert == typeof(string) || typeToConvert == typeof(DateTime) || typeToConvert == typeof(BigInteger)
         || (typeToConvert.IsEnum && !typeToConvert.IsDefined(typeof(JsonConverterAttribute)));
@@ -25,11 +39,11 @@ internal sealed class JsonValues : JsonConverterFactory
         : typeToConvert == typeof(BigInteger) ? new LargeNumber()
         : (JsonConverter)Activator.CreateInstance(typeof(NamedEnum<>).MakeGenericType(typeToConvert), options)!;
 
-    private static IEnumerable<(object Value, int Version)> LaterValues(Type choice) =>
+    private static IEnumerable<(Enum Value, int Version)> LaterValues(Type choice) =>
         from field in choice.GetFields(BindingFlags.Public | BindingFlags.Static)
         let since = field.GetCustomAttribute<SinceAttribute>()
         where since is not null
-        select (field.GetValue(null)!, TypeNames.Checked(since.Version, $"{choice.Name}.{field.Name}"));
+        select ((Enum)field.GetValue(null)!, TypeNames.Checked(since.Version, $"{choice.Name}.{field.Name}"));
 
     /// <summary>Also keeps half of a surrogate pair, which UTF-8 does not have.</summary>
     private sealed class AnyString : JsonConverter<string>
@@ -101,11 +115,6 @@ internal sealed class JsonValues : JsonConverterFactory
     private sealed class NamedEnum<T>(JsonSerializerOptions owner) : JsonConverter<T>
         where T : struct, Enum
     {
-        private static readonly bool IsFlags = typeof(T).IsDefined(typeof(FlagsAttribute));
-
-        private readonly List<(T Value, int Version)> _later =
-            [.. LaterValues(typeof(T)).Select(one => ((T)one.Value, one.Version))];
-
         private readonly JsonConverter<T> _names =
             (JsonConverter<T>)new JsonStringEnumConverter<T>().CreateConverter(typeof(T), owner)!;
 
@@ -121,15 +130,36 @@ internal sealed class JsonValues : JsonConverterFactory
             }
         }
 
+        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+            _names.Write(writer, value, options);
+    }
+
+    /// <summary>Comes before all other converters, and notes the versions of the enums that they write.</summary>
+    internal sealed class LaterEnums : JsonConverterFactory
+    {
+        public override bool CanConvert(Type typeToConvert) => typeToConvert.IsEnum && VersionOf(typeToConvert) > 1;
+
+        public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
+        {
+            var others = new JsonSerializerOptions(options);
+            others.Converters.Remove(this);
+            return (JsonConverter)Activator.CreateInstance(
+                typeof(LaterEnum<>).MakeGenericType(typeToConvert), others.GetTypeInfo(typeToConvert).Converter)!;
+        }
+    }
+
+    private sealed class LaterEnum<T>(JsonConverter<T> inner) : JsonConverter<T>
+        where T : struct, Enum
+    {
+        private readonly Action<Enum?> _note = NoteOf(typeof(T));
+
+        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            inner.Read(ref reader, typeToConvert, options);
+
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
         {
-            foreach (var (later, version) in _later)
-            {
-                if (IsFlags ? value.HasFlag(later) : value.Equals(later))
-                    JsonFormat.Needs(version);
-            }
-
-            _names.Write(writer, value, options);
+            _note(value);
+            inner.Write(writer, value, options);
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The name under which a <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/> stores a type. Each command
+/// The name under which a typed state machine, such as a <see cref="RaftMachine{TState}"/>, stores a type. Each command
 /// needs one, and so does each subclass of an abstract type in a query, an answer or the state. The name must never
 /// change; the class, its namespace and its project can. Subclasses must be in the assembly of their base type.
 /// </summary>

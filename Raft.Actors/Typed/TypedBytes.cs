@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Text.Json;
 using Akka.Actor;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Machines;
 
@@ -9,6 +11,9 @@ namespace Raft.Actors.Machines;
 /// <param name="Problem">The reason why there is none.</param>
 internal readonly record struct Decoded(object? Value, string Problem)
 {
+    private const string Remedy = "The data is not damaged: start a version that can read it. A new version must keep "
+        + "all stored types and members under their names";
+
     /// <summary>Whether the bytes are sound, and only this version of the program cannot read them.</summary>
     public bool IsUnknown { get; init; }
 
@@ -17,12 +22,25 @@ internal readonly record struct Decoded(object? Value, string Problem)
 
     /// <summary>The feature level that the writer has put into the bytes, or 0.</summary>
     public int Level { get; init; }
+
+    /// <summary>Whether the bytes are sound, and have a null.</summary>
+    public bool IsNull => IsJson && Value is null && Problem == JsonFormat.IsNull;
+
+    /// <summary>The reason to stop at a command of the log.</summary>
+    public InvalidDataException UnreadableCommand() =>
+        new($"this version of the node cannot read it: {Problem}. {Remedy}");
+
+    /// <summary>The reason to stop at a snapshot.</summary>
+    public InvalidDataException UnreadableState() => new($"this version cannot read its state: {Problem}. {Remedy}");
 }
 
-/// <summary>What bytes are read for.</summary>
+/// <summary>What bytes are written or read for.</summary>
 internal enum Purpose
 {
     Other,
+
+    /// <summary>A new command. It must have no null in a property that is not nullable.</summary>
+    Command,
 
     /// <summary>A command of the log or the state of a snapshot. It can be years old.</summary>
     Stored,
@@ -40,12 +58,17 @@ internal enum Purpose
 internal sealed class TypedBytes
 {
     /// <summary>Version n of a machine has this level plus n. Levels that users chose are below it.</summary>
-    private const int LevelBase = 1000;
+    public const int LevelBase = 1000;
 
     private const int JsonId = 732;
     private const byte RefusalVersion = 0;
     private const byte Version = 1;
     private const byte LostAnswerVersion = 2;
+    private const byte FailureVersion = 3;
+    private const int MaxKeptBytes = 64 << 10;
+
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? _buffer;
 
     private readonly AkkaFormat? _akka;
     private readonly JsonFormat? _json;
@@ -60,6 +83,60 @@ internal sealed class TypedBytes
 
     /// <summary>The options that the user gave, or null.</summary>
     public JsonSerializerOptions? Json => _json?.Given;
+
+    /// <summary>The format of System.Text.Json, or null.</summary>
+    public JsonFormat? Format => _json;
+
+    /// <summary>The first bytes of each frame with JSON.</summary>
+    public static ReadOnlySpan<byte> JsonStart => [Version, sizeof(int), JsonId & 0xFF, JsonId >> 8, 0, 0];
+
+    /// <summary>Uses only <see cref="StorableTypes"/>.</summary>
+    public static TypedBytes ForStorable(JsonSerializerOptions? json) => new(null, JsonFormat.OfStorable(json));
+
+    /// <summary>Writes a frame up to its JSON, with room for more bytes.</summary>
+    public static CompactWriter JsonHead(object? value, string name, int version, long length, int room)
+    {
+        var level = version > 1 || (name.Length > 0 && TypeNames.Of(value!.GetType())!.FromAkka)
+            ? LevelBase + version
+            : 0;
+        return new CompactWriter(room + name.Length + 16).Raw(JsonStart).Text(name)
+            .Number(Varint.SizeOf(level) + Varint.SizeOf(length) + length).Number(level).Number(length);
+    }
+
+    /// <summary>The name of the type in a frame, or null if the bytes are no frame.</summary>
+    public static string? NameIn(ReadOnlyMemory<byte> written) => Open(written)?.Manifest;
+
+    /// <summary>The feature level in a frame with JSON, or 0.</summary>
+    public static int LevelIn(ReadOnlyMemory<byte> written)
+    {
+        if (!written.Span.StartsWith(JsonStart))
+            return 0;
+        var reader = new CompactReader(written[JsonStart.Length..]);
+        reader.Blob();
+        return (int)Math.Min(new CompactReader(reader.Blob()).Number(), int.MaxValue);
+    }
+
+    /// <summary>Writes what the log has instead of a command that has failed on the leader.</summary>
+    public static ReadOnlyMemory<byte> Failure(string reason) =>
+        new CompactWriter().Byte(FailureVersion).Text(reason).Written;
+
+    /// <summary>The reason in a <see cref="Failure"/>, or null for other bytes.</summary>
+    public static string? ReasonIn(ReadOnlyMemory<byte> written)
+    {
+        var reader = new CompactReader(written);
+        return reader.Byte() == FailureVersion && reader.Text() is var reason && reader.Complete ? reason : null;
+    }
+
+    /// <summary>Writes an object as JSON, without a check. It throws the exception of the serializer.</summary>
+    public ReadOnlyMemory<byte> WriteJson(object? value, Type declared, Purpose purpose)
+    {
+        var json = _buffer ?? new();
+        _buffer = null;
+        json.ResetWrittenCount();
+        var (name, version) = _json!.Write(value, declared, json, refusesNull: purpose == Purpose.Command);
+        _buffer = json.Capacity <= MaxKeptBytes ? json : null;
+        return JsonHead(value, name, version, json.WrittenCount, json.WrittenCount).Raw(json.WrittenSpan).Written;
+    }
 
     /// <summary>Uses only System.Text.Json.</summary>
     public static TypedBytes ForJson(JsonSerializerOptions? json) => new(null, JsonFormat.Of(json));
@@ -100,7 +177,11 @@ internal sealed class TypedBytes
     /// Writes an object, and checks that it reads back as an equal one. Otherwise returns null and the reason.
     /// </summary>
     public ReadOnlyMemory<byte>? TryWrite(object value, Type declared, bool asJson, out string problem) =>
-        TryWrite(value, declared, asJson, isAnswer: false, out problem);
+        TryWrite(value, declared, asJson, Purpose.Other, out problem);
+
+    /// <summary>Writes a new command in the same way, and also refuses a null where none is declared.</summary>
+    public ReadOnlyMemory<byte>? TryWriteCommand(object value, Type declared, bool asJson, out string problem) =>
+        TryWrite(value, declared, asJson, Purpose.Command, out problem);
 
     /// <summary>Whether older nodes can get in Akka's format what these bytes of a command have as JSON.</summary>
     public bool HasAkkaForm(ReadOnlyMemory<byte> command) =>
@@ -108,13 +189,13 @@ internal sealed class TypedBytes
 
     /// <summary>Writes the answer to a command. The command is applied, also if its answer cannot be written.</summary>
     public ReadOnlyMemory<byte> WriteAnswer(object answer, Type declared, bool asJson) => asJson
-        ? TryWrite(answer, declared, asJson, isAnswer: true, out var problem)
+        ? TryWrite(answer, declared, asJson, Purpose.Answer, out var problem)
             ?? new CompactWriter().Byte(LostAnswerVersion).Text(problem).Written
-        : Write(answer, declared, asJson, isAnswer: true);      // all versions must answer with the same bytes
+        : Write(answer, declared, asJson, Purpose.Answer);      // all versions must answer with the same bytes
 
     /// <summary>Writes the answer to a query, or the reason why it cannot be written.</summary>
     public ReadOnlyMemory<byte> WriteQueryAnswer(object answer, Type declared, bool asJson) =>
-        TryWrite(answer, declared, asJson, isAnswer: true, out var problem) ?? Refusal(problem);
+        TryWrite(answer, declared, asJson, Purpose.Answer, out var problem) ?? Refusal(problem);
 
     /// <summary>Reads a command of the log or the state of a snapshot.</summary>
     public Decoded ReadStored(ReadOnlyMemory<byte> written, Type expected) => Read(written, expected, Purpose.Stored);
@@ -141,22 +222,26 @@ internal sealed class TypedBytes
         return new CompactWriter(bytes.Length + 64).Byte(Version).Blob(id).Text(manifest).Blob(bytes).Written;
     }
 
-    private ReadOnlyMemory<byte>? TryWrite(object value, Type declared, bool asJson, bool isAnswer, out string problem)
+    private ReadOnlyMemory<byte>? TryWrite(
+        object value, Type declared, bool asJson, Purpose purpose, out string problem)
     {
         try
         {
-            var written = Write(value, declared, asJson, isAnswer);
+            problem = "";
+            if (_json is { IsClosed: true })
+            {
+                _json.Check(declared);
+                return WriteJson(value, declared, purpose);
+            }
+
+            var written = Write(value, declared, asJson, purpose);
             var read = Read(written, declared);
             var difference = read.Value is null ? read.Problem
-                : asJson ? ValueComparer.OfAllFields(value, read.Value)
+                : asJson ? ValueComparer.OfMessage(value, read.Value)
                 : _akka!.IsJson(value) ? ValueComparer.OfPublicMembers(value, read.Value)
                 : null;                         // a serializer of the user may leave out what it can compute again
             if (difference is null)
-            {
-                problem = "";
                 return written;
-            }
-
             problem = $"{TypeNames.Show(value.GetType())} does not read back as it was written: {difference}";
         }
         catch (Exception broken) when (broken is not OutOfMemoryException)
@@ -169,17 +254,12 @@ internal sealed class TypedBytes
         return null;
     }
 
-    private ReadOnlyMemory<byte> Write(object value, Type declared, bool asJson, bool isAnswer)
+    private ReadOnlyMemory<byte> Write(object value, Type declared, bool asJson, Purpose purpose)
     {
-        if (!asJson)
-        {
-            var (serializer, manifest, bytes) = _akka!.Write(value, isAnswer);
-            return Frame(serializer, manifest, bytes);
-        }
-
-        var (name, version, json) = _json!.Write(value, declared);
-        var level = version > 1 || TypeNames.Of(value.GetType()) is { FromAkka: true } ? LevelBase + version : 0;
-        return Frame(JsonId, name, new CompactWriter(json.Length + 16).Number(level).Blob(json.Span).Written.Span);
+        if (asJson)
+            return WriteJson(value, declared, purpose);
+        var (serializer, manifest, bytes) = _akka!.Write(value, purpose == Purpose.Answer);
+        return Frame(serializer, manifest, bytes);
     }
 
     private Decoded Read(ReadOnlyMemory<byte> written, Type expected, Purpose purpose)

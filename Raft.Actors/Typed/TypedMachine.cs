@@ -4,7 +4,8 @@ using Akka.Actor;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The base class of a state machine with your own types. It stores them with System.Text.Json, under the names of
+/// The base class of a state machine with a mutable state; <see cref="RaftMachine{TState}"/> is simpler and safer.
+/// You write it with your own types. It stores them with System.Text.Json, under the names of
 /// their <see cref="RaftTypeAttribute"/>. Commands stay in the log and states in snapshots for years, and each new
 /// version applies them again: mark what you add with <see cref="SinceAttribute"/> or a
 /// <see cref="RaftTypeAttribute.Version"/>. The leader refuses a command that it cannot read. A node that cannot read a
@@ -20,14 +21,12 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     where TAnswer : notnull
     where TState : notnull
 {
-    private const string Remedy = "The data is not damaged: start a version that can read it. A new version must keep "
-        + "all stored types and members under their names";
-
     private readonly TypedBytes _bytes;
     private readonly int _formatLevel;
     private (ReadOnlyMemory<byte> Bytes, Decoded Command) _last;
     private (ReadOnlyMemory<byte> Bytes, Decoded Query) _asked;
     private bool _capturesJson;
+    private Action<string>? _warn;
 
     /// <summary>Creates a state machine that stores its types with System.Text.Json.</summary>
     /// <param name="json">
@@ -73,13 +72,23 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     /// </summary>
     public virtual int Level => 2;
 
-    TypedBytes ITypedMachine.Bytes => _bytes;
+    /// <summary>
+    /// The approximate size of the state in bytes. Without it, <c>raft.max-state-size</c> has no effect. The node reads
+    /// it often, so it must be fast.
+    /// </summary>
+    protected virtual long? EstimatedBytes => null;
+
+    long IStateMachine.StateBytes => EstimatedBytes ?? 0;
+
+    bool IObjectMachine.HasSize => EstimatedBytes is not null;
+
+    TypedBytes IObjectMachine.Bytes => _bytes;
 
     int IStateMachine.Level => Math.Max(Level, _formatLevel);
 
     bool IStateMachine.HasSecond => CreateEmpty() is not null;
 
-    object ITypedMachine.State => Capture();
+    object IObjectMachine.State => Capture();
 
     /// <summary>
     /// Applies a command. It must be deterministic: see <see cref="IStateMachine"/>. An exception other than
@@ -94,6 +103,12 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     /// </summary>
     protected virtual int LevelOf(TCommand command) => 0;
 
+    /// <summary>Whether a command is refused when the state has reached <c>raft.max-state-size</c>.</summary>
+    protected virtual bool MayGrow(TCommand command) => true;
+
+    /// <summary>Asks for a level that changes an old command: see <see cref="IStateMachine.RequestLevel"/>.</summary>
+    protected virtual LevelRequest RequestLevel(TCommand command, int logLevel) => default;
+
     /// <summary>Answers a query. It must not change the state.</summary>
     protected abstract TAnswer Query(TQuery query);
 
@@ -104,7 +119,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     protected virtual Func<TAnswer>? QueryInBackground(TQuery query) => null;
 
     /// <summary>
-    /// Captures the state. Return a copy, or an immutable object, because another thread writes it while the state
+    /// Captures the state. Return a deep copy or an immutable object: another thread writes it while the state
     /// machine applies more commands. The snapshot replaces the log only if it reads back as an equal state.
     /// </summary>
     protected abstract TState Capture();
@@ -125,11 +140,28 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     T ITypedMachine.Accept<T>(ITypedMachine.IVisitor<T> visitor) => visitor.Visit<TCommand, TQuery, TAnswer>();
 
+    (object? Command, object? Answer) IObjectMachine.Read(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> answer) =>
+        (_bytes.Read(command, typeof(TCommand)).Value, _bytes.ReadAnswer(answer, typeof(TAnswer)).Value);
+
+    void IObjectMachine.Start(Action<string> warn)
+    {
+        _warn = warn;
+        foreach (var doubt in _bytes.Format?.DoubtsAbout(typeof(TState), typeof(TCommand), typeof(TAnswer)) ?? [])
+            warn(doubt);
+    }
+
+    bool IStateMachine.MayGrow(ReadOnlyMemory<byte> command) =>
+        Read(command).Value is not TCommand known || MayGrow(known);
+
+    LevelRequest IStateMachine.RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
+        Read(command).Value is TCommand known ? RequestLevel(known, logLevel) : default;
+
     int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => Read(command) switch
     {
         { Value: TCommand known } read => Math.Max(LevelOf(known), read.Level),
         { Level: var level } when level > _formatLevel && level > Level => level,
         { IsUnknown: true } => int.MaxValue,
+        _ when MachineEntry.Read(command).Cause != EntryCause.Client => int.MaxValue,
         _ => 0,
     };
 
@@ -138,11 +170,13 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     /// </exception>
     ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
+        if (TypedBytes.ReasonIn(command) is { } reason)
+            throw new CommandFailedException(reason);       // the leader is a RaftMachine already
         var read = Read(command);
+        if (MachineEntry.Read(command).Cause != EntryCause.Client)
+            throw new Decoded(null, "it belongs to a timer or an effect of a RaftMachine").UnreadableCommand();
         if (read.Value is not TCommand known)
-            return read.IsUnknown
-                ? throw new InvalidDataException($"this version of the node cannot read it: {read.Problem}. {Remedy}")
-                : TypedBytes.Refusal(read.Problem);
+            return read.IsUnknown ? throw read.UnreadableCommand() : TypedBytes.Refusal(read.Problem);
         _last = default;                        // the state may keep the command, and change it
         _capturesJson |= read.IsJson;           // the log has its level now, so all nodes read this format
         return _bytes.WriteAnswer(Apply(context, known), typeof(TAnswer), read.IsJson);
@@ -170,12 +204,10 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     void IStateMachine.Restore(Stream image)
     {
-        using var copy = new MemoryStream();
-        image.CopyTo(copy);
-        var read = _bytes.ReadStored(copy.GetBuffer().AsMemory(0, (int)copy.Length), typeof(TState));
-        Restore(read.Value is TState state
-            ? state
-            : throw new InvalidDataException($"this version cannot read its state: {read.Problem}. {Remedy}"));
+        var read = StreamedState.Read(_bytes, image, typeof(TState));
+        if (read.Value is not null && image.ReadByte() >= 0)
+            read = new Decoded(null, "it has the timers or effects of a RaftMachine");
+        Restore(read.Value is TState state ? state : throw read.UnreadableState());
         _capturesJson = read.IsJson || !_bytes.HasAkka;
     }
 
@@ -187,8 +219,8 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         return _last.Command;
     }
 
-    /// <summary>Restores a written state into a second machine. Returns what is then wrong, or null.</summary>
-    private string? ProblemOfRestore(TState state, ReadOnlyMemory<byte> written, bool asJson)
+    /// <summary>Restores the copy of a state into a second machine. Returns what is then wrong, or null.</summary>
+    private string? ProblemOfRestore(TState state, Func<object> copy, bool asJson)
     {
         try
         {
@@ -196,8 +228,18 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                 return null;
             if (ReferenceEquals(second, this))
                 return "CreateEmpty returns the running state machine. Return a new one, or null";
-            second.Restore((TState)_bytes.Read(written, typeof(TState)).Value!);
+            var comparers = RestoreCheck.ComparersOf(second);
+            second.Restore((TState)copy());
+            if (RestoreCheck.LostComparer(comparers, second) is { } path)
+                return $"{path} has another comparer after Restore. Pass the comparer to each copy of the collection";
             var again = second.Capture();
+            if (_warn is { } warn && RestoreCheck.SharedPart(again, second.Capture()) is { } shared)
+            {
+                _warn = null;
+                warn($"Capture does not copy {shared}, which is mutable. If a command changes it while a snapshot is "
+                    + "written, that command counts twice after a restart. Return a deep copy, or make it immutable");
+            }
+
             var difference = asJson
                 ? ValueComparer.OfAllFields(state, again)
                 : ValueComparer.OfPublicMembers(state, again);
@@ -217,24 +259,51 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     {
         public void WriteTo(Stream target)
         {
+            if (asJson)
+            {
+                var image = new StreamedState(machine._bytes.Format!, state, typeof(TState));
+                if (ProblemOf(image) is { } found)
+                    throw new UnrestorableStateException(found);
+                image.WriteTo(target);
+                return;
+            }
+
             var written = machine._bytes.TryWrite(state, typeof(TState), asJson, out var problem)
                 ?? throw new UnrestorableStateException(problem);
-            if (machine.ProblemOfRestore(state, written, asJson) is { } lost)
+            if (machine.ProblemOfRestore(state, () => machine._bytes.Read(written, typeof(TState)).Value!, asJson)
+                is { } lost)
                 throw new UnrestorableStateException(lost);
             target.Write(written.Span);
+        }
+
+        private string? ProblemOf(StreamedState image)
+        {
+            try
+            {
+                var (copy, problem) = image.ReadBack();
+                var difference = copy is null ? problem
+                    : machine._bytes.Json?.ReferenceHandler is null ? ValueComparer.OfAllFields(state, copy)
+                    : ValueComparer.OfGraph(state, copy);
+                return difference is null
+                    ? machine.ProblemOfRestore(state, () => copy!, asJson)
+                    : $"{TypeNames.Show(state?.GetType() ?? typeof(TState))} does not read back as it was written: "
+                        + difference;
+            }
+            catch (OutOfMemoryException)
+            {
+                return "its check needs the memory of a second state. Give the node more, or use a RaftMachine";
+            }
+            catch (Exception broken)
+            {
+                return $"it cannot be compared with its copy: {broken.Message}";
+            }
         }
     }
 }
 
 /// <summary>A <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/> of any types.</summary>
-internal interface ITypedMachine : IStateMachine
+internal interface ITypedMachine : IObjectMachine
 {
-    /// <summary>Writes and reads the types. It is thread-safe.</summary>
-    TypedBytes Bytes { get; }
-
-    /// <summary>The captured state.</summary>
-    object State { get; }
-
     /// <summary>Calls the visitor with the types of the machine.</summary>
     T Accept<T>(IVisitor<T> visitor);
 

@@ -18,6 +18,9 @@ internal sealed class ValueComparer
     private const BindingFlags Own =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
+    /// <summary>Only objects below this depth are remembered to end a cycle, because that needs memory.</summary>
+    private const int CycleDepth = 32;
+
     private static readonly string[] IgnoreAttributes =
         ["JsonIgnoreAttribute", "IgnoreDataMemberAttribute", "NonSerializedAttribute"];
 
@@ -25,11 +28,50 @@ internal sealed class ValueComparer
 
     private readonly bool _hasPrivateFields;
     private HashSet<object>? _seen;
+    private Dictionary<object, object>? _copies;
+    private bool _isExact;
+    private bool _trustsEquals;
+    private int _depth;
 
     private ValueComparer(bool hasPrivateFields) => _hasPrivateFields = hasPrivateFields;
 
     /// <summary>The first difference as a sentence, or null. Only ignored members may differ.</summary>
     public static string? OfAllFields(object? written, object? read) => new ValueComparer(true).Describe(written, read);
+
+    /// <summary>
+    /// As <see cref="OfAllFields"/>, but equal records and keys count as the same. That is enough for a command or an
+    /// answer, because all nodes read the same from its bytes.
+    /// </summary>
+    public static string? OfMessage(object? written, object? read) =>
+        new ValueComparer(true) { _trustsEquals = true }.Describe(written, read);
+
+    /// <summary>As <see cref="OfAllFields"/>. A mutable object with two references must also stay one object.</summary>
+    public static string? OfGraph(object written, object read) =>
+        new ValueComparer(true) { _copies = new(ReferenceEqualityComparer.Instance) }.Describe(written, read);
+
+    /// <summary>Whether nothing tells two values apart, also not the scale of a decimal or a time's offset.</summary>
+    public static bool AreIdentical(object? one, object? other) =>
+        new ValueComparer(true) { _isExact = true }.Compare(one, other) is null;
+
+    /// <summary>Whether an object has a setter, or is a collection that can grow.</summary>
+    public static bool IsMutable(object value) => ShapeOf(value.GetType()).IsMutable;
+
+    /// <summary>What identifies the comparer of a collection; null if it compares as the default one does.</summary>
+    public static object? ComparerOf(object collection)
+    {
+        if (collection.GetType().Name is "ReadOnlyDictionary`2" or "ReadOnlySet`1" && IsOfDotNet(collection.GetType()))
+            collection = JsonCollections.Unwrapped(collection);
+        var property = ShapeOf(collection.GetType()).Comparer;
+        var isOrder = property?.PropertyType.Name == "IComparer`1";
+        return property?.GetValue(collection) switch
+        {
+            null => null,
+            StringComparer text => isOrder || !text.Equals(StringComparer.Ordinal) ? text : null,
+            var other => other.Equals(other.GetType().BaseType?.GetProperty("Default")?.GetValue(null))
+                ? null
+                : other.GetType(),
+        };
+    }
 
     /// <summary>The first difference in public fields and automatic properties, or null.</summary>
     public static string? OfPublicMembers(object written, object read) =>
@@ -43,12 +85,12 @@ internal sealed class ValueComparer
         member.GetCustomAttributes().Any(one => IgnoreAttributes.Contains(one.GetType().Name)
             && one is not JsonIgnoreAttribute { Condition: not JsonIgnoreCondition.Always });
 
-    private static bool IsOfDotNet(Type type) => type.Namespace?.Split('.')[0] == "System";
+    public static bool IsOfDotNet(Type type) => type.Namespace?.Split('.')[0] == "System";
 
     private static bool IsCollection(Type type) => type.IsAssignableTo(typeof(IEnumerable));
 
     // Such an ImmutableArray throws if it is enumerated.
-    private static bool IsDefaultArray(object value) => value is ValueType and IList
+    public static bool IsDefaultArray(object value) => value is ValueType and IList
         && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
 
     private static Shape ShapeOf(Type type) => Shapes.GetOrAdd(type, static one =>
@@ -58,7 +100,13 @@ internal sealed class ValueComparer
         return new Shape(
             IsAtom: one.IsEnum || typeof(ISurrogated).IsAssignableFrom(one)
                 || (isOfDotNet && !one.IsGenericType && hasEquals),
-            ComparesAllFields: one.IsValueType || one.GetMethod("<Clone>$") is not null,
+            IsRecord: one.IsValueType || one.GetMethod("<Clone>$") is not null,
+            IsMutable: !one.IsValueType && (isOfDotNet
+                ? one.Namespace is "System.Collections.Generic" or "System.Collections.Concurrent"
+                : MembersOf(one, false).Any(member => !member.Field.IsInitOnly)),
+            Comparer: IsCollection(one)
+                ? Array.Find(one.GetProperties(), property => property.Name is "Comparer" or "KeyComparer")
+                : null,
             IsSet: one.GetInterfaces().Any(face => face.Name is "ISet`1" or "IReadOnlySet`1"),
             ToArray: one.Name is "Memory`1" or "ReadOnlyMemory`1" ? one.GetMethod("ToArray") : null,
             Members: [.. MembersOf(one, isOfDotNet && one.IsGenericType)]);
@@ -94,20 +142,25 @@ internal sealed class ValueComparer
             return one is null ? " was null" : " is lost";
         RuntimeHelpers.EnsureSufficientExecutionStack();
         var shape = ShapeOf(one.GetType());
-        if ((shape.IsAtom || shape.ComparesAllFields || !_hasPrivateFields) && one.Equals(other))
-            return null;
         const string changes = " has another value";
+        if ((shape.IsAtom || (_trustsEquals && shape.IsRecord) || !_hasPrivateFields) && one.Equals(other))
+            return _isExact && DetailOf(one) != DetailOf(other) ? changes : null;
+        if (shape.IsMutable && _copies?.TryAdd(one, other) == false)
+            return ReferenceEquals(_copies[one], other)
+                ? null
+                : " has two references, and comes back as two objects. Store it once, and refer to it by its key";
         return (one, other) switch
         {
             (JsonElement a, JsonElement b) => JsonElement.DeepEquals(a, b) ? null : changes,
             (JsonNode a, JsonNode b) => JsonNode.DeepEquals(a, b) ? null : changes,
             (byte[] a, byte[] b) => a.AsSpan().SequenceEqual(b) ? null : changes,
             _ when shape.IsAtom => changes,
-            _ when IsDefaultArray(one) || IsDefaultArray(other) => changes,
+            _ when IsDefaultArray(one) || IsDefaultArray(other) => one.Equals(other) ? null : changes,
             _ when _hasPrivateFields && shape.IsSet && !ShapeOf(other.GetType()).IsSet =>
                 " is a set, and comes back as a list. Declare it as a set, or store a list",
             (IDictionary, not IDictionary) when _hasPrivateFields =>
                 " is a dictionary, and comes back as a list. Declare it as a dictionary, or store a list",
+            _ when _hasPrivateFields && !Equals(ComparerOf(one), ComparerOf(other)) => " has another comparer",
             (IEnumerable a, IEnumerable b) => CompareItems(a, b, shape)
                 ?? (one.GetType() == other.GetType() ? CompareMembers(one, other, shape, withPrivate: false) : null),
             _ when one.GetType() != other.GetType() => $" comes back as a {TypeNames.Show(other.GetType())}",
@@ -116,47 +169,74 @@ internal sealed class ValueComparer
         };
     }
 
+    private static long DetailOf(object atom) => atom switch
+    {
+        decimal number => number.Scale,
+        double number => number == 0 && double.IsNegative(number) ? 1 : 0,
+        float number => number == 0 && float.IsNegative(number) ? 1 : 0,
+        DateTime time => (long)time.Kind,
+        DateTimeOffset time => time.Offset.Ticks,
+        _ => 0,
+    };
+
     private string? CompareMembers(object one, object other, Shape shape, bool withPrivate)
     {
-        if (shape.Members.Length == 0)
-            return null;
         // Objects can refer to each other.
-        if (one is not ValueType && !(_seen ??= new(ReferenceEqualityComparer.Instance)).Add(one))
+        if (shape.Members.Length == 0 || (one is not ValueType && (_depth > CycleDepth || _seen is not null)
+            && !(_seen ??= new(ReferenceEqualityComparer.Instance)).Add(one)))
             return null;
+        _depth++;
         foreach (var (field, name, isPublic) in shape.Members)
         {
-            if ((isPublic || withPrivate) && Compare(field.GetValue(one), field.GetValue(other)) is { } found)
-                return isPublic
-                    ? $".{name}{found}"
+            if ((isPublic || withPrivate || (_hasPrivateFields && IsIncluded(field)))
+                && Compare(field.GetValue(one), field.GetValue(other)) is { } found)
+                return isPublic ? $".{name}{found}"
+                    : one is IEnumerable ? $".{name} is not stored, because a collection has only its items"
                     : $".{name} is not stored. Mark it with [JsonInclude], or with [JsonIgnore] if it is a cache";
         }
 
+        _depth--;
         return null;
+
+        static bool IsIncluded(FieldInfo field) =>
+            StorableTypes.MemberOf(field).IsDefined(typeof(JsonIncludeAttribute));
     }
 
     private string? CompareItems(IEnumerable one, IEnumerable other, Shape shape)
     {
-        var (written, read) = (one.Cast<object?>().ToList(), other.Cast<object?>().ToList());
-        if (written.Count != read.Count)
-            return $" has {read.Count} items instead of {written.Count}";
+        var (written, read) = (one.Cast<object?>(), other.Cast<object?>());
+        if (written.Count() != read.Count())
+            return $" has {read.Count()} items instead of {written.Count()}";
         // Keys that have no equality of their own are compared in their order.
         if (one is IDictionary map && other is IDictionary copy && map.Keys.Cast<object>().All(copy.Contains))
-            return map.Keys.Cast<object>().Select(key => Compare(map[key], copy[key]))
-                .FirstOrDefault(found => found is not null) is { } inValue
-                ? $"[…]{inValue}"
+            return (map.Keys.Cast<object>().Select(key => Compare(map[key], copy[key]))
+                .FirstOrDefault(found => found is not null) ?? CompareKeys(map.Keys, copy.Keys)) is { } inItem
+                ? $"[…]{inItem}"
                 : null;
         if (shape.IsSet && written.ToHashSet().SetEquals(read))
-            return null;
-        for (var i = 0; i < written.Count; i++)
+            return CompareKeys(one, other) is { } inKey ? $"[…]{inKey}" : null;
+        foreach (var (index, (first, second)) in written.Zip(read).Index())
         {
-            if (Compare(written[i], read[i]) is { } found)
-                return $"[{i}]{found}";
+            if (Compare(first, second) is { } found)
+                return $"[{index}]{found}";
         }
 
         return null;
     }
 
-    private sealed record Shape(bool IsAtom, bool ComparesAllFields, bool IsSet, MethodInfo? ToArray, Member[] Members);
+    /// <summary>Compares keys that are equal. Their <c>Equals</c> may look at only some of their fields.</summary>
+    private string? CompareKeys(IEnumerable one, IEnumerable other)
+    {
+        if (_trustsEquals)
+            return null;
+        var read = other.OfType<object>().Where(key => !ShapeOf(key.GetType()).IsAtom).ToHashSet();
+        return one.OfType<object>().Select(key => read.TryGetValue(key, out var same) ? Compare(key, same) : null)
+            .FirstOrDefault(found => found is not null);
+    }
+
+    private sealed record Shape(
+        bool IsAtom, bool IsRecord, bool IsMutable, PropertyInfo? Comparer, bool IsSet, MethodInfo? ToArray,
+        Member[] Members);
 
     private readonly record struct Member(FieldInfo Field, string Name, bool IsPublic);
 }

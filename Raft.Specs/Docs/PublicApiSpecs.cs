@@ -18,7 +18,7 @@ public sealed class PublicApiSpecs
         string[] samples =
         [
             "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
-            "JobSpecs.cs", "Catalog.cs", "Maintenance.cs", "Fragments.cs",
+            "JobSpecs.cs", "Catalog.cs", "Maintenance.cs", "Fragments.cs", "Hall.cs", "MutableBank.cs",
         ];
 
         var problems = Compiler.Compile("Samples", [.. samples.Select(EmbeddingSpecs.Text)]).GetDiagnostics();

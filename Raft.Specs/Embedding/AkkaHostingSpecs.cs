@@ -7,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors;
-using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Node;
@@ -49,9 +48,8 @@ public sealed class AkkaHostingSpecs : IDisposable
 
         var group = await host.Services.GetRequiredService<IRequiredActor<Bank>>().GetRaftGroup();
         await group.Leadership.WaitUntilLeader(MaxWait);
-        var bank = new TypedClient<Deposit, BalanceOf, Balance>(
-            group.Client, host.Services.GetRequiredService<ActorSystem>());
-        Assert.True((await bank.Execute(new Deposit("eve", 4), MaxWait)).IsCommitted);
+        var bank = host.Services.GetRequiredService<Raft.Actors.Machines.IRaftClient<Bank>>();
+        Assert.Equal(4, await bank.Send(new Deposit("eve", 4)));
         await host.StopAsync();
 
         Assert.True(group.Stopped.IsCompletedSuccessfully);

@@ -22,7 +22,7 @@ public sealed class Clerk : ReceiveActor, IWithTimers
                 Timers.Cancel("pay");
         });
         Receive<Deposit>(deposit => bank.Tell(deposit));
-        Receive<TypedAnswer<Balance>>(answer =>
+        Receive<TypedAnswer<long>>(answer =>
         {
             if (!answer.IsCommitted)
                 Context.GetLogger().Warning("{0}: {1}", answer.Request, answer.Outcome);

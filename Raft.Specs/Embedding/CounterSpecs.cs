@@ -43,7 +43,7 @@ public sealed class CounterSpecs : IDisposable
             var result = await CounterHost.Run(new HostApplicationBuilder(
                 new HostApplicationBuilderSettings { Args = settings, DisableDefaults = true }));
 
-            Assert.Equal((true, sum), (result.IsCommitted, result.Value));
+            Assert.Equal(sum, result);
         }
     }
 }

@@ -9,6 +9,10 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Shop;
+using Balance = Shop.Mutable.Balance;
+using BalanceOf = Shop.Mutable.BalanceOf;
+using Bank = Shop.Mutable.Bank;
+using Deposit = Shop.Mutable.Deposit;
 
 namespace Raft.Specs.Embedding;
 

@@ -10,17 +10,15 @@ using Raft.Actors.Machines;
 // The parts of programs in the documents.
 namespace Shop.Fragments;
 
-public abstract record Command;
-
 [RaftType("deposit")]
-public sealed record Deposit(string Account, long Amount, [Since(2)] long Times = 1) : Command;
+public sealed record Deposit(string Account, long Amount, [Since(2)] long Times = 1) : IRaftCommand<long>;
 
 [RaftType("transfer", Version = 3)]
-public sealed record Transfer(string From, string To, long Amount) : Command;
+public sealed record Transfer(string From, string To, long Amount) : IRaftCommand<long>;
 
 // Version 4 counts in cents. The first class stays, because the log has its commands.
 [RaftType("deposit", Version = 4)]
-public sealed record DepositCents(string Account, long Cents) : Command;
+public sealed record DepositCents(string Account, long Cents) : IRaftCommand<long>;
 
 public static class Moved
 {
@@ -28,22 +26,39 @@ public static class Moved
     public sealed record Deposit(string Account, long Amount);
 }
 
+public interface IAccountTable
+{
+    Task Update(string account, long balance);
+
+    Task ReplaceAll(IReadOnlyDictionary<string, long> balances);
+}
+
 public static class Calls
 {
-    public static async Task<long?> Ask(IRequiredActor<Bank> group)
+    public static async Task<long> Ask(IRequiredActor<Bank> group)
     {
         var bank = await group.GetAsync();
-        var written = await bank.Ask<TypedAnswer<Balance>>(new Shop.Deposit("ana", 4), TimeSpan.FromSeconds(15));
-        var read = await bank.Ask<TypedReadAnswer<Balance>>(new BalanceOf("ana"), TimeSpan.FromSeconds(15));
-        return (written.Value ?? read.Value)?.Amount;
+        var written = await bank.Ask<TypedAnswer<long>>(new Shop.Deposit("ana", 4), TimeSpan.FromSeconds(15));
+        var read = await bank.Ask<TypedReadAnswer<long>>(new BalanceOf("ana"), TimeSpan.FromSeconds(15));
+        return Math.Max(written.Value, read.Value);
     }
 
-    public static IActorRef Proxy(ActorSystem system)
+    public static void Remote(IServiceCollection services)
     {
-        var client = RaftClient.Connect(system, "bank", Address.Parse("akka.tcp://shop@10.0.0.1:9101"));
-        var typed = new TypedClient<Shop.Deposit, BalanceOf, Balance>(client, system);
-        var bank = system.ActorOf(typed.ProxyProps(TimeSpan.FromSeconds(10)));
-        return bank;
+        services.AddRaftClient<Bank>(
+            "bank",
+            ["akka.tcp://shop@10.0.0.1:9101", "akka.tcp://shop@10.0.0.2:9101", "akka.tcp://shop@10.0.0.3:9101"]);
+    }
+
+    public static async Task Follow(IRaftClient<Bank> bank, IAccountTable table, CancellationToken cancel)
+    {
+        await foreach (var change in bank.Changes(cancel))
+        {
+            if (change.Command is Shop.Deposit deposit)
+                await table.Update(deposit.Account, change.State[deposit.Account]);
+            else
+                await table.ReplaceAll(change.State);
+        }
     }
 
     public static void Checks(WebApplicationBuilder builder)

@@ -1,8 +1,8 @@
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Raft.Actors.Client;
 using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
 
 namespace Shop;
 
@@ -13,18 +13,17 @@ public static class Hosted
         var builder = Host.CreateApplicationBuilder(args);
         builder.Services.AddAkka("shop", akka => akka
             .WithRaftGroup<Bank>("bank", builder.Configuration.GetSection("raft")));
+        builder.Services.AddRaftClient<Bank>("bank");
         builder.Services.AddHostedService<Teller>();
         return builder.Build();
     }
 }
 
-public sealed class Teller(IRequiredActor<Bank> node) : BackgroundService
+public sealed class Teller(IRaftClient<Bank> bank) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var group = await node.GetRaftGroup(stoppingToken);
-        var bank = new TypedClient<Deposit, BalanceOf, Balance>(group);
-        var answer = await bank.Execute(new Deposit("ana", 4), TimeSpan.FromSeconds(30), stoppingToken);
-        Console.WriteLine(answer.IsCommitted ? $"ana has {answer.Value!.Amount}" : $"{answer.Outcome}");
+        var answer = await bank.TrySend(new Deposit("ana", 4), stoppingToken);
+        Console.WriteLine(answer.IsCommitted ? $"ana has {answer.Value}" : $"{answer.Outcome}");
     }
 }

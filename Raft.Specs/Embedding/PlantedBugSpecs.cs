@@ -18,7 +18,7 @@ public sealed class PlantedBugSpecs
     }
 
     [Theory]
-    [InlineData("NoCopy", "Capture() => new(_balances)", "Capture() => _balances", "What Capture returns changes")]
+    [InlineData("NoKey", "State.GetValueOrDefault(deposit.Account)", "State[deposit.Account]", "KeyNotFoundException")]
     [InlineData("Luck", "+ deposit.Amount", "+ Random.Shared.Next()", "Apply is not deterministic")]
     [InlineData("Minus", "+ deposit.Amount", "- deposit.Amount", "The invariant does not hold after Deposit")]
     public void A_planted_bug_is_found(string name, string original, string bug, string found)

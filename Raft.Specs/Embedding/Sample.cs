@@ -1,25 +1,24 @@
 using Akka.Actor;
 using Raft.Actors;
-using Raft.Actors.Client;
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 
 namespace Shop;
 
-[RaftType("deposit")]
-public sealed record Deposit(string Account, long Amount);
-public sealed record BalanceOf(string Account);
-public sealed record Balance(long Amount);
+[RaftType("deposit")] public sealed record Deposit(string Account, long Amount) : IRaftCommand<long>;
+[RaftType("balance")] public sealed record BalanceOf(string Account) : IRaftQuery<long>;
 
-public sealed class Bank : TypedMachine<Deposit, BalanceOf, Balance, Dictionary<string, long>>
+public sealed class Bank : RaftMachine<RaftMap<string, long>>
 {
-    private Dictionary<string, long> _balances = [];
-
-    protected override Balance Apply(CommandContext context, Deposit deposit) =>
-        new(_balances[deposit.Account] = _balances.GetValueOrDefault(deposit.Account) + deposit.Amount);
-    protected override Balance Query(BalanceOf query) => new(_balances.GetValueOrDefault(query.Account));
-    protected override Dictionary<string, long> Capture() => new(_balances);
-    protected override void Restore(Dictionary<string, long> state) => _balances = state;
+    public Bank() : base([])
+    {
+        Command((Deposit deposit) =>
+        {
+            var balance = State.GetValueOrDefault(deposit.Account) + deposit.Amount;
+            State = State.SetItem(deposit.Account, balance);
+            return balance;
+        });
+        Query((BalanceOf query) => State.GetValueOrDefault(query.Account));
+    }
 }
 
 public static class Embedded
@@ -27,13 +26,12 @@ public static class Embedded
     public static async Task<long> Run(string hocon)
     {
         using var system = ActorSystem.Create("shop", hocon);
-        var group = RaftGroups.Get(system).Start("bank", () => new Bank());
-        var bank = new TypedClient<Deposit, BalanceOf, Balance>(group);
-        var written = await bank.Execute(new Deposit("ana", 4), TimeSpan.FromSeconds(30));
-        var read = await bank.Read(new BalanceOf("ana"), ReadConsistency.Linearizable, TimeSpan.FromSeconds(30));
+        var bank = RaftGroups.Get(system).Start("bank", () => new Bank()).Client.For<Bank>();
+
+        await bank.Send(new Deposit("ana", 4));
+        long balance = await bank.Read(new BalanceOf("ana"));
+
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        return written.IsCommitted && read.IsAnswered
-            ? read.Value!.Amount
-            : throw new InvalidOperationException($"The deposit: {written}. The balance: {read}");
+        return balance;
     }
 }

@@ -154,14 +154,14 @@ public sealed class SectionSpecs : IDisposable
             """, "bank", backup);
         using var restored = Start($"dataFolder={empty}");
         await restored.StartAsync();
-        Assert.Equal(new Balance(8), await Deposit(restored));
+        Assert.Equal(8, await Deposit(restored));
         await restored.StopAsync();
 
         IHost Start(params string[] more) =>
             Build((akka, all) => akka.WithRaftGroup<Bank>("bank", all.GetSection("raft")), more);
 
-        static async Task<Balance?> Deposit(IHost host) =>
-            (await Group(host, "bank").Node.Ask<TypedAnswer<Balance>>(new Deposit("ana", 4), MaxWait)).Value;
+        static async Task<long> Deposit(IHost host) =>
+            (await Group(host, "bank").Node.Ask<TypedAnswer<long>>(new Deposit("ana", 4), MaxWait)).Value;
     }
 
     private static RaftGroup Group(IHost host, string name) =>

@@ -87,7 +87,7 @@ public sealed class WorkerSpecs : IDisposable
                     "akka.cluster.split-brain-resolver { stable-after = 3s, down-all-when-unstable = 60s }",
                     HoconAddMode.Prepend);
             });
-            builder.Services.AddHostedService<Teller>().AddHostedService<Watcher>();
+            builder.Services.AddRaftClient<Bank>("bank").AddHostedService<Teller>().AddHostedService<Watcher>();
             await builder.Build().RunAsync();
 
             sealed class Watcher(ActorSystem akka, IRequiredActor<ContainerMachine> leases) : BackgroundService

@@ -19,8 +19,43 @@ public static class RaftSimulation
 {
     private const int DefaultSeeds = 200;
     private const int DefaultUpgrades = 10;
+    private const int TickEvery = 6;
 
-    /// <summary>Tests a state machine with your own types.</summary>
+    /// <summary>
+    /// Tests a <see cref="RaftMachine{TState}"/>. Timers fire if they are due within the few seconds of a run. Effects
+    /// do not run: let <paramref name="command"/> create their results too.
+    /// </summary>
+    /// <param name="machine">Returns a new, empty state machine each time. Called on several threads.</param>
+    /// <param name="command">Creates a command with only these random numbers. Called on several threads.</param>
+    /// <param name="query">Creates a query in the same way, or null for no queries.</param>
+    /// <param name="invariant">Gets the state after each command, and throws if it is wrong, or null.</param>
+    /// <param name="seeds">The number of simulated clusters, at least 1.</param>
+    /// <param name="firstSeed">The first seed. To repeat a failed seed, pass it together with <c>seeds: 1</c>.</param>
+    /// <exception cref="RaftSimulationException">A seed failed. The message has the reason.</exception>
+    public static void Run<TState>(
+        Func<RaftMachine<TState>> machine,
+        Func<Random, IAnyRaftCommand> command,
+        Func<Random, IRaftRequest>? query = null,
+        Action<TState>? invariant = null,
+        int seeds = DefaultSeeds,
+        int firstSeed = 1)
+        where TState : notnull
+    {
+        var (handlers, tick) = (machine().Core.Handlers, new MachineEntry(EntryCause.Tick).Write());
+        Run(
+            new TestedMachine(
+                machine,
+                random => random.Next(TickEvery) == 0 ? tick : handlers.WriteCommand(command(random)),
+                random => query?.Invoke(random) is { } asked
+                    ? handlers.Bytes.WriteJson(asked, asked.GetType(), Purpose.Command)
+                    : default,
+                tested => invariant?.Invoke((TState)((IObjectMachine)tested).State),
+                written => BytesText.Of(handlers, written)),
+            seeds,
+            firstSeed);
+    }
+
+    /// <summary>Tests a <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/>.</summary>
     /// <param name="machine">Returns a new, empty state machine each time. Called on several threads.</param>
     /// <param name="command">Creates a command with only these random numbers. Called on several threads.</param>
     /// <param name="query">Creates a query in the same way, or null for no queries.</param>
@@ -106,11 +141,47 @@ public static class RaftSimulation
         where TNew : notnull
         where TNewQuery : notnull
         where TNewAnswer : notnull
-        where TNewState : notnull
+        where TNewState : notnull => Upgrade(
+            MachineVersion.Of("old", oldMachine, oldCommand), MachineVersion.Of("new", newMachine, newCommand), seeds,
+            firstSeed);
+
+    /// <summary>Tests a rolling upgrade of a <see cref="RaftMachine{TState}"/>, with its timers and effects.</summary>
+    /// <param name="oldMachine">Returns a new, empty state machine of the old version each time.</param>
+    /// <param name="oldCommand">Creates a command of the old version with only these random numbers.</param>
+    /// <param name="newMachine">Returns a new, empty state machine of the new version each time.</param>
+    /// <param name="newCommand">Creates a command of the new version in the same way.</param>
+    /// <param name="seeds">The number of simulated upgrades, at least 1.</param>
+    /// <param name="firstSeed">The first seed. To repeat a failed seed, pass it together with <c>seeds: 1</c>.</param>
+    /// <exception cref="RaftSimulationException">A seed failed. The message has the reason.</exception>
+    public static void Upgrade(
+        Func<RaftMachine> oldMachine, Func<Random, IAnyRaftCommand> oldCommand,
+        Func<RaftMachine> newMachine, Func<Random, IAnyRaftCommand> newCommand,
+        int seeds = DefaultUpgrades, int firstSeed = 1) => Upgrade(
+            MachineVersion.Of("old", oldMachine, oldCommand), MachineVersion.Of("new", newMachine, newCommand), seeds,
+            firstSeed);
+
+    /// <summary>Tests a rolling upgrade from a <c>TypedMachine</c> to a <see cref="RaftMachine{TState}"/>.</summary>
+    /// <param name="oldMachine">Returns a new, empty state machine of the old version each time.</param>
+    /// <param name="oldCommand">Creates a command of the old version with only these random numbers.</param>
+    /// <param name="newMachine">Returns a new, empty state machine of the new version each time.</param>
+    /// <param name="newCommand">Creates a command of the new version in the same way.</param>
+    /// <param name="seeds">The number of simulated upgrades, at least 1.</param>
+    /// <param name="firstSeed">The first seed. To repeat a failed seed, pass it together with <c>seeds: 1</c>.</param>
+    /// <exception cref="RaftSimulationException">A seed failed. The message has the reason.</exception>
+    public static void Upgrade<TOld, TOldQuery, TOldAnswer, TOldState>(
+        Func<TypedMachine<TOld, TOldQuery, TOldAnswer, TOldState>> oldMachine, Func<Random, TOld> oldCommand,
+        Func<RaftMachine> newMachine, Func<Random, IAnyRaftCommand> newCommand,
+        int seeds = DefaultUpgrades, int firstSeed = 1)
+        where TOld : notnull
+        where TOldQuery : notnull
+        where TOldAnswer : notnull
+        where TOldState : notnull => Upgrade(
+            MachineVersion.Of("old", oldMachine, oldCommand), MachineVersion.Of("new", newMachine, newCommand), seeds,
+            firstSeed);
+
+    private static void Upgrade(MachineVersion old, MachineVersion next, int seeds, int firstSeed)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(seeds, 1);
-        var old = MachineVersion.Of("old", oldMachine, oldCommand);
-        var next = MachineVersion.Of("new", newMachine, newCommand);
         foreach (var seed in Enumerable.Range(firstSeed, seeds))
         {
             try

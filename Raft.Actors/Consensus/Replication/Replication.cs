@@ -299,6 +299,7 @@ internal sealed class Replication
             request, (long)_pace.Pause.TotalMilliseconds)
         {
             LeaseMs = _replica.Settings.LeaseMs,
+            IdleClockMs = _replica.IdleClock.MsOf(_replica.Ledger.Term),
         });
     }
 }

@@ -33,7 +33,7 @@ internal sealed class RequestServer(
             requests.Answer(caller, Requests.Refusal(call, "a snapshot is replacing this node's state"));
         else if (!restorer.IsBusy && LevelsOf(call.Request).Needed is not FeatureLevels.Unreadable and var needed
             && needed > Replica.Levels.Of(leader))
-            requests.Answer(caller, CommandAnswer.NeedsUpgrade.Of(leader));     // an old leader does not check it
+            requests.Answer(caller, NeedsUpgrade(needed));      // an old leader does not check it
         else
             effects.Forward(leader, call with { IsForwarded = true, History = Replica.History.Name }, caller);
         return null;
@@ -50,6 +50,12 @@ internal sealed class RequestServer(
         var answer = refusal is null ? node.Applier.Answer(query, _slow.Refusal) : new ReadAnswer.Unavailable(refusal);
         requests.Answer(ticket, answer, node.Now);
     }
+
+    private CommandAnswer.NeedsUpgrade NeedsUpgrade(int level) => CommandAnswer.NeedsUpgrade.Of(
+    [
+        .. node.Ledger.Configuration.Members.Keys.Union([Replica.Leader!.Value]).Where(member =>
+            member == Replica.Leader || (Replica.Levels.Of(member) is > 0 and var known && known < level)),
+    ]);
 
     private bool IsServedByAnyNode(IClientRequest request) => request switch
     {

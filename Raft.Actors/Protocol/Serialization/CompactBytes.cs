@@ -46,9 +46,11 @@ internal sealed class CompactWriter(int capacity = 64)
         return this;
     }
 
-    public CompactWriter Blob(ReadOnlySpan<byte> value)
+    public CompactWriter Blob(ReadOnlySpan<byte> value) => Number(value.Length).Raw(value);
+
+    /// <summary>Writes bytes without their length.</summary>
+    public CompactWriter Raw(ReadOnlySpan<byte> value)
     {
-        Number(value.Length);
         value.CopyTo(Take(value.Length));
         return this;
     }

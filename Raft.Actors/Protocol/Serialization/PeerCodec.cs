@@ -116,17 +116,18 @@ internal static class PeerCodec
         to.Numbers(reply.Term, reply.Asked, Bit(reply.Granted), Bit(reply.PreVote), reply.AskedBy, reply.LogEndTerm);
         to.NumberOrNull(7, reply.LogEndIndex);
         to.Number(8, Bit(reply.LacksState));
+        to.Number(9, reply.IdleClockMs);
     }
 
     private static VoteReply ReadVoteReply(WireReader from)
     {
-        Span<long> field = stackalloc long[9];
+        Span<long> field = stackalloc long[10];
         long? logEndIndex = null;
         while (from.Next())
         {
             switch (from.Field)
             {
-                case < 7 or 8: field[from.Field] = from.Number(); break;
+                case < 7 or 8 or 9: field[from.Field] = from.Number(); break;
                 case 7: logEndIndex = from.Number(); break;
                 default: from.Skip(); break;
             }
@@ -137,6 +138,7 @@ internal static class PeerCodec
             LogEndTerm = field[6],
             LogEndIndex = logEndIndex,
             LacksState = field[8] != 0,
+            IdleClockMs = field[9],
         };
     }
 
@@ -147,12 +149,13 @@ internal static class PeerCodec
         LogCodec.Write(to, 7, append.Entries);
         to.Number(8, append.PauseMs);
         to.Number(9, append.LeaseMs);
+        to.Number(10, append.IdleClockMs);
         HashCodec.Write(to, append.Hashes);
     }
 
     private static AppendEntries ReadAppendEntries(WireReader from)
     {
-        Span<long> field = stackalloc long[10];
+        Span<long> field = stackalloc long[11];
         List<LogEntry>? entries = null;
         List<HashReport>? hashes = null;
         while (from.Next())
@@ -161,7 +164,7 @@ internal static class PeerCodec
             {
                 case 7: (entries ??= []).Add(LogCodec.ReadEntry(from.Message())); break;
                 case HashCodec.Field: HashCodec.ReadReport(from.Message(), ref hashes); break;
-                case < 10: field[from.Field] = from.Number(); break;
+                case < 11: field[from.Field] = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
@@ -171,6 +174,7 @@ internal static class PeerCodec
             field[8])
         {
             LeaseMs = field[9],
+            IdleClockMs = field[10],
             Hashes = hashes,
         };
     }

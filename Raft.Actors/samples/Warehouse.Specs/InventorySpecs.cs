@@ -1,65 +1,87 @@
-using Akka.Actor;
 using Akka.TestKit.Xunit2;
 using Raft.Actors.Client;
+using Raft.Actors.Machines;
 using Raft.Testing;
 
 namespace Warehouse.Specs;
 
 public sealed class InventorySpecs : TestKit
 {
+    private readonly FlakyCarrier _carrier = new();
+
     [Fact]
     public void A_reservation_expires_also_if_the_leader_crashes()
     {
         using var cluster = new RaftTestCluster(Start);
-        var first = cluster.WaitForLeader();
-        Ask(cluster, first, new AddStock("tea", 5));
-        Assert.Equal(3, Ask(cluster, first, new Reserve("order-1", "tea", 2)).Value!.Value);
+        Send(cluster, new AddStock("tea", 5));
+        Assert.Equal(3, Send(cluster, new Reserve("order-1", "tea", 2)));
 
-        cluster.Crash(first);
+        cluster.Crash(cluster.WaitForLeader());
         cluster.Advance(TimeSpan.FromSeconds(70));
 
-        Assert.Equal(6, Ask(cluster, cluster.WaitForLeader(), new AddStock("tea", 1)).Value!.Value);
+        Assert.Equal(6, Send(cluster, new AddStock("tea", 1)));
+    }
+
+    [Fact]
+    public void A_booking_that_fails_is_tried_again_with_the_same_id()
+    {
+        using var cluster = new RaftTestCluster(Start);
+        Send(cluster, new AddStock("tea", 5));
+        Send(cluster, new Reserve("order-1", "tea", 2));
+
+        Send(cluster, new Ship("order-1"));
+        cluster.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.Equal([_carrier.Ids[0], _carrier.Ids[0]], _carrier.Ids);
     }
 
     [Fact]
     public void Each_node_hears_that_a_product_is_sold_out()
     {
         using var cluster = new RaftTestCluster(Start);
-        cluster.Nodes[2].System.EventStream.Subscribe(TestActor, typeof(SoldOut));
+        using var watcher = new StockWatcher(cluster.Nodes[2].Group().Client.For<Inventory>());
+        _ = cluster.Start(() => watcher.Follow(CancellationToken.None));
 
-        Ask(cluster, cluster.Nodes[0], new AddStock("tea", 1, PackSize: 2));
-        Ask(cluster, cluster.Nodes[1], new Reserve("order-1", "tea", 2));
+        Send(cluster, new AddStock("tea", 1, PackSize: 2));
+        cluster.Nodes[1].Group().Node.Tell(new Reserve("order-1", "tea", 2), TestActor);
         cluster.Advance(TimeSpan.FromSeconds(1));
 
-        ExpectMsg(new SoldOut("tea"));
+        Assert.Equal(0, ExpectMsg<TypedAnswer<long>>().Value);
+        Assert.Equal(["tea"], watcher.SoldOut);
     }
 
     [Fact]
     public void All_replicas_agree_after_every_fault() => RaftSimulation.Run(
-        () => new Inventory(), AnyCommand, _ => new StockOf("tea"),
+        () => new Inventory(_carrier), AnyCommand, _ => new StockOf("tea"),
         state => Assert.All(state.Free.Values, free => Assert.True(free >= 0)), seeds: 10);
 
     [Fact]
     public void A_cluster_of_version_1_can_be_upgraded() => RaftSimulation.Upgrade(
-        () => new Version1.Inventory(), random => new Version1.AddStock("tea", random.Next(9)),
-        () => new Inventory(), AnyCommand, seeds: 2);
+        () => new Version1.Inventory(_carrier), random => new Version1.AddStock("tea", random.Next(9)),
+        () => new Inventory(_carrier), AnyCommand, seeds: 2);
 
-    private static Command AnyCommand(Random random) => random.Next(4) switch
+    private static IAnyRaftCommand AnyCommand(Random random) => random.Next(4) switch
     {
         0 => new AddStock("tea", random.Next(9), random.Next(1, 3)),
         1 => new Reserve($"order-{random.Next(5)}", "tea", random.Next(9)),
         2 => new Ship($"order-{random.Next(5)}"),
-        _ => new ExpireReservations(),
+        _ => new Expire($"order-{random.Next(5)}"),
     };
 
-    // What Program.cs starts in each process.
-    private static void Start(TestNode node)
-    {
-        var group = node.Start("inventory", () => new Inventory());
-        node.System.ActorOf(Props.Create<StockWatcher>(group.Node));
-        _ = Sweeper.Run(group, CancellationToken.None);
-    }
+    private static long Send(RaftTestCluster cluster, IRaftCommand<long> command) =>
+        cluster.Wait(cluster.WaitForLeader().Group().Client.For<Inventory>().Send(command));
 
-    private static TypedAnswer<Count> Ask(RaftTestCluster cluster, TestNode node, Command command) =>
-        cluster.Wait(node.Group().Node.Ask<TypedAnswer<Count>>(command));
+    // What Program.cs starts in each process.
+    private void Start(TestNode node) => node.Start("inventory", () => new Inventory(_carrier));
+
+    private sealed class FlakyCarrier : ICarrier
+    {
+        public List<string> Ids { get; } = [];
+
+        public Task Book(string id, string order, CancellationToken cancel)
+        {
+            Ids.Add(id);
+            return Ids.Count > 1 ? Task.CompletedTask : throw new IOException("the carrier does not respond");
+        }
+    }
 }

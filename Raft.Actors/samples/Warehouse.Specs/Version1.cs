@@ -1,81 +1,66 @@
-using System.Collections.Immutable;
 using Raft.Actors.Machines;
 
 // Inventory.cs as it was released first. The specs upgrade a cluster from it.
 namespace Warehouse.Version1;
 
-public abstract record Command;
+[RaftType("add-stock")] public sealed record AddStock(string Sku, int Amount) : IRaftCommand<long>;
+[RaftType("reserve")] public sealed record Reserve(string Order, string Sku, int Amount) : IRaftCommand<long>;
+[RaftType("ship")] public sealed record Ship(string Order) : IRaftCommand<long>;
+[RaftType("expire")] public sealed record Expire(string Order) : IRaftCommand;
+[RaftType("stock-of")] public sealed record StockOf(string Sku) : IRaftQuery<long>;
+[RaftType("pick-up")] public sealed record PickUp(string Order) : IRaftEffect;
 
-[RaftType("add-stock")]
-public sealed record AddStock(string Sku, int Amount) : Command;
+public sealed record Reservation(string Sku, int Amount);
+public sealed record Stock(RaftMap<string, long> Free, RaftMap<string, Reservation> Orders);
 
-[RaftType("reserve")]
-public sealed record Reserve(string Order, string Sku, int Amount) : Command;
-
-[RaftType("ship")]
-public sealed record Ship(string Order) : Command;
-
-[RaftType("expire")]
-public sealed record ExpireReservations : Command;
-
-public sealed record StockOf(string Sku);
-
-/// <summary>The free items of a product; after <see cref="ExpireReservations"/>, the expired reservations.</summary>
-public sealed record Count(long Value);
-
-public sealed record Reservation(string Sku, int Amount, long UntilMs);
-
-public sealed record State(ImmutableDictionary<string, long> Free, ImmutableDictionary<string, Reservation> Orders);
-
-/// <summary>The stock of a shop. A reservation that is not shipped within a minute expires.</summary>
-public sealed class Inventory : TypedMachine<Command, StockOf, Count, State>
+/// <summary>The stock of a shop. Each reply is the number of free items of the product.</summary>
+public sealed class Inventory : RaftMachine<Stock>
 {
-    private State _state = new([], []);
-
-    // A command is checked before it changes anything. Any other exception would stop all nodes.
-    protected override Count Apply(CommandContext context, Command command) => command switch
+    public Inventory(ICarrier carrier) : base(new([], []))
     {
-        AddStock { Sku: not null, Amount: > 0 and <= 1_000_000 } add => Add(add.Sku, add.Amount),
-        Reserve { Order: not null, Sku: not null, Amount: > 0 } reserve => Hold(reserve, context.ClockMs + 60_000),
-        Ship { Order: not null } ship => Query(new StockOf(Remove(ship.Order).Sku)),
-        ExpireReservations => Expire(context.ClockMs),
-        _ => throw new CommandFailedException("the command has a missing or invalid value"),
-    };
-
-    protected override Count Query(StockOf query) => new(_state.Free.GetValueOrDefault(query.Sku));
-
-    protected override State Capture() => _state;
-
-    protected override void Restore(State state) => _state = state;
-
-    private Count Add(string sku, long amount)
-    {
-        _state = _state with { Free = _state.Free.SetItem(sku, _state.Free.GetValueOrDefault(sku) + amount) };
-        return new Count(_state.Free[sku]);
+        Command((AddStock add) => Add(add.Sku, Positive(add.Amount)));
+        Command((Reserve reserve) =>
+        {
+            if (State.Orders.ContainsKey(reserve.Order))
+                throw new CommandFailedException($"{reserve.Order} is reserved already");
+            State = State with { Orders = State.Orders.SetItem(reserve.Order, new(reserve.Sku, reserve.Amount)) };
+            StartTimer(reserve.Order, TimeSpan.FromMinutes(1), new Expire(reserve.Order));
+            return Add(reserve.Sku, -Positive(reserve.Amount));     // if this throws, nothing has changed
+        });
+        Command((Ship ship) =>
+        {
+            var shipped = Remove(ship.Order);
+            CancelTimer(ship.Order);
+            Emit(new PickUp(ship.Order));
+            return State.Free[shipped.Sku];
+        });
+        Command((Expire expire) =>
+        {
+            var (sku, amount) = Remove(expire.Order);
+            Add(sku, amount);
+        });
+        Query((StockOf query) => State.Free.GetValueOrDefault(query.Sku));
+        Effect(async (PickUp parcel, RaftEffectRun run) =>
+        {
+            await carrier.Book(run.Id, parcel.Order, run.Cancel);
+            return null;
+        });
     }
 
-    private Count Hold(Reserve reserve, long untilMs)
+    private static long Positive(int number) =>
+        number > 0 ? number : throw new CommandFailedException("a number is not positive");
+
+    private long Add(string sku, long amount)
     {
-        if (_state.Orders.ContainsKey(reserve.Order))
-            throw new CommandFailedException($"{reserve.Order} is reserved already");
-        if (_state.Free.GetValueOrDefault(reserve.Sku) < reserve.Amount)
-            throw new CommandFailedException($"not enough {reserve.Sku}");
-        _state = _state with { Orders = _state.Orders.Add(reserve.Order, new(reserve.Sku, reserve.Amount, untilMs)) };
-        return Add(reserve.Sku, -reserve.Amount);
+        var free = checked(State.Free.GetValueOrDefault(sku) + amount);
+        State = State with { Free = State.Free.SetItem(sku, free) };
+        return free >= 0 ? free : throw new CommandFailedException($"not enough {sku}");
     }
 
     private Reservation Remove(string order)
     {
-        var held = _state.Orders.GetValueOrDefault(order) ?? throw new CommandFailedException($"no order {order}");
-        _state = _state with { Orders = _state.Orders.Remove(order) };
+        var held = State.Orders.GetValueOrDefault(order) ?? throw new CommandFailedException($"no order {order}");
+        State = State with { Orders = State.Orders.Remove(order) };
         return held;
-    }
-
-    private Count Expire(long nowMs)
-    {
-        var expired = _state.Orders.Where(order => order.Value.UntilMs <= nowMs).ToList();
-        foreach (var (order, held) in expired)
-            Add(Remove(order).Sku, held.Amount);
-        return new Count(expired.Count);
     }
 }

@@ -1,17 +1,17 @@
 using System.Text.Json.Serialization;
-using Akka.Actor;
 using Akka.Hosting;
-using Raft.Actors.Client;
 using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Warehouse;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddAkka("warehouse", akka => akka
     .ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
-    .WithRaftGroup<Inventory>("inventory", builder.Configuration.GetSection("raft"))
-    .WithActors((system, registry) => system.ActorOf(Props.Create<StockWatcher>(registry.Get<Inventory>()))));
-builder.Services.AddHostedService<Sweeper>();
+    .WithRaftGroup<Inventory>("inventory", builder.Configuration.GetSection("raft")));
+builder.Services.AddRaftClient<Inventory>("inventory", timeout: TimeSpan.FromSeconds(10));
+builder.Services.AddSingleton<ICarrier, PrintingCarrier>();
+builder.Services.AddSingleton<StockWatcher>().AddHostedService(all => all.GetRequiredService<StockWatcher>());
 builder.Services.AddHealthChecks().AddRaftLeader("inventory");
 // During an upgrade an old node must refuse a request with a new member, and not ignore the member.
 builder.Services.ConfigureHttpJsonOptions(
@@ -23,21 +23,22 @@ foreach (var tag in (string[])["live", "ready", "leader"])
 app.MapPost("/stock", Execute<AddStock>);
 app.MapPost("/reservations", Execute<Reserve>);
 app.MapPost("/shipments", Execute<Ship>);
-app.MapGet("/stock/{sku}", async (string sku, IRequiredActor<Inventory> inventory) =>
-    await (await inventory.GetAsync()).Ask<TypedReadAnswer<Count>>(new StockOf(sku), TimeSpan.FromSeconds(15)) switch
+app.MapGet("/stock/{sku}", async (string sku, IRaftClient<Inventory> inventory) =>
+    await inventory.TryRead(new StockOf(sku)) switch
     {
-        { IsAnswered: true, Value: var count } => Results.Ok(count),
+        { IsAnswered: true } free => Results.Ok(new { free.Value }),
         var none => Results.Problem($"{none.Outcome}", statusCode: 503),
     });
+app.MapGet("/sold-out", (StockWatcher watcher) => watcher.SoldOut);
 app.Run();
 
-static async Task<IResult> Execute<T>(T command, IRequiredActor<Inventory> inventory)
-    where T : Command
+static async Task<IResult> Execute<T>(T command, IRaftClient<Inventory> inventory)
+    where T : IRaftCommand<long>
 {
-    var answer = await (await inventory.GetAsync()).Ask<TypedAnswer<Count>>(command, TimeSpan.FromSeconds(15));
+    var answer = await inventory.TrySend(command);
     return answer.Outcome switch
     {
-        CommandAnswer.Committed => Results.Ok(answer.Value),
+        CommandAnswer.Committed => Results.Ok(new { answer.Value }),
         CommandAnswer.Failed failed => Results.Problem(failed.Reason, statusCode: 409),
         CommandAnswer.Refused refused => Results.Problem(refused.Reason, statusCode: 400),
         CommandAnswer.Unknown unknown => Results.Problem(unknown.Reason, statusCode: 504),  // it may be applied

@@ -1,29 +1,25 @@
-using Akka.Actor;
-using Akka.Event;
-using Raft.Actors.Client;
+using System.Collections.Immutable;
+using Raft.Actors.Machines;
 
 namespace Warehouse;
 
-public sealed record SoldOut(string Sku);
-
-/// <summary>Publishes on its node that a product is sold out, whichever node has sold the last item.</summary>
-public sealed class StockWatcher : ReceiveActor
+/// <summary>A read model on each node: the products that are sold out, whichever node has sold the last item.</summary>
+public sealed class StockWatcher(IRaftClient<Inventory> inventory) : BackgroundService
 {
-    public StockWatcher(IActorRef inventory)
+    public ImmutableHashSet<string> SoldOut { get; private set; } = [];
+
+    public async Task Follow(CancellationToken cancel)
     {
-        inventory.Tell(new SubscribeToChanges(Self));
-        Receive<ChangesMissed>(_ => { });       // it keeps no copy of the state, so it has nothing to read again
-        Receive<CommandApplied>(applied =>
+        await foreach (var change in inventory.Changes(cancel))
         {
-            if (applied is { Command: Reserve reserve, Answer: Count { Value: 0 } })
-                inventory.Tell(new StockOf(reserve.Sku));       // the command can be old: a node replays its log
-        });
-        Receive<TypedReadAnswer<Count>>(answer =>
-        {
-            if (answer is not { Request: StockOf query, Value.Value: 0 })
-                return;
-            Context.GetLogger().Info("{0} is sold out", query.Sku);
-            Context.System.EventStream.Publish(new SoldOut(query.Sku));
-        });
+            SoldOut = change switch
+            {
+                { Command: null } => [.. change.State.Free.Where(free => free.Value == 0).Select(free => free.Key)],
+                { Command: Reserve last, Reply: 0L } => SoldOut.Add(last.Sku),
+                _ => SoldOut.Except(SoldOut.Where(sku => change.State.Free[sku] > 0)),
+            };
+        }
     }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Follow(stoppingToken);
 }

@@ -6,7 +6,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Testing;
-using Shop;
+using Shop.Mutable;
 
 namespace Raft.Specs.Embedding.Typed;
 
@@ -114,15 +114,16 @@ public sealed class GroupActorSpecs : TestKit
         using var cluster = new RaftTestCluster(node =>
         {
             var registry = ActorRegistry.For(node.System);
-            registry.Register<Bank>(node.Start("bank", () => new Bank()).Node);
-            node.System.ActorOf(Props.Create<Clerk>(new RequiredActor<Bank>(registry)));
+            registry.Register<Shop.Bank>(node.Start("bank", () => new Shop.Bank()).Node);
+            node.System.ActorOf(Props.Create<Shop.Clerk>(new RequiredActor<Shop.Bank>(registry)));
         });
 
         cluster.Advance(Second * 65);
         cluster.Isolate(cluster.WaitForLeader());
         cluster.Advance(Second * 65);
 
-        Assert.Equal(new Balance(3), Deposit(cluster, cluster.WaitForLeader()).Value);
+        var bank = cluster.WaitForLeader().Group().Client.For<Shop.Bank>();
+        Assert.Equal(2, cluster.Wait(bank.Read(new Shop.BalanceOf("ana"))));
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.Host;
-using Shop;
+using Shop.Mutable;
 
 namespace Raft.Specs.Embedding.Typed;
 

@@ -7,7 +7,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Testing;
-using Shop;
+using Shop.Mutable;
 
 namespace Raft.Specs.Embedding.Typed;
 
@@ -64,7 +64,7 @@ public sealed class TestClusterSpecs
         var group = cluster.WaitForLeader().Group();
         cluster.Advance(Second * 2);
 
-        Assert.Equal("0, 2", cluster.Wait(cluster.Start(() => Catalog.Run(group))));
+        Assert.Equal("0, 2", cluster.Wait(cluster.Start(() => Shop.Catalog.Run(group))));
         cluster.Advance(Second * 32);
 
         var get = new KeyValueStore(group.Client).Get("price/sample", new(ReadConsistency.Stale), Second);
@@ -126,8 +126,9 @@ public sealed class TestClusterSpecs
 
         cluster.AdvanceUntil(() => HostedGroup.Ready(late.Group()).Description!.Contains("catching up"));
         cluster.AdvanceUntil(() => HostedGroup.Ready(late.Group()).Status == HealthStatus.Healthy);
-        Assert.IsType<CommandAnswer.Committed>(cluster.Wait(Maintenance.RemoveNode(leader.Group(), late.Name)));
-        Assert.IsType<CommandAnswer.Committed>(cluster.Wait(Maintenance.AddNode(leader.Group(), late.Name, "new:1")));
+        Assert.IsType<CommandAnswer.Committed>(cluster.Wait(Shop.Maintenance.RemoveNode(leader.Group(), late.Name)));
+        Assert.IsType<CommandAnswer.Committed>(
+            cluster.Wait(Shop.Maintenance.AddNode(leader.Group(), late.Name, "new:1")));
     }
 
     private static ReplicatedContainers Shared(TestNode node) => new(node.Group().Client);

@@ -82,9 +82,8 @@ public sealed class SampleSpecs : IDisposable
         string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(_folder.Path, "packages")}"];
         Assert.Contains("Passed!", await _folder.Dotnet(["test", "Warehouse.Specs", .. options]));
         await _folder.Dotnet(["build", "Warehouse", "--no-restore", "-o", "second", .. options]);
-        // It names TypedClient with its namespace, so the package adds no global using.
-        Assert.DoesNotContain("Raft", await File.ReadAllTextAsync(
-            Path.Combine(_folder.Path, "Warehouse", "obj", "Debug", "net10.0", "Warehouse.GlobalUsings.g.cs")));
+        // It imports all namespaces that it needs, so the package adds no global using.
+        Assert.Empty(Directory.GetFiles(_folder.Path, "RaftOldNames.g.cs", SearchOption.AllDirectories));
         var first = await File.ReadAllTextAsync(Path.Combine(_folder.Path, "Warehouse.Specs", "Version1.cs"));
         await _folder.Write("Warehouse/Inventory.cs", first.Replace(".Version1;", ";", StringComparison.Ordinal));
         await _folder.Dotnet(["build", "Warehouse", "--no-restore", "-o", "first", .. options]);

@@ -31,6 +31,7 @@ internal sealed class Samples(int seed)
         [typeof(VoteReply)] = s => new VoteReply(s.Number(), s.Number(), s.Coin(), s.Coin(), s.Number())
         {
             LogEndTerm = s.Number(),
+            IdleClockMs = s.Number(),
             LacksState = s.Coin(),
             LogEndIndex = s.Coin() ? s.Number() : null,
         },
@@ -38,6 +39,7 @@ internal sealed class Samples(int seed)
             s.Number(), s.Number(), s.Number(), s.Entries(), s.Number(), s.Number(), s.Number(), s.Number())
         {
             LeaseMs = s.Number(),
+            IdleClockMs = s.Number(),
             Hashes = s.Reports(),
         },
         [typeof(AppendReply)] = s => new AppendReply(

@@ -8,12 +8,15 @@ namespace Raft.Testing.Machines;
 /// The first byte of an answer says whether the state machine executed the command.
 /// </summary>
 internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Execution>? executed = null)
-    : IStateMachine
+    : IStateMachine, IRehearsal
 {
     private const byte Done = 0;
     private const byte Failed = 1;
 
     private readonly IStateMachine _machine = tested.Create();
+    private string? _bug;
+
+    IRehearsal? IStateMachine.Rehearsal => _machine.Rehearsal is null ? null : this;
 
     public int Level => _machine.Level;
 
@@ -21,9 +24,22 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
+        if (_bug is not null)
+            throw new MachineFault(_bug);
         var answer = Try("Apply", command, () => Execute(context, command));
         executed?.Invoke(_machine, new Execution(context, command, answer));
         return answer;
+    }
+
+    public void Begin() => _machine.Rehearsal!.Begin();
+
+    public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
+    {
+        var rehearsed = _machine.Rehearsal!.Rehearse(context, command, isInLog);
+        if (rehearsed.Bug is not null)
+            _bug ??= $"At {tested.Describe(command)}, {rehearsed.Failure}\n"
+                + "To reject a command on purpose, throw a CommandFailedException.";
+        return rehearsed;
     }
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>

@@ -10,7 +10,7 @@ namespace Raft.Testing.Machines;
 /// <param name="Create">Creates an empty state machine.</param>
 /// <param name="Execute">Sends a random command of this version through a node.</param>
 internal sealed record MachineVersion(
-    string Name, Func<ITypedMachine> Create, Func<RaftGroup, Random, Task<string?>> Execute)
+    string Name, Func<IObjectMachine> Create, Func<RaftGroup, Random, Task<string?>> Execute)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -22,23 +22,40 @@ internal sealed record MachineVersion(
         where TAnswer : notnull
         where TState : notnull
     {
-        var json = ((ITypedMachine)create()).Bytes.Json;
+        var bytes = ((ITypedMachine)create()).Bytes;
         return new MachineVersion(name, create, async (group, random) =>
         {
             var sent = command(random);
-            var answer = await new TypedClient<TCommand, TQuery, TAnswer>(group) { Json = json }.Execute(sent, Timeout)
-                .ConfigureAwait(false);
-            return answer.Outcome is CommandAnswer.Refused or CommandAnswer.NeedsUpgrade
-                ? $"{sent} gets {answer.Outcome}"
-                : null;
+            var client = new TypedClient<TCommand, TQuery, TAnswer>(group) { Json = bytes.Json };
+            return ProblemOf(sent, (await client.Execute(sent, Timeout).ConfigureAwait(false)).Outcome);
         })
         {
-            Types = [typeof(TCommand), typeof(TAnswer)],
+            Describe = written => BytesText.Of(bytes, written, typeof(TCommand), typeof(TAnswer)),
         };
     }
 
-    /// <summary>The types of the commands and of the answers.</summary>
-    public Type[] Types { get; private init; } = [];
+    /// <summary>Describes a version of a <see cref="RaftMachine{TState}"/> in the same way.</summary>
+    public static MachineVersion Of(string name, Func<RaftMachine> create, Func<Random, IAnyRaftCommand> command)
+    {
+        var handlers = create().Core.Handlers;
+        return new MachineVersion(name, create, (group, random) =>
+        {
+            var sent = command(random);
+            return Outcome(sent, group.Client.Execute(handlers.WriteCommand(sent), Timeout));
+        })
+        {
+            Describe = written => BytesText.Of(handlers, written),
+        };
+
+        static async Task<string?> Outcome(object sent, Task<CommandAnswer> call) =>
+            ProblemOf(sent, await call.ConfigureAwait(false));
+    }
+
+    /// <summary>A command or an answer as text.</summary>
+    public required Func<ReadOnlyMemory<byte>, string> Describe { get; init; }
+
+    private static string? ProblemOf(object sent, CommandAnswer outcome) =>
+        outcome is CommandAnswer.Refused or CommandAnswer.NeedsUpgrade ? $"{sent} gets {outcome}" : null;
 }
 
 /// <summary>
@@ -128,6 +145,9 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     /// <summary>Each node must have the state of a new machine that applies the whole log.</summary>
     private void Compare(RaftTestCluster cluster)
     {
+        // Timers and effects go on without clients.
+        cluster.AdvanceUntil(
+            () => _machines.Values.All(one => ((Witness)one).Index >= _log.Keys.LastOrDefault()), what: "equal nodes");
         var replay = new Witness(this, next);
         foreach (var (_, execution) in _log.Values.ToList())
         {
@@ -169,11 +189,15 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     /// <summary>A state machine that reports its answers.</summary>
     private sealed class Witness(UpgradeRun run, MachineVersion version) : IStateMachine
     {
-        private readonly ITypedMachine _machine = version.Create();
+        private readonly IObjectMachine _machine = version.Create();
 
         public MachineVersion Version => version;
 
+        public long Index { get; private set; }
+
         public object State => _machine.State;
+
+        IRehearsal? IStateMachine.Rehearsal => _machine.Rehearsal;
 
         public int Level => _machine.Level;
 
@@ -181,6 +205,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
 
         public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
         {
+            Index = context.Index;
             try
             {
                 var answer = _machine.Apply(context, command);
@@ -200,6 +225,12 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
 
         public void Restore(Stream image) => _machine.Restore(image);
 
-        public string Describe(ReadOnlyMemory<byte> written) => BytesText.Of(_machine.Bytes, written, version.Types);
+        public void Restore(Stream image, long index)
+        {
+            Restore(image);
+            Index = index;
+        }
+
+        public string Describe(ReadOnlyMemory<byte> written) => version.Describe(written);
     }
 }

@@ -1,0 +1,25 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// A state machine that can run commands before they are committed, without a change of its state. The leader then
+/// appends the failure of a command instead of the command, so no node and no later version can apply it.
+/// </summary>
+internal interface IRehearsal
+{
+    /// <summary>Begins again from the applied state.</summary>
+    void Begin();
+
+    /// <summary>Runs the next command. It throws only if this node cannot continue.</summary>
+    /// <param name="context">The context that the command will have.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="isInLog">Whether an earlier leader has appended it, so that it cannot be replaced.</param>
+    Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog);
+}
+
+/// <summary>What a command will do.</summary>
+/// <param name="Payload">What the log must have for it.</param>
+/// <param name="Result">Its answer, if it succeeds.</param>
+/// <param name="Failure">The reason if it fails, or null.</param>
+/// <param name="Bug">The exception, if the failure is not on purpose.</param>
+internal readonly record struct Rehearsed(
+    ReadOnlyMemory<byte> Payload, ReadOnlyMemory<byte> Result, string? Failure, Exception? Bug);

@@ -1,0 +1,121 @@
+using Raft.Actors.Machines;
+using Raft.Actors.Timing;
+
+namespace Raft.Actors.Node;
+
+/// <summary>
+/// Passes the steps of a <see cref="RaftMachine{TState}"/> to readers, which take them at their own pace. The node
+/// never waits: a reader that is too far behind continues with the present state.
+/// </summary>
+internal sealed class StateFeed(TimeProvider time)
+{
+    /// <summary>The most changes that wait for one reader.</summary>
+    public const int MaxChanges = 8192;
+
+    private const long MaxBytes = 64L << 20;
+
+    private readonly Lock _gate = new();
+    private readonly TimeProvider _time = time;
+    private Reader[] _readers = [];
+    private (long Index, MachineStep? Step) _now;
+    private bool _hasEnded;
+
+    /// <summary>Adds a reader, which begins with the present state.</summary>
+    public Reader Open()
+    {
+        var reader = new Reader(this);
+        lock (_gate)
+            _readers = [.. _readers, reader];
+        return reader;
+    }
+
+    /// <summary>The node has a new step.</summary>
+    /// <param name="index">Its position.</param>
+    /// <param name="step">The step, or null while the node has no valid state.</param>
+    /// <param name="follows">Whether only its command has changed the state since the last step.</param>
+    public void Publish(long index, MachineStep? step, bool follows)
+    {
+        lock (_gate)
+        {
+            // A node that starts again from its snapshot must not take its readers back in time.
+            follows &= _now.Step is not null;
+            _now = index < _now.Index ? (_now.Index, null) : (index, step);
+            foreach (var reader in _readers)
+                reader.Add(index, follows ? step : null);
+        }
+
+        Array.ForEach(_readers, static reader => reader.Wake());
+    }
+
+    /// <summary>The node has stopped.</summary>
+    public void End()
+    {
+        lock (_gate)
+            _hasEnded = true;
+        Publish(0, null, follows: false);
+    }
+
+    internal sealed class Reader(StateFeed feed) : IDisposable
+    {
+        private readonly Queue<(long Index, MachineStep Step)> _waiting = new();
+        private TaskCompletionSource<bool>? _more;
+        private long _bytes;
+        private bool _needsState = true;
+
+        /// <summary>Waits for the next change. Returns null if the node has stopped.</summary>
+        public async ValueTask<RaftChange<TState>?> Next<TState>(CancellationToken cancel)
+        {
+            while (true)
+            {
+                cancel.ThrowIfCancellationRequested();
+                Task more;
+                lock (feed._gate)
+                {
+                    if (Take<TState>() is var change && (change is not null || feed._hasEnded))
+                        return change;
+                    more = (_more = feed._time.NewSource<bool>()).Task;
+                }
+
+                await more.WaitAsync(cancel).ConfigureAwait(false);
+                await feed._time.Resume();
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (feed._gate)
+                feed._readers = Array.FindAll(feed._readers, other => other != this);
+        }
+
+        public void Wake() => Interlocked.Exchange(ref _more, null)?.SetResult(true);
+
+        public void Add(long index, MachineStep? step)
+        {
+            if (step is null || _needsState || _waiting.Count >= MaxChanges || _bytes >= MaxBytes)
+            {
+                _waiting.Clear();
+                (_needsState, _bytes) = (true, 0);
+                return;
+            }
+
+            _waiting.Enqueue((index, step));
+            _bytes += SizeOf(step);
+        }
+
+        private static long SizeOf(MachineStep step) => step.CommandBytes.Length + step.ReplyBytes.Length;
+
+        private RaftChange<TState>? Take<TState>()
+        {
+            if (_needsState && feed._now is (var index, { } whole))
+            {
+                _needsState = false;
+                return new(index, (TState)whole.State, null, null);
+            }
+
+            if (!_waiting.TryDequeue(out var next))
+                return null;
+            _bytes -= SizeOf(next.Step);
+            return new(next.Index, (TState)next.Step.State, next.Step.Command, next.Step.Reply);
+        }
+    }
+}

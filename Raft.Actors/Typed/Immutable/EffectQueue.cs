@@ -1,0 +1,87 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>One attempt of an effect.</summary>
+/// <param name="Effect">The effect.</param>
+/// <param name="Number">The number of the attempt, from 1.</param>
+/// <param name="Result">The entry with its result, if the handler has succeeded and only the commit has not.</param>
+internal sealed record EffectAttempt(PendingEffect Effect, int Number = 1, ReadOnlyMemory<byte> Result = default);
+
+/// <summary>
+/// Decides which effects a leader runs. Each type has its own places, and an effect that has failed gives up its place
+/// during its pause. So a failing effect blocks no other.
+/// </summary>
+/// <param name="concurrencyOf">The number of places for a type of effect.</param>
+internal sealed class EffectQueue(Func<string, int> concurrencyOf)
+{
+    private const long FirstPauseMs = 500, MaxPauseMs = 60_000;
+
+    private readonly SortedDictionary<string, Lane> _lanes = new(StringComparer.Ordinal);
+    private readonly Dictionary<EffectId, string> _problems = [];
+    private EffectId _latest;
+
+    /// <summary>The number of effects whose last attempt has failed.</summary>
+    public int Failing => _problems.Count;
+
+    /// <summary>The problem of one of them, or null.</summary>
+    public string? Problem => _problems.Values.FirstOrDefault();
+
+    /// <summary>The time at which a pause ends and a place is free, or <see cref="long.MaxValue"/>.</summary>
+    public long DueMs => _lanes.Values.Select(lane => lane.DueMs).Append(long.MaxValue).Min();
+
+    /// <summary>Returns the attempts that begin now. Call <see cref="Ended"/> for each.</summary>
+    public List<EffectAttempt> Take(Agenda agenda, long nowMs)
+    {
+        foreach (var effect in agenda.EffectsAfter(_latest))
+        {
+            Add(new EffectAttempt(effect), nowMs);
+            _latest = effect.Id;
+        }
+
+        var begun = new List<EffectAttempt>();
+        foreach (var lane in _lanes.Values)
+        {
+            while (lane.DueMs <= nowMs)
+            {
+                var next = lane.Waiting.Dequeue();
+                if (agenda.Has(next.Effect.Id))
+                {
+                    lane.Free--;
+                    begun.Add(next);
+                }
+                else
+                    _problems.Remove(next.Effect.Id);       // the result of an earlier attempt has arrived
+            }
+        }
+
+        return begun;
+    }
+
+    /// <summary>Ends an attempt. After a problem the next one follows, with twice the pause of the last one.</summary>
+    public void Ended(EffectAttempt attempt, string? problem, long nowMs)
+    {
+        _lanes[attempt.Effect.Kind].Free++;
+        _problems.Remove(attempt.Effect.Id);
+        if (problem is null)
+            return;
+        _problems[attempt.Effect.Id] = problem;
+        var pauseMs = Math.Min(MaxPauseMs, FirstPauseMs << Math.Min(attempt.Number - 1, 16));
+        Add(attempt with { Number = attempt.Number + 1 }, nowMs + pauseMs);
+    }
+
+    private void Add(EffectAttempt attempt, long dueMs)
+    {
+        var (kind, id) = (attempt.Effect.Kind, attempt.Effect.Id);
+        if (!_lanes.TryGetValue(kind, out var lane))
+            _lanes[kind] = lane = new Lane { Free = concurrencyOf(kind) };
+        lane.Waiting.Enqueue(attempt, (dueMs, id.Index, id.Number));
+    }
+
+    private sealed class Lane
+    {
+        public PriorityQueue<EffectAttempt, (long DueMs, long, long)> Waiting { get; } = new();
+
+        public int Free { get; set; }
+
+        public long DueMs => Free > 0 && Waiting.TryPeek(out _, out var first) ? first.DueMs : long.MaxValue;
+    }
+}

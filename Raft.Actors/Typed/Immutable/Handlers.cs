@@ -1,0 +1,113 @@
+using System.Runtime.CompilerServices;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>The handler of a command or a query.</summary>
+internal sealed record RequestHandler(Type Type, Type Reply, Func<object, object?> Run, bool InBackground = false);
+
+/// <summary>The handler of an effect.</summary>
+internal sealed record EffectHandler(
+    Type Type, Func<object, RaftEffectRun, Task<IAnyRaftCommand?>> Run, int Concurrency, TimeSpan Timeout);
+
+/// <summary>The handlers of a machine by their stored names. They do not change after its constructor.</summary>
+internal sealed class Handlers(TypedBytes bytes, Type state)
+{
+    private const int MaxConcurrency = 1024;
+
+    private readonly Dictionary<string, RequestHandler> _commands = [], _queries = [];
+    private readonly Dictionary<string, EffectHandler> _effects = [];
+    private int _version = bytes.Format!.Check(state, "State");
+    private bool _isClosed;
+
+    public TypedBytes Bytes => bytes;
+
+    public Type State => state;
+
+    /// <summary>The feature level of the highest version among the stored types.</summary>
+    public int Level => TypedBytes.LevelBase + _version;
+
+    /// <summary>Refuses a machine with data beside its state, which no snapshot would have.</summary>
+    public static void CheckFields(Type machine)
+    {
+        // The compiler's field for a parameter of a primary constructor is never readonly.
+        if (StorableTypes.FieldsOf(machine).FirstOrDefault(field =>
+            (!field.IsInitOnly && !field.Name.EndsWith(">P", StringComparison.Ordinal)) || field.FieldType is
+            { IsClass: true, Namespace: "System.Collections.Generic" or "System.Collections.Concurrent" }) is { } own)
+            throw new InvalidOperationException(
+                $"{machine.Name}.{StorableTypes.MemberOf(own).Name} can change, and a restart would lose it. Move it "
+                + "into the state, or make it readonly and immutable");
+    }
+
+    public static void CheckIsNotAsync(Delegate handler, Type command)
+    {
+        if (handler.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
+            throw new InvalidOperationException(
+                $"The handler of {command.Name} is async, but a command cannot wait. Emit an effect for this work");
+    }
+
+    public void Close() => _isClosed = true;
+
+    public void AddCommand(RequestHandler handler) =>
+        _version = Math.Max(_version, Add(_commands, handler.Type, handler.Reply, handler));
+
+    public void AddQuery(RequestHandler handler) => Add(_queries, handler.Type, handler.Reply, handler);
+
+    public void AddEffect(EffectHandler handler)
+    {
+        if (handler.Concurrency is < 1 or > MaxConcurrency || handler.Timeout.TotalDays is <= 0 or > 1)
+            throw new InvalidOperationException(
+                $"The effect {handler.Type.Name} needs a concurrency from 1 to {MaxConcurrency}, and a positive "
+                + "timeout of at most a day");
+        _version = Math.Max(_version, Add(_effects, handler.Type, typeof(RaftDone), handler));
+    }
+
+    /// <summary>Reads a command. Without a handler there is only the problem.</summary>
+    public (RequestHandler? Handler, Decoded Read) ReadCommand(ReadOnlyMemory<byte> command)
+    {
+        var name = TypedBytes.NameIn(command);
+        if (name is null || !command.Span.StartsWith(TypedBytes.JsonStart))
+            return (null, bytes.ReadStored(command, typeof(IAnyRaftCommand)));
+        return _commands.TryGetValue(name, out var handler)
+            ? (handler, bytes.ReadStored(command, handler.Type))
+            : (null, new Decoded(null, $"the state machine has no handler for the command '{name}'")
+            {
+                IsUnknown = true,
+            });
+    }
+
+    // The client of a TypedMachine with one type of query sends no name.
+    public RequestHandler? OfQuery(ReadOnlyMemory<byte> query) => TypedBytes.NameIn(query) switch
+    {
+        "" when _queries.Count == 1 => _queries.Values.First(),
+        var name => _queries.GetValueOrDefault(name ?? ""),
+    };
+
+    public EffectHandler? OfEffect(string name) => _effects.GetValueOrDefault(name);
+
+    public ReadOnlyMemory<byte> WriteCommand(IAnyRaftCommand command) =>
+        Write(command, _commands.GetValueOrDefault(TypeNames.KeyOf(command.GetType()))?.Type);
+
+    public ReadOnlyMemory<byte> WriteEffect(IRaftEffect effect) =>
+        Write(effect, OfEffect(TypeNames.KeyOf(effect.GetType()))?.Type);
+
+    private ReadOnlyMemory<byte> Write(object message, Type? handled) => handled == message.GetType()
+        ? bytes.WriteJson(message, handled, Purpose.Command)
+        : throw new InvalidOperationException(
+            $"{message.GetType().Name} has no handler. Register one in the constructor of the state machine");
+
+    private int Add<T>(Dictionary<string, T> all, Type type, Type reply, T handler)
+    {
+        if (_isClosed)
+            throw new InvalidOperationException("Only the constructor of a state machine can register handlers");
+        var name = TypeNames.KeyOf(type);
+        if (!TypeNames.Below(type).ContainsKey(name))
+            throw new InvalidOperationException(type.IsAbstract
+                ? $"{type.Name} is abstract. Register a handler for each of its subclasses"
+                : $"{type.Name} has no name. Give it a [RaftType(\"its-name\")]");
+        if (!all.TryAdd(name, handler))
+            throw new InvalidOperationException(
+                $"The name '{name}' of {type.Name} has a handler already. Give each type its own name or Version");
+        bytes.Format!.Check(reply, $"{type.Name}'s reply");
+        return bytes.Format.Check(type);
+    }
+}

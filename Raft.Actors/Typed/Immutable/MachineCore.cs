@@ -1,0 +1,179 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>All that a <see cref="RaftMachine{TState}"/> is after an entry, and what the entry has done.</summary>
+internal sealed record MachineStep(object State, Agenda Agenda)
+{
+    /// <summary>The command that has succeeded, or null.</summary>
+    public IAnyRaftCommand? Command { get; init; }
+
+    public ReadOnlyMemory<byte> CommandBytes { get; init; }
+
+    public object? Reply { get; init; }
+
+    public ReadOnlyMemory<byte> ReplyBytes { get; init; }
+
+    /// <summary>The reason if the command has failed, or null.</summary>
+    public string? Failure { get; init; }
+}
+
+/// <summary>
+/// Runs the handlers of a <see cref="RaftMachine{TState}"/>. An entry is a function from one immutable step to the
+/// next. So the leader can compute the steps before the commit, and only adopts them afterwards.
+/// </summary>
+internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsal
+{
+    private const int MaxReasonLength = 1000;
+
+    private readonly Queue<(CommandContext Context, MachineStep Step)> _rehearsed = new();
+    private readonly MachineStep _empty = new(initial, Agenda.Empty);
+    private MachineStep? _ahead;                // the last rehearsed step
+
+    public Handlers Handlers => handlers;
+
+    /// <summary>The step of the last applied entry.</summary>
+    public MachineStep Last { get; private set; } = new(initial, Agenda.Empty);
+
+    public void Begin()
+    {
+        _rehearsed.Clear();
+        _ahead = null;
+    }
+
+    public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
+    {
+        var (before, entry) = (_ahead ?? Last, MachineEntry.Read(command));
+        if (!isInLog)
+            entry = Decide(entry, before.Agenda, context.ClockMs);
+        var step = Next(before, context, entry, isInLog, out var bug);
+        if (!isInLog && step.Failure is { } reason)
+            entry = entry with { Command = TypedBytes.Failure(reason) };
+        _rehearsed.Enqueue((context, _ahead = step));
+        return new Rehearsed(entry.Write(), step.ReplyBytes, step.Failure, bug);
+    }
+
+    public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
+    {
+        // The same index and term mean the same log up to here (§5.3).
+        if (_rehearsed.TryDequeue(out var known) && known.Context == context)
+            Last = known.Step;
+        else
+        {
+            Begin();
+            Last = Next(Last, context, MachineEntry.Read(command), isInLog: true, out _);
+        }
+
+        return Last.Failure is { } reason ? throw new CommandFailedException(reason) : Last.ReplyBytes;
+    }
+
+    /// <summary>Answers a query from a step. It is thread-safe.</summary>
+    public ReadOnlyMemory<byte> Query(MachineStep step, ReadOnlyMemory<byte> query)
+    {
+        if (handlers.OfQuery(query) is not { } handler)
+            return TypedBytes.Refusal($"the state machine has no handler for the query '{TypedBytes.NameIn(query)}'");
+        using var scope = new HandlerScope(this, step.State, step.Agenda, null);
+        var read = handlers.Bytes.Read(query, handler.Type);
+        return read.Value is { } known
+            ? handlers.Bytes.WriteJson(handler.Run(known), handler.Reply, Purpose.Answer)
+            : TypedBytes.Refusal(read.Problem);
+    }
+
+    /// <summary>Calls code of the user that reads the state.</summary>
+    public TResult Look<T, TResult>(T argument, Func<T, TResult> look)
+    {
+        using var scope = new HandlerScope(this, Last.State, Last.Agenda, null);
+        return look(argument);
+    }
+
+    public IMachineImage Capture() => new Image(handlers, Last);
+
+    public void Restore(Stream image)
+    {
+        Begin();
+        Last = _empty;                          // so that the old and the new state are not in memory together
+        var read = StreamedState.Read(handlers.Bytes, image, handlers.State);
+        Last = new MachineStep(read.Value ?? throw read.UnreadableState(), Agenda.ReadFrom(image));
+    }
+
+    /// <summary>
+    /// Only the leader compares times, and the log names the timer. So a version with other delays replays the same
+    /// commands. The second result of an effect becomes an entry that does nothing.
+    /// </summary>
+    private static MachineEntry Decide(MachineEntry proposed, Agenda agenda, long clockMs) => proposed.Cause switch
+    {
+        EntryCause.Client => proposed,
+        EntryCause.Effect when agenda.Has(proposed.Effect) => proposed,
+        EntryCause.Tick when agenda.Timers.Min is { } first && first.DueMs <= clockMs =>
+            new MachineEntry(EntryCause.Timer, Timer: first.Name),
+        _ => new MachineEntry(EntryCause.Tick),
+    };
+
+    private static bool IsLocal(Exception? broken) =>
+        broken is not null && (broken is OutOfMemoryException || IsLocal(broken.InnerException));
+
+    private static string Short(string reason) =>
+        reason.Length > MaxReasonLength ? $"{reason[..MaxReasonLength]}…" : reason;
+
+    /// <summary>A timer and an effect end with their entry, also if its command fails.</summary>
+    private MachineStep Next(
+        MachineStep before, CommandContext context, MachineEntry entry, bool isInLog, out Exception? bug)
+    {
+        bug = null;
+        var (agenda, command) = entry.Cause switch
+        {
+            EntryCause.Client => (before.Agenda, entry.Command),
+            EntryCause.Timer when before.Agenda.TimerOf(entry.Timer) is { } timer =>
+                (before.Agenda.WithoutTimer(timer.Name), entry.Command.IsEmpty ? timer.Command : entry.Command),
+            EntryCause.Timer => throw new InvalidDataException(
+                $"the timer '{entry.Timer}' has fired, but this version of the state machine has not started it. A "
+                + "stored command must start the same timers in all versions"),
+            EntryCause.Effect => (before.Agenda.WithoutEffect(entry.Effect), entry.Command),
+            _ => (before.Agenda, default),
+        };
+        var failure = TypedBytes.ReasonIn(command);
+        try
+        {
+            if (failure is null && (entry.Cause == EntryCause.Client || !command.IsEmpty))
+                return Run(before.State, agenda, context, command, isInLog);
+        }
+        catch (CommandFailedException rejected)
+        {
+            failure = isInLog ? rejected.Message : Short(rejected.Message);
+        }
+        catch (Exception broken) when (!isInLog && !IsLocal(broken))
+        {
+            bug = broken;
+            failure = Short(
+                $"the handler of '{TypedBytes.NameIn(command)}' threw {broken.GetType().Name}: {broken.Message}");
+        }
+
+        return new MachineStep(before.State, agenda) { Failure = failure };
+    }
+
+    private MachineStep Run(
+        object state, Agenda agenda, CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
+    {
+        using var scope = new HandlerScope(this, state, agenda, context);
+        var (handler, read) = handlers.ReadCommand(command);
+        if (read.Value is not IAnyRaftCommand known)
+            return !isInLog ? throw new CommandFailedException($"the leader cannot read the command: {read.Problem}")
+                : read.IsUnknown ? throw read.UnreadableCommand()
+                : new MachineStep(state, agenda) { ReplyBytes = TypedBytes.Refusal(read.Problem) };
+        var reply = handler!.Run(known);
+        return new MachineStep(scope.State, scope.Agenda)
+        {
+            Command = known,
+            CommandBytes = command,
+            Reply = reply,
+            ReplyBytes = handlers.Bytes.WriteJson(reply, handler.Reply, Purpose.Answer),
+        };
+    }
+
+    private sealed class Image(Handlers handlers, MachineStep step) : IMachineImage
+    {
+        public void WriteTo(Stream target)
+        {
+            new StreamedState(handlers.Bytes.Format!, step.State, handlers.State).WriteTo(target);
+            step.Agenda.WriteTo(target);
+        }
+    }
+}

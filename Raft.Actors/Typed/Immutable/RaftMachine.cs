@@ -1,0 +1,172 @@
+using System.ComponentModel;
+using System.Text.Json;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The base class of a replicated state machine. It owns an immutable state. The constructor registers a handler for
+/// each command, query and effect. A command replaces <see cref="State"/>, starts timers and emits effects. If its
+/// handler throws, nothing of that happens, and the caller gets the reason.
+/// </summary>
+/// <remarks>
+/// Every node runs the handlers of commands, also again after a restart. So they may use only the state, the command
+/// and <see cref="RaftMachine.Context"/>: no clock, no random numbers, no I/O. They run with the invariant culture.
+/// </remarks>
+/// <typeparam name="TState">
+/// A primitive, an immutable record, a <see cref="RaftMap{TKey, TValue}"/> or another storable type.
+/// </typeparam>
+public abstract class RaftMachine<TState> : RaftMachine
+    where TState : notnull
+{
+    /// <summary>Creates a state machine.</summary>
+    /// <param name="initial">The state before the first command. It must be the same on all nodes, for ever.</param>
+    /// <param name="json">Options with your converters and naming policy, or null. Use one static instance.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored. The message has the remedy.</exception>
+    protected RaftMachine(TState initial, JsonSerializerOptions? json = null)
+        : base(initial, typeof(TState), json)
+    {
+    }
+
+    /// <summary>The state. Commands and queries can read it, and commands can replace it.</summary>
+    /// <exception cref="InvalidOperationException">Other code uses it, such as the handler of an effect.</exception>
+    protected TState State
+    {
+        get => (TState)HandlerScope.ToRead(Core).State;
+        set => HandlerScope.ToChange(Core).State = value ?? throw new ArgumentNullException(nameof(value));
+    }
+}
+
+/// <summary>The part of a <see cref="RaftMachine{TState}"/> that does not depend on the type of its state.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public abstract class RaftMachine : IObjectMachine
+{
+    private protected RaftMachine(object initial, Type state, JsonSerializerOptions? json)
+    {
+        ArgumentNullException.ThrowIfNull(initial);
+        Handlers.CheckFields(GetType());
+        Core = new MachineCore(new Handlers(TypedBytes.ForStorable(json), state), initial);
+    }
+
+    internal MachineCore Core { get; }
+
+    /// <summary>The present command's position in the log, and the cluster's time.</summary>
+    protected CommandContext Context => HandlerScope.ToChange(Core).Context;
+
+    /// <summary>
+    /// The approximate size of the state in bytes, such as <c>State.Count * 200L</c>. Without it,
+    /// <c>raft.max-state-size</c> has no effect. The node reads it often, so it must be fast.
+    /// </summary>
+    protected virtual long? EstimatedBytes => null;
+
+    TypedBytes IObjectMachine.Bytes => Core.Handlers.Bytes;
+
+    object IObjectMachine.State => Core.Last.State;
+
+    bool IObjectMachine.HasSize => Core.Look(this, static machine => machine.EstimatedBytes) is not null;
+
+    long IStateMachine.StateBytes => Core.Look(this, static machine => machine.EstimatedBytes) ?? 0;
+
+    int IStateMachine.Level => Core.Handlers.Level;
+
+    bool IStateMachine.HasSecond => true;       // it needs none
+
+    IRehearsal IStateMachine.Rehearsal => Core;
+
+    /// <summary>Registers the handler of a command: <c>Command((Deposit deposit) =&gt; …)</c>.</summary>
+    /// <param name="handler">Returns the reply. Throw a <see cref="CommandFailedException"/> to reject it.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
+    protected void Command<TCommand, TReply>(Func<TCommand, TReply> handler)
+        where TCommand : IRaftCommand<TReply> =>
+        Core.Handlers.AddCommand(new(typeof(TCommand), typeof(TReply), command => handler((TCommand)command)));
+
+    /// <summary>Registers the handler of a command whose reply has no value.</summary>
+    /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
+    protected void Command<TCommand>(Action<TCommand> handler)
+        where TCommand : IRaftCommand
+    {
+        Handlers.CheckIsNotAsync(handler, typeof(TCommand));
+        Command((TCommand command) =>
+        {
+            handler(command);
+            return default(RaftDone);
+        });
+    }
+
+    /// <summary>Registers the handler of a query: <c>Query((BalanceOf query) =&gt; …)</c>.</summary>
+    /// <param name="handler">Returns the reply.</param>
+    /// <param name="inBackground">Whether it runs on another thread, so that a slow query delays nothing.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
+    protected void Query<TQuery, TReply>(Func<TQuery, TReply> handler, bool inBackground = false)
+        where TQuery : IRaftQuery<TReply> =>
+        Core.Handlers.AddQuery(new(typeof(TQuery), typeof(TReply), query => handler((TQuery)query), inBackground));
+
+    /// <summary>
+    /// Registers the handler of an effect. The leader runs it after the commit, at least once: if it throws, it runs
+    /// again after a pause. It can use services and I/O, but not the state.
+    /// </summary>
+    /// <param name="handler">Returns a command with the result, which is applied once; or null.</param>
+    /// <param name="concurrency">The most effects of this type that run at a time, 1 to 1,024.</param>
+    /// <param name="timeout">The time after which an attempt has failed: 30 s by default, at most a day.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
+    protected void Effect<TEffect>(
+        Func<TEffect, RaftEffectRun, Task<IAnyRaftCommand?>> handler, int concurrency = 16, TimeSpan? timeout = null)
+        where TEffect : IRaftEffect => Core.Handlers.AddEffect(new(
+            typeof(TEffect), (effect, run) => handler((TEffect)effect, run), concurrency,
+            timeout ?? TimeSpan.FromSeconds(30)));
+
+    /// <summary>Applies a command once, after a delay. It replaces a timer with the same name.</summary>
+    /// <param name="name">The timer's name, with at most 256 characters.</param>
+    /// <param name="delay">The delay by the cluster's clock, which stands still without a leader.</param>
+    /// <param name="command">The command.</param>
+    /// <exception cref="CommandFailedException">There are 1,000,000 timers already, or 256 MiB.</exception>
+    protected void StartTimer(string name, TimeSpan delay, IAnyRaftCommand command)
+    {
+        var scope = HandlerScope.ToChange(Core);
+        var dueMs = scope.Context.ClockMs + (long)Math.Ceiling(Math.Max(0, delay.TotalMilliseconds));
+        scope.Agenda = scope.Agenda.With(new PendingTimer(name, dueMs, Core.Handlers.WriteCommand(command)));
+    }
+
+    /// <summary>Cancels a timer, if it exists. Its command is then never applied.</summary>
+    protected void CancelTimer(string name)
+    {
+        var scope = HandlerScope.ToChange(Core);
+        scope.Agenda = scope.Agenda.WithoutTimer(name);
+    }
+
+    /// <summary>Lets the handler of an effect run after the present command is committed.</summary>
+    /// <exception cref="CommandFailedException">100,000 effects are waiting already, or 256 MiB.</exception>
+    protected void Emit(IRaftEffect effect)
+    {
+        var scope = HandlerScope.ToChange(Core);
+        scope.Agenda = scope.Agenda.With(new PendingEffect(scope.NextEffect(), Core.Handlers.WriteEffect(effect)));
+    }
+
+    /// <summary>Whether a command is refused when the state has reached <c>raft.max-state-size</c>.</summary>
+    protected virtual bool MayGrow(IAnyRaftCommand command) => true;
+
+    void IObjectMachine.Start(Action<string> warn) => Core.Handlers.Close();
+
+    (object? Command, object? Answer) IObjectMachine.Read(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> answer) =>
+        Core.Handlers.ReadCommand(command) is ({ } handler, var read)
+            ? (read.Value, Core.Handlers.Bytes.ReadAnswer(answer, handler.Reply).Value ?? default(RaftDone))
+            : default;
+
+    int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => TypedBytes.LevelIn(MachineEntry.Read(command).Command);
+
+    bool IStateMachine.MayGrow(ReadOnlyMemory<byte> command) =>
+        Core.Handlers.ReadCommand(command).Read.Value is IAnyRaftCommand known && Core.Look(known, MayGrow);
+
+    ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command) =>
+        Core.Apply(context, command);
+
+    ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query) => Core.Query(Core.Last, query);
+
+    Func<ReadOnlyMemory<byte>>? IStateMachine.QueryInBackground(ReadOnlyMemory<byte> query) =>
+        Core.Handlers.OfQuery(query) is { InBackground: true } && Core.Last is var now
+            ? () => Core.Query(now, query)
+            : null;
+
+    IMachineImage IStateMachine.Capture() => Core.Capture();
+
+    void IStateMachine.Restore(Stream image) => Core.Restore(image);
+}

@@ -1,0 +1,120 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Numerics;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The closed list of types that a <see cref="RaftMachine{TState}"/> stores. Their values never change, and are nothing
+/// but their public data. So they come back as they were written, and no snapshot needs a second state as a check.
+/// </summary>
+/// <param name="given">The options with the user's converters, or null.</param>
+internal sealed class StorableTypes(JsonSerializerOptions? given)
+{
+    private const BindingFlags Own =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly HashSet<Type> Atoms =
+    [
+        typeof(bool), typeof(char), typeof(string), typeof(byte), typeof(sbyte), typeof(short), typeof(ushort),
+        typeof(int), typeof(uint), typeof(long), typeof(ulong), typeof(Int128), typeof(UInt128), typeof(BigInteger),
+        typeof(float), typeof(double), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset),
+        typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
+    ];
+
+    private static readonly Type[] Keyed = [typeof(RaftMap<,>), typeof(RaftSet<>)];
+
+    private static readonly Type[] Lists =
+        [typeof(ImmutableList<>), typeof(ImmutableArray<>), typeof(ImmutableQueue<>), typeof(ImmutableStack<>)];
+
+    private readonly HashSet<Type> _seen = [];
+
+    /// <summary>Whether a type has single values, which have an order.</summary>
+    public static bool IsAtom(Type type) => type.IsEnum || Atoms.Contains(type);
+
+    /// <summary>Whether a type is a tuple, a record or a struct of the user.</summary>
+    public static bool IsRecord(Type type) => !type.IsAssignableTo(typeof(IEnumerable)) && (type.IsValueType
+        ? type.IsAssignableTo(typeof(ITuple)) || !ValueComparer.IsOfDotNet(type)
+        : type.GetMethod("<Clone>$", Own) is not null);
+
+    /// <summary>The fields of a type and of its base types, in the order of their declaration.</summary>
+    public static IEnumerable<FieldInfo> FieldsOf(Type? type) =>
+        type is null ? [] : FieldsOf(type.BaseType).Concat(type.GetFields(Own).OrderBy(field => field.MetadataToken));
+
+    /// <summary>The automatic property of a field, or else the field.</summary>
+    public static MemberInfo MemberOf(FieldInfo field) =>
+        Array.Find(field.DeclaringType!.GetProperties(Own), one => field.Equals(ValueComparer.FieldOf(one)))
+        ?? (MemberInfo)field;
+
+    /// <summary>Checks a type and all that it contains.</summary>
+    /// <exception cref="InvalidOperationException">It is not on the list. The message has the remedy.</exception>
+    public void Check(Type type, string path)
+    {
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        if (!_seen.Add(type) || IsAtom(type) || HasConverter(type))
+            return;
+        var (kind, items) = (type.IsGenericType ? type.GetGenericTypeDefinition() : type, type.GenericTypeArguments);
+        if (Keyed.Contains(kind) && !KeyOrder.Exists(items[0]))
+            throw Refusal(path, $"{TypeNames.Show(items[0])} cannot be a key. {KeyOrder.Rule}");
+        if (Keyed.Contains(kind) || Lists.Contains(kind))
+            Array.ForEach(items, item => Check(item, $"{path}[]"));
+        else if (IsRecord(type) || (type.IsInterface && !ValueComparer.IsOfDotNet(type)))
+            CheckHierarchy(type, path);
+        else
+            throw Refusal(path, $"{TypeNames.Show(type)} {RemedyFor(type)}");
+    }
+
+    private static InvalidOperationException Refusal(string path, string problem) =>
+        new($"{path} cannot be stored: {problem}");
+
+    private static string RemedyFor(Type type)
+    {
+        if (!type.IsAssignableTo(typeof(IEnumerable)))
+            return "is no record. Use an immutable record, or give an immutable type a JsonConverter";
+        var problem = Has("Sorted") ? "can have an order that depends on the culture"
+            : Has("Immutable") && !type.IsInterface ? "has an order that can differ between processes"
+            : "can be a collection that changes";
+        return $"{problem}. Use {(Has("Dictionary") ? "RaftMap" : Has("Set") ? "RaftSet" : "ImmutableList")}";
+
+        bool Has(string word) => type.Name.Contains(word, StringComparison.Ordinal);
+    }
+
+    private bool HasConverter(Type type) =>
+        (type.IsDefined(typeof(JsonConverterAttribute), inherit: false) && !ValueComparer.IsOfDotNet(type))
+        || given?.Converters.Any(converter => converter.CanConvert(type)) == true;
+
+    private void CheckHierarchy(Type type, string path)
+    {
+        foreach (var subclass in TypeNames.ConcreteTypes(type).Where(one => one != type))
+        {
+            if (TypeNames.Of(subclass) is null)
+                throw Refusal(path, $"its subclass {subclass.Name} has no name. Give it a [RaftType(\"its-name\")]");
+            Check(subclass, $"{path}({subclass.Name})");
+        }
+
+        var names = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var field in FieldsOf(type))
+        {
+            var member = MemberOf(field);
+            var problem = member switch
+            {
+                FieldInfo { IsPublic: false } or PropertyInfo { GetMethod.IsPublic: false } =>
+                    "it is not public. Make it a public property, or compute it without a field",
+                _ when !field.IsInitOnly && !type.IsValueType => "it can change. Use init instead of set, or readonly",
+                _ when member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition is JsonIgnoreCondition.Always
+                    or JsonIgnoreCondition.WhenReading or JsonIgnoreCondition.WhenWriting =>
+                    "[JsonIgnore] would lose its value. Remove the attribute, or compute the value without a field",
+                _ when !names.Add(member.Name) => "it hides a member of its base type. Make that one abstract",
+                _ => null,
+            };
+            if (problem is not null)
+                throw Refusal($"{path}.{member.Name}", problem);
+            if (!member.IsDefined(typeof(JsonConverterAttribute)))
+                Check(field.FieldType, $"{path}.{member.Name}");
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Text;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// A state as a stream, in the frame of <see cref="TypedBytes"/>. The frame begins with its length, so the state is
+/// first written only to measure it. No buffer ever has all bytes of a large state.
+/// </summary>
+internal sealed class StreamedState
+{
+    private const int SmallBytes = 1 << 20;
+
+    private readonly JsonFormat _format;
+    private readonly object _state;
+    private readonly Type _declared;
+    private readonly (string Name, int Version, long Length, uint Checksum) _measured;
+
+    /// <summary>Measures a state.</summary>
+    /// <exception cref="UnrestorableStateException">It cannot be written.</exception>
+    public StreamedState(JsonFormat format, object state, Type declared)
+    {
+        (_format, _state, _declared) = (format, state, declared);
+        try
+        {
+            _measured = WriteJson(Stream.Null);
+        }
+        catch (Exception broken) when (broken is not OutOfMemoryException)
+        {
+            throw new UnrestorableStateException(
+                $"{TypeNames.Show(state?.GetType() ?? declared)} cannot be written: {broken.Message}");
+        }
+    }
+
+    /// <summary>Reads a state of any format. After JSON the stream is at the end of the frame.</summary>
+    public static Decoded Read(TypedBytes bytes, Stream image, Type expected)
+    {
+        var start = new byte[TypedBytes.JsonStart.Length];
+        var count = image.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        if (bytes.Format is not { } format || !TypedBytes.JsonStart.SequenceEqual(start))
+        {
+            using var whole = new MemoryStream();
+            whole.Write(start, 0, count);
+            image.CopyTo(whole);
+            return bytes.ReadStored(whole.GetBuffer().AsMemory(0, (int)whole.Length), expected);
+        }
+
+        using var head = new BinaryReader(image, Encoding.UTF8, leaveOpen: true);
+        var (name, _, _, length) =
+            (head.ReadString(), head.Read7BitEncodedInt64(), head.Read7BitEncodedInt64(), head.Read7BitEncodedInt64());
+        var (value, problem) = format.Read(name, image, length, expected);
+        return new Decoded(value, problem) { IsJson = true };
+    }
+
+    /// <exception cref="UnrestorableStateException">The state has changed since it was measured.</exception>
+    public void WriteTo(Stream target)
+    {
+        target.Write(TypedBytes.JsonHead(_state, _measured.Name, _measured.Version, _measured.Length, 0).Written.Span);
+        WriteAgain(target);
+    }
+
+    /// <summary>Returns the state that a node would read from these bytes.</summary>
+    public (object? Value, string Problem) ReadBack()
+    {
+        var isSmall = _measured.Length < SmallBytes;
+        var pipe = new Pipe(new PipeOptions(
+            readerScheduler: PipeScheduler.Inline, writerScheduler: PipeScheduler.Inline,
+            pauseWriterThreshold: isSmall ? 0 : SmallBytes, useSynchronizationContext: false));
+        if (isSmall)
+            Fill();
+        else
+            new Thread(Fill) { IsBackground = true }.Start();
+        using var source = pipe.Reader.AsStream();
+        return _format.Read(_measured.Name, source, _measured.Length, _declared);
+
+        void Fill()
+        {
+            try
+            {
+                WriteAgain(pipe.Writer.AsStream());
+                pipe.Writer.Complete();
+            }
+            catch (Exception broken)
+            {
+                pipe.Writer.Complete(broken);
+            }
+        }
+    }
+
+    private void WriteAgain(Stream target)
+    {
+        try
+        {
+            if (WriteJson(target) == _measured)
+                return;
+        }
+        catch (InvalidOperationException changed) when (changed is not ObjectDisposedException)
+        {
+            // A collection has noticed it.
+        }
+
+        throw new UnrestorableStateException(
+            "the state changes while it is written. It must be immutable, or Capture must return a deep copy");
+    }
+
+    private (string, int, long, uint) WriteJson(Stream target)
+    {
+        var sink = new Sink(target);
+        var (name, version) = _format.Write(_state, _declared, sink);
+        sink.Flush();
+        return (name, version, sink.Length, sink.Checksum);
+    }
+
+    private sealed class Sink(Stream target) : IBufferWriter<byte>
+    {
+        private readonly ArrayBufferWriter<byte> _buffer = new();
+
+        public long Length { get; private set; }
+
+        public uint Checksum { get; private set; }
+
+        public void Advance(int count) => _buffer.Advance(count);
+
+        public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+        public Memory<byte> GetMemory(int sizeHint = 0)
+        {
+            if (_buffer.WrittenCount >= 32 << 10)
+                Flush();
+            return _buffer.GetMemory(sizeHint);
+        }
+
+        public void Flush()
+        {
+            target.Write(_buffer.WrittenSpan);
+            (Length, Checksum) = (Length + _buffer.WrittenCount, Crc32C.Append(Checksum, _buffer.WrittenSpan));
+            _buffer.ResetWrittenCount();
+        }
+    }
+}

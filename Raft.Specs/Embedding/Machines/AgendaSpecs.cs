@@ -1,0 +1,192 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Typed;
+using Raft.Testing;
+using static Raft.Specs.Pure.Typed.Diary;
+
+namespace Raft.Specs.Embedding.Machines;
+
+/// <summary>Timers and effects on three nodes, in virtual time.</summary>
+public sealed class AgendaSpecs
+{
+    [Fact]
+    public void A_timer_fires_on_time_with_one_entry()
+    {
+        using var cluster = DiaryCluster.Of(() => new Diary());
+        cluster.Pass(5);
+        cluster.Send(new Later("a", 30));
+        var before = cluster.LastIndex();
+
+        cluster.Pass(29.9);
+        Assert.Equal("", cluster.Agreed());
+        cluster.Pass(0.2);
+        Assert.Equal("a", cluster.Agreed());
+        cluster.Pass(30);
+
+        Assert.Equal(before + 1, cluster.LastIndex());
+    }
+
+    [Fact]
+    public void The_idle_time_counts_after_each_change_of_the_leader()
+    {
+        using var cluster = DiaryCluster.Of(() => new Diary());
+        cluster.Send(new Later("a", 60));
+
+        cluster.Pass(20);
+        cluster.Wait(cluster.WaitForLeader().Group().Client.TransferLeadership(null, DiaryCluster.Limit));
+        cluster.Pass(20);
+        var restarted = cluster.WaitForLeader();
+        cluster.Restart(restarted);
+        restarted.Group().Campaign();
+        Assert.Equal(restarted, cluster.WaitForLeader());       // only the votes have told it the time
+        cluster.Pass(15);
+        Assert.Equal("", cluster.Agreed());
+        cluster.Pass(7);
+
+        Assert.Equal("a", cluster.Agreed());
+    }
+
+    [Fact]
+    public void A_timer_whose_command_fails_is_logged_and_blocks_no_other()
+    {
+        using var cluster = DiaryCluster.Of(() => new Diary(text => Buggy(text == "a" ? "bad" : "")));
+        cluster.Send(new Later("a", 1));
+        cluster.Send(new Later("b", 1));
+
+        cluster.Pass(5);
+
+        Assert.Equal("b", cluster.Agreed());
+        Assert.Single(cluster.Log, line => line.Contains("The command of a timer"));
+    }
+
+    [Fact]
+    public void A_failing_effect_is_tried_ever_more_rarely_is_visible_and_blocks_no_other()
+    {
+        var runs = new List<RaftEffectRun>();
+        using var cluster = new RaftTestCluster(node => node.Start("failing", () => new Diary(send: (text, run) =>
+        {
+            runs.AddRange(text == "a" ? [run] : []);
+            return text == "c" || run.Attempt > 5 ? Task.CompletedTask : throw new IOException("no stamps");
+        })));
+        Array.ForEach(["a", "b", "c"], text => cluster.Send(new Post(text)));
+        var leader = cluster.WaitForLeader().Group();
+
+        cluster.Pass(10);                       // after 0, 0.5, 1.5, 3.5 and 7.5 s
+        Assert.Equal(("c", 5, 2), (cluster.Agreed(), runs.Count, Failing()));
+        Assert.Equal(HealthStatus.Degraded, HostedGroup.Ready(leader).Status);
+        Assert.Contains($"{runs[0].Id} has failed: no stamps", Assert.Single(cluster.Log));
+        cluster.Pass(10);
+
+        Assert.Equal(("c a b", 0), (cluster.Agreed(), Failing()));
+        Assert.Equal(HealthStatus.Healthy, HostedGroup.Ready(leader).Status);
+    }
+
+    [Fact]
+    public void Effects_that_hang_have_limited_places_and_are_cancelled()
+    {
+        var runs = new List<RaftEffectRun>();
+        using var cluster = DiaryCluster.Of(() => new Diary(send: (text, run) =>
+        {
+            runs.AddRange(text == "hangs" ? [run] : []);
+            return text == "hangs" ? new TaskCompletionSource().Task : Task.CompletedTask;
+        }));
+        for (var i = 0; i < 5; i++)
+            cluster.Send(new Post("hangs"));
+        cluster.Send(new Post("parcel", IsParcel: true));
+
+        cluster.Pass(1);
+        Assert.Equal(("parcel", 2), (cluster.Agreed(), runs.Count));
+        cluster.Pass(30);
+        Assert.Equal([true, true, false, false], runs.Select(run => run.Cancel.IsCancellationRequested));
+        cluster.Isolate(cluster.WaitForLeader());
+        cluster.Pass(5);
+
+        Assert.Equal([true, true, false, false], runs.Skip(2).Select(run => run.Cancel.IsCancellationRequested));
+    }
+
+    [Fact]
+    public void An_effect_cannot_read_the_state()
+    {
+        using var cluster = DiaryCluster.Of(() => new Diary());
+
+        cluster.Send(new Post("peek"));
+
+        Assert.Contains("Put what an effect needs into its record", Assert.Single(cluster.Log));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Each_timer_and_each_effect_counts_once_despite_crashes_partitions_and_snapshots(int seed)
+    {
+        var (random, ids) = (new Random(seed), new HashSet<(string Text, string Id)>());
+        using var cluster = DiaryCluster.Of(() => new Diary(send: (text, run) =>
+        {
+            ids.Add((text, run.Id));
+            return run.Attempt > text[^1] % 3 ? Task.CompletedTask : throw new IOException();
+        }), seed, "raft.snapshot.every-entries = 10");
+        var texts = Enumerable.Range(10, 40).Select(number => $"{number}").ToList();
+        foreach (var text in texts)
+        {
+            cluster.Send<RaftDone>(random.Next(2) == 0 ? new Post(text) : new Later(text, random.Next(3)));
+            var node = cluster.Nodes[random.Next(3)];
+            switch (random.Next(5))
+            {
+                case 0: cluster.Restart(node); break;
+                case 1: cluster.Isolate(node); break;
+                case 2: node.Group().Suspend(); break;
+                default: continue;
+            }
+
+            cluster.Pass(random.NextDouble() * 3);
+            node.Group().Resume();
+            cluster.Heal();
+        }
+
+        cluster.Pass(20);
+
+        Assert.Equal(texts, cluster.Agreed().Split(' ').Order());
+        Assert.Distinct(ids.Select(one => one.Text));
+        Assert.Distinct(ids.Select(one => one.Id));
+    }
+
+    [Fact]
+    public void A_command_needs_little_more_with_100_000_timers_than_with_ten()
+    {
+        var (machine, index) = (new Diary().Core, 0);
+
+        Start(10, "first");
+        var few = Start(10, "first");
+        Start(100_000, "more");
+
+        Assert.InRange(Start(10, "first"), 0, 4 * few);
+
+        // The allocated bytes stand for the work, because a time would depend on the other specs.
+        long Start(int count, string name)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            for (var i = 0; i < count; i++)
+                machine.Apply(new(++index, 1), machine.Handlers.WriteCommand(new Later($"{name}{i}", i)));
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    private static long Failing()
+    {
+        var count = -1L;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "raft.effects.failing")
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>(
+            (_, now, tags, _) => count = tags[0].Value is "failing" ? now : count);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return count;
+    }
+}

@@ -1,0 +1,142 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Embedding.Machines;
+
+/// <summary>A RaftMachine refuses a type at its start, or keeps each of its values exactly.</summary>
+public sealed class StorableSpecs
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Random_values_of_all_types_come_back_exactly(bool isGenerated)
+    {
+        var json = isGenerated ? RandomValues.Generated.Default.Options : null;
+        for (var seed = 0; seed < 200; seed++)
+        {
+            // The first ones are much larger than the buffer of the reader.
+            var value = new RandomValues(new Random(seed)).Next(seed < 2 ? 8000 : 4);
+
+            var read = RoundTrip(value, json);
+
+            Assert.True(ValueComparer.AreIdentical(value, read), $"{seed}: {ValueComparer.OfAllFields(value, read)}");
+            Assert.Equal(value.Map.Keys.Order(StringComparer.Ordinal), read.Map.Keys);
+        }
+    }
+
+    [Theory]
+    [InlineData(typeof(Dictionary<string, int>), "State.Value cannot", "Use RaftMap")]
+    [InlineData(typeof(ImmutableDictionary<string, int>), "between processes", "Use RaftMap")]
+    [InlineData(typeof(ImmutableSortedSet<string>), "culture", "Use RaftSet")]
+    [InlineData(typeof(IReadOnlyList<int>), "changes", "Use ImmutableList")]
+    [InlineData(typeof(byte[]), "changes", "Use ImmutableList")]
+    [InlineData(typeof(RaftMap<int, Settable>), "State.Value[].Count", "Use init")]
+    [InlineData(typeof(RaftSet<RaftSet<int>>), "cannot be a key", "a tuple")]
+    [InlineData(typeof(Hidden), "State.Value.Count", "public")]
+    [InlineData(typeof(Ignored), "State.Value.Count", "Remove the attribute")]
+    [InlineData(typeof(Animal), nameof(Cat), "[RaftType")]
+    [InlineData(typeof(object), "is no record", "JsonConverter")]
+    [InlineData(typeof(Uri), "is no record", "JsonConverter")]
+    [InlineData(typeof(PriorityQueue<int, int>), "is no record", "JsonConverter")]
+    public void Any_other_type_is_refused_with_its_path_and_the_remedy(Type type, string problem, string remedy)
+    {
+        var refused = Assert.Throws<InvalidOperationException>(
+            () => new Handlers(TypedBytes.ForStorable(null), typeof(Box<>).MakeGenericType(type)));
+
+        Assert.Contains(problem, refused.Message);
+        Assert.Contains(remedy, refused.Message);
+    }
+
+    [Fact]
+    public void A_converter_lets_another_type_in() => Assert.Equal(new Version(1, 2), RoundTrip(
+        new Version(1, 2),
+        new() { Converters = { System.Text.Json.Serialization.Metadata.JsonMetadataServices.VersionConverter } }));
+
+    [Fact]
+    public void A_constructor_neither_changes_nor_refuses_a_stored_value() => Assert.Equal(
+        [2, -1], RoundTrip<ImmutableList<Doubled>>([new(1), new(1) { Count = -1 }]).Select(one => one.Count));
+
+    [Fact]
+    public void A_text_can_be_larger_than_the_buffer() =>
+        Assert.Equal(1 << 20, RoundTrip(new Box<RaftSet<string>>([new('x', 1 << 20)])).Value.Single().Length);
+
+    [Fact]
+    public void A_map_takes_a_value_that_equals_the_old_one() =>
+        Assert.Equal(2, new RaftMap<int, decimal>([]).SetItem(1, 1m).SetItem(1, 1.00m)[1].Scale);
+
+    [Fact]
+    public void A_new_collection_is_empty_in_an_old_snapshot()
+    {
+        IObjectMachine next = new Holder<Grown>(new(0));
+
+        next.Restore(ImageOf(new Holder<Box<int>>(new(7))));
+
+        Assert.Equal(new Grown(7), next.State);
+        Assert.Equal(ImageOf(new Holder<Box<int>>(new(7))).ToArray(), ImageOf(next).ToArray());
+    }
+
+    [Fact]
+    public void A_snapshot_whose_keys_ignore_their_case_is_not_read_as_a_map()
+    {
+        var old = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
+        var image = TypedBytes.ForJson(null).WriteJson(old, old.GetType(), Purpose.Other).ToArray();
+
+        var refused = Assert.Throws<InvalidDataException>(
+            () => new Holder<RaftMap<string, int>>([]).Core.Restore(new MemoryStream(image)));
+
+        Assert.Contains("OrdinalIgnoreCase", refused.Message);
+    }
+
+    [Fact]
+    public void Data_beside_the_state_and_an_async_handler_are_refused()
+    {
+        Assert.Contains("Move it into the state", Assert.Throws<InvalidOperationException>(() => new Beside()).Message);
+        Assert.Contains("Emit an effect", Assert.Throws<InvalidOperationException>(() => new Waiting()).Message);
+    }
+
+    private static MemoryStream ImageOf(IStateMachine machine)
+    {
+        var image = new MemoryStream();
+        machine.Capture().WriteTo(image);
+        image.Position = 0;
+        return image;
+    }
+
+    private static T RoundTrip<T>(T value, JsonSerializerOptions? json = null)
+        where T : class
+    {
+        IObjectMachine machine = new Holder<T>(value, json);
+        machine.Restore(ImageOf(machine));
+        Assert.NotSame(value, machine.State);
+        return (T)machine.State;
+    }
+
+    private sealed class Holder<T>(T state, JsonSerializerOptions? json = null) : RaftMachine<T>(state, json)
+        where T : notnull;
+
+    private sealed class Beside() : RaftMachine<int>(0) { public List<int> Seen { get; } = []; }
+
+    private sealed class Waiting : RaftMachine<int>
+    {
+        public Waiting() : base(0) => Command(async (Shop.Seats.Paid _) => await Task.Yield());
+    }
+
+    private sealed record Box<T>(T Value);
+    private sealed record Settable { public int Count { get; set; } }
+    private sealed record Hidden { internal int Count { get; init; } }
+    private sealed record Ignored([property: JsonIgnore] int Count);
+    private abstract record Animal;
+    private sealed record Cat : Animal;
+
+    private sealed record Grown(int Value)
+    {
+        [Since(2)] public RaftSet<string> Names { get; init; } = [];
+    }
+
+    private sealed record Doubled(int Count)
+    {
+        public int Count { get; init; } = Count > 0 ? 2 * Count : throw new ArgumentException("not positive");
+    }
+}

@@ -1,0 +1,24 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Typed;
+
+namespace Raft.Specs.Simulation.Mutants;
+
+/// <summary>Bugs in the failures, timers and effects of a <see cref="RaftMachine{TState}"/>.</summary>
+internal static class TypedMutants
+{
+    public static IEnumerable<Mutant> All => new Mutant[]
+    {
+        new("appends a command that has failed", nameof(MachineCore),
+            "Command = TypedBytes.Failure(reason)", "Command = entry.Command"),
+        new("fails a command that its leader has applied", nameof(MachineCore),
+            "!isInLog && !IsLocal(broken)", "!IsLocal(broken)"),
+        new("adopts the rehearsal of a replaced entry", nameof(MachineCore),
+            "known.Context == context", "known.Context.Index == context.Index"),
+        new("fires a timer early", nameof(MachineCore), "first.DueMs <= clockMs", "first.DueMs <= clockMs + 1"),
+        new("applies each result of an effect", nameof(MachineCore), "agenda.Has(proposed.Effect)", "clockMs >= 0"),
+        new("a snapshot has no timers", nameof(MachineCore), "Agenda.ReadFrom(image)", "Agenda.Empty"),
+        new("continues the clock of an earlier leader", nameof(IdleClock),
+            "term == _latest.Term", "term >= _latest.Term"),
+    }.Select(mutant => mutant with { Spec = nameof(MachineCoreSpecs) });
+}
