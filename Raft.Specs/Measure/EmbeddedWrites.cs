@@ -7,7 +7,7 @@ namespace Raft.Specs.Measure;
 
 /// <summary>
 /// <c>./raft measure embedded</c>: callers in the leader's own process write to a group of three processes, without
-/// HTTP. Groups of other libraries get the same loads by turns.
+/// HTTP: bytes for the store, and typed commands. Groups of other libraries get the same loads by turns.
 /// </summary>
 internal static class EmbeddedWrites
 {
@@ -28,7 +28,10 @@ internal static class EmbeddedWrites
 
         var program = libraries.Length > 0 ? await BuildOthers() : "";
         List<(string Name, GroupProcesses Processes)> groups =
-            [("raft", new(1, "")), .. libraries.Select(library => (library, new GroupProcesses(program, library)))];
+        [
+            ("raft", new(1, "")), ("typed", new(1, "", isTyped: true)),
+            .. libraries.Select(library => (library, new GroupProcesses(program, library))),
+        ];
         try
         {
             foreach (var (_, processes) in groups)

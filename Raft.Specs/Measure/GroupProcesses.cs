@@ -18,11 +18,12 @@ internal sealed class GroupProcesses : IAsyncDisposable
     /// <summary>Starts them.</summary>
     /// <param name="groups">The number of groups.</param>
     /// <param name="settings">HOCON of the section <c>raft</c> for each node, above the defaults.</param>
-    public GroupProcesses(int groups, string settings)
+    /// <param name="isTyped">Whether the groups have a <c>RaftMachine</c> instead of the key-value store.</param>
+    public GroupProcesses(int groups, string settings, bool isTyped = false)
     {
         _groups = groups;
         for (var i = 0; i < Size; i++)
-            _running.Add(HostProcess.StartSpecs(GroupsMember.Verb, Configure(i, settings)));
+            _running.Add(HostProcess.StartSpecs(GroupsMember.Verb, Configure(i, settings, isTyped)));
     }
 
     /// <summary>Starts one group of another library.</summary>
@@ -80,11 +81,12 @@ internal sealed class GroupProcesses : IAsyncDisposable
             ? int.Parse(last, CultureInfo.InvariantCulture)
             : 0;
 
-    private string Configure(int node, string settings)
+    private string Configure(int node, string settings, bool isTyped)
     {
         var file = Path.Combine(_folder, $"node-{node + 1}.conf");
         File.WriteAllText(file, $$"""
             groups = {{_groups}}
+            typed = {{(isTyped ? "on" : "off")}}
             akka {
               stdout-loglevel = OFF
               loglevel = ERROR

@@ -25,14 +25,29 @@ internal static class GroupsMember
         var settings = RaftSettings.Create(config.GetConfig("raft"));
         using var system = ActorSystem.Create("groups", config);
         var counter = system.ActorOf(Props.Create(() => new LeaderCounter()));
-        var groups = RaftGroups.For(system)
-            .StartShards("group", config.GetInt("groups"), settings, () => new KeyValueMachine());
-        var store = new KeyValueStore(groups[0].Client);
-        Callers.ReadCommands(() => counter.Tell("how many?"), async (key, value) =>
-            await store.Put(key, value, null, null, ProcessCluster.MaxWait) is KeyValueReply.Written);
+        var isTyped = config.GetBoolean("typed");
+        var groups = RaftGroups.For(system).StartShards(
+            "group", config.GetInt("groups"), settings, () => isTyped ? new Texts() : new KeyValueMachine());
+        var (store, texts) = (new KeyValueStore(groups[0].Client), groups[0].Client.For<Texts>(ProcessCluster.MaxWait));
+        string? text = null;
+        Callers.ReadCommands(() => counter.Tell("how many?"), async (key, value) => isTyped
+            ? (await texts.TrySend(new Put(key, text ??= new('x', value.Length)))).IsCommitted
+            : await store.Put(key, value, null, null, ProcessCluster.MaxWait) is KeyValueReply.Written);
         // The parent ended, or it has seen enough.
         Environment.Exit(0);
         return 0;
+    }
+
+    [RaftType("put")]
+    private sealed record Put(string Key, string Value) : IRaftCommand<long>;
+
+    private sealed class Texts : RaftMachine<RaftMap<string, string>>
+    {
+        public Texts() : base([]) => Command((Put put) =>
+        {
+            State = State.SetItem(put.Key, put.Value);
+            return Context.Index;
+        });
     }
 
     private sealed class LeaderCounter : UntypedActor
