@@ -17,7 +17,16 @@ public sealed class Backup : IDisposable
     private static readonly byte[] FirstLine = "raft backup 2\n"u8.ToArray();
     private static readonly byte[] OldFirstLine = "raft backup 1\n"u8.ToArray();
 
-    internal Backup(LedgerSnapshot snapshot, Stream image) => (Snapshot, Image) = (snapshot, image);
+    /// <summary>
+    /// Takes from a node's record only what all nodes share. Files of earlier versions have the rest too. The format
+    /// needs the name of a node, so each backup has the same one.
+    /// </summary>
+    internal Backup(LedgerSnapshot record, Stream image)
+    {
+        var header = record.Snapshot;
+        var cluster = new NodeBootstrapped(record.Bootstrap.ClusterId, new NodeId("backup"), 0, header.Configuration);
+        (Snapshot, Image) = (new LedgerSnapshot(cluster, record.Term, VotedFor: null, header, [], default), image);
+    }
 
     /// <summary>The last index that the backup covers.</summary>
     public long Index => Snapshot.Snapshot.Index;
@@ -44,7 +53,7 @@ public sealed class Backup : IDisposable
         var image = new byte[Image.Length];
         Image.Position = 0;
         await Image.ReadExactlyAsync(image, cancel).ConfigureAwait(false);
-        var record = RaftCodec.Encode(Snapshot with { Image = image, Tail = [] });
+        var record = RaftCodec.Encode(Snapshot with { Image = image });
         begins(OldFirstLine.Length + record.Length);
         await target.WriteAsync(OldFirstLine, cancel).ConfigureAwait(false);
         await target.WriteAsync(record, cancel).ConfigureAwait(false);
@@ -56,8 +65,7 @@ public sealed class Backup : IDisposable
     /// <param name="cancel">Cancels the write.</param>
     public async Task WriteTo(Stream target, Action<long>? begins = null, CancellationToken cancel = default)
     {
-        // A restored node starts without a log, and the log could be too large for the record.
-        var record = RaftCodec.Encode(Snapshot with { Image = default, ImageNumber = 0, Tail = [] });
+        var record = RaftCodec.Encode(Snapshot);
         var length = new byte[sizeof(int)];
         BinaryPrimitives.WriteInt32LittleEndian(length, record.Length);
         byte[] head = [.. FirstLine, .. length, .. record];

@@ -12,7 +12,7 @@ internal sealed partial class NodeDriver
     public void Recover(LedgerSnapshot snapshot, long position)
     {
         Ledger.Apply(snapshot);
-        _snapshots.Recovered(snapshot, position);
+        _snapshots.Kept.Recovered(snapshot, position);
         Position = position;
     }
 
@@ -44,7 +44,7 @@ internal sealed partial class NodeDriver
             _restorer.PrepareWithoutState(() => new StartingPoint(null, _mark.FindLoss()), Continue);
         else
             _restorer.Prepare(
-                _snapshots.Latest, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss()), Continue);
+                _snapshots.Kept, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss()), Continue);
     }
 
     private NodeBootstrapped NewDisk(long incarnation) =>

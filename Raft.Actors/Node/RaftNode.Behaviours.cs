@@ -5,9 +5,9 @@ using Raft.Actors.Security;
 namespace Raft.Actors.Node;
 
 /// <summary>
-/// The behaviours of a node: Figure 4 of the paper. Each lists the messages and timers to which its role reacts, and
-/// no others reach it. The role of the same name in <c>Consensus/</c> decides, and the actor becomes the next role
-/// when that turn is durable.
+/// The behaviours of a node: Figure 4 of the paper. Each lists the messages and timers to which its role reacts. None
+/// drops a message: the role of the same name in <c>Consensus/</c> decides, as in the simulation, and the actor becomes
+/// the next role when that turn is durable.
 /// <code>
 ///                 election timeout,                       votes of
 ///                 lost leader, TimeoutNow                 a majority
@@ -29,9 +29,7 @@ internal sealed partial class RaftNode
     {
         switch (message)
         {
-            case PeerEnvelope waiting: Receive(waiting); break;
             case ClientCall waiting: Receive(waiting); break;
-            case Due: _driver.Wake(); break;                    // the deadline of the journal
             default: AnyRole(message); break;
         }
     }
@@ -91,9 +89,9 @@ internal sealed partial class RaftNode
         switch (message)
         {
             case PeerEnvelope { Message: RequestVote } candidate: Receive(candidate); break;
-            case PeerEnvelope newer when newer.Message.Term > _driver.Ledger.Term: Receive(newer); break;   // §5.1
-            case PeerEnvelope forTheNextRole when _driver.IsWriting: Receive(forTheNextRole); break;
-            case PeerEnvelope late: Receive(late); break;       // it is late: the node has had another role
+            case PeerEnvelope other: Receive(other); break;     // it is late, or has a higher term (§5.1)
+            case PeerLost lost: _driver.Receive(lost); break;
+            case Due: _driver.Wake(); break;
             case CampaignNow or StepDownNow or BootstrapGroup or PrepareStop: _driver.Receive((Signal)message); break;
             case FetchPart fetch: _answers.Fetch(Sender, fetch); break;
             case ReleaseAnswer release: _answers.Release(Sender, release); break;
@@ -108,7 +106,7 @@ internal sealed partial class RaftNode
             case Suspend: SuspendNode(); break;
             case DiscardState order: _driver.DiscardState(order.Reason); break;
             case RestartNow: RestartNode(); break;
-            case PeerLost or Resume: break;                     // for a follower, and for a suspended node
+            case Resume: break;                                 // for a suspended node
             default:
                 if (!HandleStoreAnswer(message))
                     Unhandled(message);

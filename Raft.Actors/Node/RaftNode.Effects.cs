@@ -3,6 +3,7 @@ using Akka.Persistence;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Node;
 
@@ -113,6 +114,19 @@ internal sealed partial class RaftNode : INodeEffects
     {
         Context.Parent.Tell(new NodeFailed(reason, cause));
         Context.Stop(Self);
+    }
+
+    private SecondCopy? FindSecondCopy()
+    {
+        if (SqliteSnapshotStore.FileOf(Context.System.Settings.Config.GetConfig(SnapshotPluginId)) is not { } file
+            || new SnapshotCopies(file).Read(PersistenceId) is not { } row)
+            return null;
+        return new SecondCopy(row.SequenceNr, () => (LedgerSnapshot)row.Payload.ValueIn(Context.System), snapshot =>
+        {
+            var metadata = new SnapshotMetadata(PersistenceId, row.SequenceNr, new DateTime(row.Ticks));
+            SnapshotStore.Tell(new SaveSnapshot(metadata, snapshot), ActorRefs.Nobody);
+            _telemetry.Warns($"{file} has lost the latest snapshot, and gets its second copy. Check the disk", null);
+        });
     }
 
     private void Finish(Finished finished)

@@ -25,6 +25,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly Transport _transport = Transport.Of(Context.System);
     private readonly NodeAnswers _answers;
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
+    private JournalReplay? _replay;                   // null after recovery
     private int _pendingEffects;                      // effects whose results will still arrive
     private bool _isResuming;
     private bool _isExpiryTimed;
@@ -34,7 +35,6 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _setup = setup;
         JournalPluginId = setup.Settings.JournalPluginId;
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
-        _copy = new(ReadCopy);
         _telemetry = new NodeTelemetry(setup, Context, BecomeRole);
         _answers = new NodeAnswers(Self, setup, _transport);
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
@@ -44,6 +44,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             setup.Settings, this, setup.Machine(),
             setup.Images ?? PluginImages.Of(Context.System, PersistenceId, setup.Settings), setup.Random, _telemetry,
             setup.Images is null ? ArchiveFolder.Of(Context.System, PersistenceId, setup.Settings) : null);
+        _replay = new JournalReplay(_driver, FindSecondCopy);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -90,20 +91,10 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             case SnapshotOffer { Snapshot: LedgerSnapshot snapshot } offer:
                 _driver.Recover(snapshot, offer.Metadata.SequenceNr);
                 break;
-            case RaftEvent happened:
-                if (happened is not NodeBootstrapped && !RecoverDeleted(upTo: LastSequenceNr - 1))
-                    throw new InvalidDataException(
-                        "the snapshot that has replaced the earlier events is missing. Put the files of the snapshots "
-                        + "back, or remove the node from the cluster and add it again with an empty data folder");
-                if (LastSequenceNr > _driver.Position)
-                    _driver.Recover(happened, LastSequenceNr);
-                RecoverLostSnapshot();
-                break;
+            case RaftEvent happened: _replay!.Add(happened, LastSequenceNr); break;
             case RecoveryCompleted:
-                RecoverDeleted(upTo: LastSequenceNr);
-                if (LastSequenceNr < _driver.Position)
-                    throw new InvalidDataException("it ends before the second copy of the snapshot");
-                _copy = null;
+                _replay!.End(LastSequenceNr);
+                _replay = null;
                 _driver.Start(_setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs);
                 break;
             default:

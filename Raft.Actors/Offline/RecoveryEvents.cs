@@ -95,16 +95,9 @@ internal static class RecoveryEvents
 
         var configuration = ClusterConfiguration.Of(members).In(ClusterConfiguration.EpochAfter(epoch, mark))
             .At(header.Configuration.Level);
-        return backup with
-        {
-            PreviousImage = 0,
-            PreviousPosition = 0,
-            Bootstrap = new NodeBootstrapped(clusterId, self, incarnation, configuration) { StartIndex = header.Index },
-            History = null,
-            Term = Math.Max(backup.Term, (long)since.TotalSeconds),
-            VotedFor = null,
-            Snapshot = header with { Configuration = configuration },
-            Tail = [],
-        };
+        return new LedgerSnapshot(
+            new NodeBootstrapped(clusterId, self, incarnation, configuration) { StartIndex = header.Index },
+            Math.Max(backup.Term, (long)since.TotalSeconds), VotedFor: null,
+            header with { Configuration = configuration }, Tail: [], backup.Image);
     }
 }

@@ -26,6 +26,7 @@ internal sealed class ImageFolder(
     private readonly string _owner = owner;
     private readonly string _place = $"{database}-images";
     private readonly string _folder = Path.Combine($"{database}-images", owner);
+    private long? _copiedVerdict;
 
     public override long FirstNumber => IImageStore.FirstFile;
 
@@ -105,31 +106,58 @@ internal sealed class ImageFolder(
         return found;
     }
 
-    public override string SetAside()
+    public override string SetAside(LedgerSnapshot record, bool isReset)
     {
         using var unused = LockState(CancellationToken.None);
-        var aside = Path.Combine(SnapshotCopies.DamagedFolderOf(database), _owner);
-        var record = new SnapshotCopies(database).PathOf(_owner);
-        OwnFile.MakeFolder(SnapshotCopies.DamagedFolderOf(database));
+        var place = isReset ? $"{database}-reset" : SnapshotCopies.DamagedFolderOf(database);
+        var aside = Path.Combine(place, _owner);
+        var file = Path.Combine(aside, Path.GetFileName(database));
+        OwnFile.MakeFolder(place);
         OwnFile.MakeFolder(aside);
-        if (File.Exists(record))
-            File.Copy(record, Path.Combine(aside, Path.GetFileName(record)), overwrite: true);
-        foreach (var (folder, name) in new[] { (_folder, "images"), (StateFolder, "state") })
-        {
-            if (!Directory.Exists(folder))
-                continue;                       // also after a crash during this method
-            var target = Path.Combine(aside, name);
-            if (Directory.Exists(target))
-                Directory.Delete(target, recursive: true);
-            Move(folder, target);
-        }
-
+        if (Ask(new SqliteSnapshotStore.SaveApart(file, _owner, record)) is Status.Failure failed)
+            throw new IOException($"{file} was not written: {failed.Cause.Message}", failed.Cause);
+        Replace($"{file}-images", _folder, isNeeded: record.ImageNumber != 0);
+        Replace($"{file}-state", StateFolder, isNeeded: record.ChangesSince is not null);
         return aside;
     }
 
+    /// <summary>The mark changes too often for a second copy. But a verdict must outlast a damaged database.</summary>
+    public override void SaveMark(HighWaterMark mark)
+    {
+        if (mark.DivergedAt != _copiedVerdict)
+            new SnapshotCopies(database).WriteVerdict(_owner, mark);
+        _copiedVerdict = mark.DivergedAt;
+        base.SaveMark(mark);
+    }
+
+    public override HighWaterMark? LoadMark() => base.LoadMark() ?? new SnapshotCopies(database).ReadVerdict(_owner);
+
     protected override object CheckOf(string node) => new SqliteSnapshotStore.CheckLatest(node);
 
-    /// <summary>Moves the files one by one, because the folder may be on another file system.</summary>
+    /// <summary>Moves a folder aside. If it is needed and has no files, they were moved before a crash.</summary>
+    private void Replace(string place, string folder, bool isNeeded)
+    {
+        var target = Path.Combine(place, _owner);
+        var hasFiles = Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any();
+        if (Directory.Exists(target) && (hasFiles || !isNeeded))
+            Directory.Delete(target, recursive: true);
+        if (!hasFiles)
+            return;
+        OwnFile.MakeFolder(place);
+        try
+        {
+            Directory.Move(folder, target);
+        }
+        catch (IOException)
+        {
+            Move(folder, target);
+        }
+
+        DurableFile.SyncFolderOf(target);
+        DurableFile.SyncFolderOf(folder);
+    }
+
+    /// <summary>Moves the files one by one, for a folder on another file system.</summary>
     private static void Move(string folder, string target)
     {
         OwnFile.MakeFolder(target);
@@ -138,7 +166,6 @@ internal sealed class ImageFolder(
         foreach (var file in Directory.GetFiles(folder))
             File.Move(file, Path.Combine(target, Path.GetFileName(file)));
         Directory.Delete(folder);
-        DurableFile.SyncFolderOf(folder);
     }
 
     private static string NameOf(long image) => $"{Prefix}{image - IImageStore.FirstFile}";

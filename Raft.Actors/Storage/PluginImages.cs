@@ -28,6 +28,9 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
     public IDisposable? LockState(CancellationToken stopped) =>
         StateFolder is { } folder ? FolderLock.Take(folder, stopped) : null;
 
+    /// <summary>The id of the node's journal plug-in.</summary>
+    public string Journal { get; init; } = "";
+
     /// <summary>The folder for temporary files.</summary>
     protected virtual string Temporary => Path.GetTempPath();
 
@@ -44,8 +47,8 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
         var store = Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId);
         var config = system.Settings.Config.GetConfig(settings.SnapshotPluginId);
         return SqliteSnapshotStore.FileOf(config) is { } file
-            ? new ImageFolder(file, system, store, owner, patience)
-            : new PluginImages(system, store, owner, patience);
+            ? new ImageFolder(file, system, store, owner, patience) { Journal = settings.JournalPluginId }
+            : new PluginImages(system, store, owner, patience) { Journal = settings.JournalPluginId };
     }
 
     public virtual Stream Create(long image, SnapshotHeader? header)
@@ -95,7 +98,11 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
         return null;
     }
 
-    public virtual string? SetAside() => null;
+    public virtual string? SetAside(LedgerSnapshot record, bool isReset) => null;
+
+    public (LedgerSnapshot? Snapshot, IReadOnlyList<RaftEvent> Events) ReadBetween(long position, long last) =>
+        (Load(owner, position) as LedgerSnapshot,
+            EventReader.Read(system, Journal, owner, position + 1, last, patience));
 
     public void CheckRecord()
     {
@@ -103,9 +110,9 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
             throw new IOException($"the latest snapshot cannot be read: {failed.Cause.Message}", failed.Cause);
     }
 
-    public void SaveMark(HighWaterMark mark) => Save(NameOfMark, 1, mark);
+    public virtual void SaveMark(HighWaterMark mark) => Save(NameOfMark, 1, mark);
 
-    public HighWaterMark? LoadMark() => Load(NameOfMark, 1) as HighWaterMark;
+    public virtual HighWaterMark? LoadMark() => Load(NameOfMark, 1) as HighWaterMark;
 
     /// <summary>The request that reads the latest snapshot of a node.</summary>
     protected virtual object CheckOf(string node) =>
@@ -117,7 +124,7 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
 
     /// <summary>Sends a request to the plug-in, and waits for the answer.</summary>
     /// <exception cref="IOException">There is no answer in time.</exception>
-    private object Ask(object request)
+    protected object Ask(object request)
     {
         try
         {
@@ -136,7 +143,7 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
             throw new IOException($"{name} was not saved: {failed.Cause.Message}", failed.Cause);
     }
 
-    private object? Load(string name, int number) =>
+    private object? Load(string name, long number) =>
         Ask(new LoadSnapshot(name, new SnapshotSelectionCriteria(number, DateTime.MaxValue, number), number)) switch
         {
             LoadSnapshotResult { Snapshot: { } found } when found.Metadata.SequenceNr == number => found.Snapshot,

@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
 
 namespace Raft.Actors.Storage;
@@ -89,6 +90,25 @@ internal sealed class SnapshotCopies(string database)
             File.Delete(PathOf(owner));
     }
 
-    /// <summary>The file of a copy.</summary>
-    public string PathOf(string owner) => Path.Combine(_folder, owner + Ending);
+    /// <summary>Copies the high-water mark of an outvoted node, or deletes that copy if it has no verdict.</summary>
+    public void WriteVerdict(string owner, HighWaterMark mark)
+    {
+        if (mark.DivergedAt > 0)
+        {
+            OwnFile.MakeFolder(_folder);
+            // Without its position it says nothing about the journal, which goes on.
+            DurableFile.Write(VerdictOf(owner), RaftCodec.Encode(mark with { Position = 0 }));
+        }
+        else if (File.Exists(VerdictOf(owner)))
+            File.Delete(VerdictOf(owner));
+    }
+
+    /// <summary>Returns that copy, or null if there is none.</summary>
+    public HighWaterMark? ReadVerdict(string owner) => File.Exists(VerdictOf(owner))
+        ? (HighWaterMark)RaftCodec.Decode("HW", File.ReadAllBytes(VerdictOf(owner)))
+        : null;
+
+    private string VerdictOf(string owner) => Path.Combine(_folder, owner + ".verdict");
+
+    private string PathOf(string owner) => Path.Combine(_folder, owner + Ending);
 }

@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.Persistence;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;
 
@@ -74,9 +75,10 @@ public sealed partial class SqliteSnapshotStore
     /// <summary>Replaces a damaged row by its copy. Returns false if there is none.</summary>
     private bool Mend(string owner, long sequenceNr, Exception damage)
     {
-        if (Copies?.Read(owner) is not { } copy || copy.SequenceNr != sequenceNr)
+        var copy = Copies?.Read(owner);
+        if (RecoveryOrder.Choose(Loss.Record, _ => copy?.SequenceNr == sequenceNr) != RecoverySource.Copy)
             return false;
-        _ = copy.Payload.ValueIn(Context.System);       // a record of a newer version is not damaged
+        _ = copy!.Payload.ValueIn(Context.System);      // a record of a newer version is not damaged
         Insert(OpenFile, copy);
         Context.GetLogger().Warning(
             "The latest snapshot of {0} was damaged, and is restored from its second copy. Check the disk: {1}", owner,
@@ -100,7 +102,6 @@ public sealed partial class SqliteSnapshotStore
             foreach (var ending in Endings)
             {
                 File.Delete(aside + ending);
-                File.Delete(file + DurableFile.Unfinished + ending);
                 if (File.Exists(file + ending))
                     File.Copy(file + ending, aside + ending);
             }
@@ -119,10 +120,18 @@ public sealed partial class SqliteSnapshotStore
         return true;
     }
 
+    private SaveApart Save(SaveApart request)
+    {
+        var payload = StoredPayload.Of(request.Record, Context.System);
+        Replace(request.File, [new SnapshotRow(request.Owner, 0, DateTime.UtcNow.Ticks, payload)]);
+        return request;
+    }
+
     /// <summary>The old file stays until the new one is complete: a missing file would be that of a new node.</summary>
     private void Replace(string file, List<SnapshotRow> rows)
     {
         var next = file + DurableFile.Unfinished;
+        Array.ForEach(Endings, ending => File.Delete(next + ending));
         OwnFile.Open(next, FileMode.CreateNew).Dispose();
         using (var created = SqliteFile.Open(_config, Section, Names.In(Create), LogPages, next))
         {
@@ -164,4 +173,7 @@ public sealed partial class SqliteSnapshotStore
     /// <summary>Loads a node's latest snapshot, and writes its copy if that is missing or damaged.</summary>
     /// <param name="Owner">The persistence id of the node.</param>
     internal sealed record CheckLatest(string Owner);
+
+    /// <summary>Writes another database with one record, which needs no journal. The answer is this message.</summary>
+    internal sealed record SaveApart(string File, string Owner, LedgerSnapshot Record);
 }

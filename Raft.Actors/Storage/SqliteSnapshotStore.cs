@@ -84,6 +84,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
             DeleteSnapshot one => Try(() => Delete(one), failure => new DeleteSnapshotFailure(one.Metadata, failure)),
             DeleteSnapshots all => Try(() => Delete(all), failure => new DeleteSnapshotsFailure(all.Criteria, failure)),
             DeleteOthers others => Try(() => Delete(others), failure => new DeleteSnapshotsFailure(null!, failure)),
+            SaveApart apart => Try(() => Save(apart), failure => new Status.Failure(failure), mayRebuild: false),
             _ => null,
         };
         if (answer is null)

@@ -6,13 +6,16 @@ namespace Raft.Actors.Driver;
 /// <summary>An operator's order to replace the state of a node by that of the leader.</summary>
 internal static class StateReset
 {
+    /// <summary>The reason of a repair that an operator has ordered.</summary>
+    public const string Reason = "an operator requested it";
+
     /// <summary>Answers the order, and begins the reset if the operator can know where the state comes from.</summary>
     public static void Serve(ResetState order, ICaller caller, INodeState node, INodeThread thread)
     {
         var refusal = RefusalOf(order, node);
         caller.Answer(refusal ?? new CommandAnswer.Committed(node.Role.Replica.CommitIndex, node.Ledger.Term, default));
         if (refusal is null)
-            thread.DiscardState("an operator requested it");
+            thread.DiscardState(Reason);
     }
 
     private static CommandAnswer? RefusalOf(ResetState order, INodeState node)

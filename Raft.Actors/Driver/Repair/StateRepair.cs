@@ -11,17 +11,23 @@ namespace Raft.Actors.Driver;
 internal sealed class StateRepair(
     INodeState node, INodeThread thread, IImageStore images, SnapshotManager snapshots, MachineRestorer restorer)
 {
+    /// <summary>The longest log that is put aside with a state. It must fit into one record.</summary>
+    private const long MostAsideBytes = 256 << 20;
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     private TimeSpan _tryAt = TimeSpan.MinValue;
     private Repairs _repairs = new();
     private string _reason = "this node had damaged files";
+    private LedgerSnapshot? _former;            // until it is aside
     private NodeId? _outvotedLeader;
     private bool _isMoving;
     private bool _isUnderWay;
 
     /// <summary>Whether the disk still has the state that the node must not use.</summary>
     public bool IsPending => _repairs.Reason is not null;
+
+    private LedgerSnapshot? Stored => snapshots.Kept.Record?.Snapshot;
 
     /// <summary>The reason to stop a node that no other one can repair.</summary>
     public static string WithoutCopy(string reason) =>
@@ -37,7 +43,8 @@ internal sealed class StateRepair(
     {
         var (ledger, members) = (node.Ledger, node.Role?.Replica.Lost.Members ?? node.Ledger.Configuration);
         var hasPeers = members.Voters.Union(members.Outgoing).Any(voter => voter != node.Settings.Node);
-        if (snapshots.Lost is null && (!hasPeers || ledger.Log.LastIndex == 0))
+        var hasSource = Stored?.Lost is not null || (hasPeers && ledger.Log.LastIndex > 0);
+        if (RecoveryOrder.Choose(Loss.State, at => at == RecoverySource.Peer && hasSource) == RecoverySource.Stop)
             return WithoutCopy(reason);
         if (!_repairs.TryBegin(reason, node.Now))
             return $"{reason}. This node has replaced its state {Repairs.Most} times in {Repairs.Period.TotalMinutes} "
@@ -54,13 +61,14 @@ internal sealed class StateRepair(
     /// <param name="marked">The end of the log before the journal lost events, or (0, 0).</param>
     public LostState? Forget((long Term, long Index) marked)
     {
-        var (ledger, lost) = (node.Ledger, snapshots.Lost);
+        var (ledger, lost) = (node.Ledger, Stored?.Lost);
         if (IsPending)
         {
             var (log, committed) = (ledger.Log, Math.Max(ledger.Committed, lost?.Committed ?? 1));
             lost = lost is not null && !EntryLog.Covers(log.End, lost.End)
                 ? lost with { Committed = committed }
                 : new LostState(log.LastTerm, log.LastIndex, committed, ledger.Configuration);
+            _former = DescribeFormer();
             ledger.Forget();
         }
 
@@ -79,7 +87,7 @@ internal sealed class StateRepair(
         if (StateComparison.IsFromOutvoted(received))
             AwaitSoundLeader(received.From);
         else if (!_isMoving && node.Now >= _tryAt)
-            MoveAside(received.From);
+            MoveAside();
         return true;
     }
 
@@ -108,19 +116,48 @@ internal sealed class StateRepair(
         _outvotedLeader = leader;
     }
 
-    private void MoveAside(NodeId leader)
+    /// <summary>
+    /// The latest snapshot and the log after it, as one record. It has another incarnation, so the members count no
+    /// vote of a node that is started from it by mistake.
+    /// </summary>
+    private LedgerSnapshot DescribeFormer()
+    {
+        var (ledger, disk) = (node.Ledger, node.Ledger.Bootstrap!);
+        var header = Stored?.Snapshot ?? new SnapshotHeader(0, 0, 0, ledger.ConfigurationAt(0), 0, 0);
+        return new LedgerSnapshot(
+            disk with { Incarnation = (disk.Incarnation % long.MaxValue) + 1 }, ledger.Term, ledger.VotedFor, header,
+            ledger.Log.Slice(header.Index + 1, int.MaxValue, MostAsideBytes), Stored?.Image ?? default)
+        {
+            ImageNumber = Stored?.ImageNumber ?? 0,
+            ChangesSince = Stored?.ChangesSince,
+            History = ledger.History,
+        };
+    }
+
+    private void MoveAside()
     {
         _isMoving = true;
-        string? place = null;
-        thread.Background(() => place = images.SetAside(), Then(() =>
+        if (_former is not { } former)
         {
-            if (place is not null)
-                thread.Warn(
-                    $"The former state is in {place} until the next repair. Keep it until {leader} has sent the new "
-                    + "one", null);
-            snapshots.SaveEmpty(Then(() => thread.Background(restorer.OpenEmpty, Opened)));
+            BeginEmpty();
+            return;
+        }
+
+        string? place = null;
+        thread.Background(() => place = images.SetAside(former, _reason == StateReset.Reason), Then(() =>
+        {
+            _former = null;
+            thread.Warn(
+                place is null
+                    ? "The former state is not kept, because the snapshot plug-in has no folder for it"
+                    : $"The former state, up to entry {former.Snapshot.Index + former.Tail.Count}, is in {place} "
+                        + "until the next time. To read it, use a copy of that folder as this node's data folder on "
+                        + "other ports, and make it a cluster of its own first (raft recover)", null);
+            BeginEmpty();
         }));
     }
+
+    private void BeginEmpty() => snapshots.SaveEmpty(Then(() => thread.Background(restorer.OpenEmpty, Opened)));
 
     private Signal? Opened(Exception? failure)
     {

@@ -134,10 +134,17 @@ internal interface IImageStore
     }
 
     /// <summary>
-    /// Moves the images and <see cref="StateFolder"/> out of the node's way, in the place of those of the last time.
+    /// Moves the images and <see cref="StateFolder"/> out of the node's way, into a data folder of their own. It
+    /// replaces that of the last time. Resets have another folder than repairs, so only a command deletes their state.
     /// </summary>
-    /// <returns>The folder that has them now, or null if this store has no folders.</returns>
-    string? SetAside();
+    /// <param name="record">The only record of that folder: the latest snapshot with the log after it.</param>
+    /// <param name="isReset">Whether an operator has ordered this.</param>
+    /// <returns>The folder, or null if this store has no folders.</returns>
+    string? SetAside(LedgerSnapshot record, bool isReset);
+
+    /// <summary>Reads what is left of the snapshot at a position, and of the events from there to another.</summary>
+    /// <exception cref="IOException">One of them cannot be read.</exception>
+    (LedgerSnapshot? Snapshot, IReadOnlyList<RaftEvent> Events) ReadBetween(long position, long last);
 
     /// <summary>Reads the record of the latest snapshot, to verify its checksum.</summary>
     void CheckRecord()

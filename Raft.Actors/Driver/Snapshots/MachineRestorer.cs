@@ -20,8 +20,8 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
 
     /// <summary>Restores the state machine from a leader's snapshot.</summary>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="then">The signal for the role after the restore.</param>
-    public void Restore(LedgerSnapshot snapshot, Signal then)
+    /// <param name="then">Returns the signal for the role after the restore.</param>
+    public void Restore(LedgerSnapshot snapshot, Func<Signal> then)
     {
         node.Applier.IsRestoring = true;
         thread.Background(() => Read(snapshot), failure =>
@@ -33,7 +33,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
             }
 
             node.Applier.IsRestoring = false;
-            return then;
+            return then();
         });
     }
 
@@ -76,24 +76,29 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     }
 
     /// <summary>Restores the state machine from the latest snapshot, before the node handles any message.</summary>
-    /// <param name="latest">The latest snapshot, or null.</param>
+    /// <param name="kept">The snapshots.</param>
     /// <param name="readRest">Reads the other data from the disk, on the same thread.</param>
     /// <param name="then">Gets that data.</param>
-    public void Prepare(LedgerSnapshot? latest, Func<StartingPoint> readRest, Action<StartingPoint> then)
+    public void Prepare(KeptSnapshots kept, Func<StartingPoint> readRest, Action<StartingPoint> then)
     {
-        StartingPoint? start = null;
+        var (latest, start, replaced) = (kept.Latest, default(StartingPoint), default(DamagedFileException));
         effects.Background(
             () =>
             {
                 Open();
-                if (latest is { } snapshot)
-                    Read(snapshot);
+                if (latest is not null)
+                    replaced = ReadOrReplace(kept.Record!);
                 else
                     node.Applier.Disk.CheckIsEmpty();
                 start = readRest();
             },
             failure =>
             {
+                kept.IsDamaged = replaced is not null;
+                if (replaced is not null)
+                    thread.Warn(
+                        $"{replaced.Message}. The node has built that state again from its older snapshot and its "
+                        + "log, and takes a new snapshot. Check the disk", null);
                 if (failure is null)
                     then(start!);
                 else
@@ -129,6 +134,29 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     private void CannotOpen(Exception failure) => thread.Stop(
         IsExplained(failure) ? failure.Message : $"the snapshot store cannot be read: {failure.Message}",
         failure);
+
+    /// <summary>Returns the damage if the older snapshot has replaced the image, or null.</summary>
+    private DamagedFileException? ReadOrReplace(PositionedSnapshot latest)
+    {
+        try
+        {
+            Read(latest.Snapshot);
+            return null;
+        }
+        catch (InvalidDataException broken) when (DamagedFileException.In(broken) is { } damage)
+        {
+            var older = new Lazy<OlderSnapshot?>(() => OlderSnapshot.Find(latest, images, node.Applier.Disk));
+            var source = RecoveryOrder.Choose(
+                damage.IsImage ? Loss.Image : Loss.State, at => at == RecoverySource.Older && older.Value is not null);
+            if (source != RecoverySource.Older)
+                throw;                          // the state is lost, and StateRepair looks for a peer
+            if (older.Value!.Snapshot is { } snapshot)
+                Read(snapshot);
+            foreach (var entry in older.Value.Entries)
+                node.Applier.Apply(entry);
+            return damage;
+        }
+    }
 
     private void Read(LedgerSnapshot snapshot)
     {

@@ -5,10 +5,10 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Takes, saves and deletes the snapshots of a node (§7). The node keeps two snapshots and the events after the older
-/// one, so it can still recover if one snapshot is damaged. The image that it writes counts as one of the two.
+/// Takes and installs the snapshots of a node (§7). It is in one <see cref="SnapshotStage"/>, and owes a snapshot for
+/// some <see cref="SnapshotReasons"/>. <see cref="Advance"/> decides what comes next.
 /// </summary>
-internal sealed partial class SnapshotManager
+internal sealed class SnapshotManager
 {
     /// <summary>
     /// The most images on the disk: two of the node's snapshots, a whole one for others, one that it receives, and as
@@ -27,31 +27,35 @@ internal sealed partial class SnapshotManager
     private readonly SnapshotInstaller _installer;
     private readonly ImageSender _sender;
     private readonly ChangeCommitter _changes;
-    private readonly EventCleaner _events;
+    private readonly UnusedSpace _space;
     private readonly SnapshotPace _pace;
     private readonly ImageNumbers _numbers;
     private readonly DiskWarnings _warnings;
     private readonly SnapshotCallers _callers;
-    private PositionedSnapshot? _latest;
-    private (long Image, long Position) _previous;
-    private PositionedSnapshot? _saving;
-    private Install? _installNext;
-    private bool _isWritingImage;
+    private SnapshotStage _stage;
+    private StorageDeadline _saveDeadline;
+    private TimeSpan _retryAt = TimeSpan.MinValue;
+    private Install? _install;                  // a leader's complete snapshot, until it is saved
+    private bool _hasAppliedMembers;
 
     public SnapshotManager(
         INodeState node, INodeThread thread, INodeEffects effects, IImageStore images, MachineRestorer restorer,
         TurnObserver observer, IArchiveStore? archive)
     {
         (_node, _thread, _effects, _images, _restorer, _observer) = (node, thread, effects, images, restorer, observer);
-        (_events, _pace) = (new EventCleaner(effects), new SnapshotPace(node));
         (_numbers, _warnings) = (new ImageNumbers(thread, images), new DiskWarnings(node, thread));
+        (Kept, _pace) = (new KeptSnapshots(node, effects, _numbers), new SnapshotPace(node));
+        _space = new UnusedSpace(node, thread, Kept, _pace, _warnings);
         _installer = new SnapshotInstaller(thread, images, _numbers, _warnings);
-        _changes = new ChangeCommitter(node, thread, Continue);
+        _changes = new ChangeCommitter(node, thread, Rest);
         Whole = new WholeImages(node, thread, () => Latest, _changes, images, _numbers, _warnings);
         _sender = new ImageSender(node, thread, images, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
         Archive = new LogArchive(node, thread, archive, _warnings);
     }
+
+    /// <summary>The durable snapshots.</summary>
+    public KeptSnapshots Kept { get; }
 
     /// <summary>The images for followers and backups.</summary>
     public WholeImages Whole { get; }
@@ -63,7 +67,7 @@ internal sealed partial class SnapshotManager
     public long BytesAheadOfTheDisk => _restorer.IsBusy ? 0 : _pace.BytesAheadOfTheDisk(_changes.IsBusy);
 
     /// <summary>The latest durable snapshot, or null if there is none with a state.</summary>
-    public LedgerSnapshot? Latest => IsEmpty ? null : _latest?.Snapshot;
+    public LedgerSnapshot? Latest => Kept.Latest;
 
     /// <summary>The time of the next deadline or the next try, or <see cref="TimeSpan.MaxValue"/>.</summary>
     public TimeSpan DueAt
@@ -79,14 +83,31 @@ internal sealed partial class SnapshotManager
 
     private Replica Replica => _node.Role.Replica;
 
-    /// <summary>Records the snapshot from which the node recovered.</summary>
-    public void Recovered(LedgerSnapshot snapshot, long position)
-    {
-        _latest = new PositionedSnapshot(snapshot, position);
-        _previous = (snapshot.PreviousImage, snapshot.PreviousPosition);
-        _events.DeletedUpTo = snapshot.PreviousPosition;
-        _numbers.Found(snapshot.ImageNumber, snapshot.PreviousImage);
-    }
+    /// <summary>A record describes the ledger, so all its events must be durable.</summary>
+    private bool CanBegin => _stage == SnapshotStage.Idle && !_node.IsWriting;
+
+    /// <summary>The deadline of the present save, or the time to save a leader's snapshot again.</summary>
+    private TimeSpan SaveDueAt => _stage == SnapshotStage.Saving ? _saveDeadline.DueAt
+        : _install is not null && CanBegin ? _retryAt
+        : TimeSpan.MaxValue;
+
+    /// <summary>The lasting reasons. They follow from the node's state, so none can be forgotten.</summary>
+    private SnapshotReasons Owed =>
+        (_callers.AreWaiting ? SnapshotReasons.Caller : 0)
+        | (Kept.IsDamaged ? SnapshotReasons.Damage : 0)
+        | (Kept.IsEmpty && !Replica.Lost.LacksState ? SnapshotReasons.Repair : 0)
+        | (Ledger.EpochStart > Kept.Index && AppliedIndex >= Ledger.EpochStart ? SnapshotReasons.Epoch : 0)
+        | (_space.NeedsSnapshot ? SnapshotReasons.Space : 0);
+
+    private long AppliedIndex => _node.Applier.AppliedIndex;
+
+    /// <summary>
+    /// Whether the members at the applied entry are known. The log of a repair begins with the last members in the
+    /// place of the first, which is wrong until its first configuration, unless they have never changed.
+    /// </summary>
+    private bool KnowsMembers => !Kept.IsEmpty || _hasAppliedMembers
+        || Ledger.ConfigurationAt(0).Equals(Ledger.Bootstrap!.Configuration)
+        || (!Replica.Lost.LacksState && AppliedIndex >= Ledger.ConfigurationIndex);
 
     /// <summary>
     /// Finds the part of a leader's image that arrived before a restart, so that the transfer can continue. Deletes
@@ -94,21 +115,10 @@ internal sealed partial class SnapshotManager
     /// </summary>
     public SnapshotAssembly? Resume()
     {
-        if (_latest is { } latest)
-        {
-            // The members may have moved since: a follower gets their addresses with this snapshot.
-            var header = latest.Snapshot.Snapshot;
-            var moved = Ledger.ConfigurationAt(header.Index);
-            if (!moved.Equals(header.Configuration))
-                _latest = latest with
-                {
-                    Snapshot = latest.Snapshot with { Snapshot = header with { Configuration = moved } },
-                };
-        }
-
-        _shrink.HasShrunk(_node.Applier.StateBytes);
+        Kept.UpdateAddresses();
+        _space.Measure();
         Archive.Resume(Latest?.Snapshot);
-        return _installer.Resume(Latest?.Snapshot.Index ?? 0);
+        return _installer.Resume(Kept.Index);
     }
 
     /// <summary>
@@ -118,33 +128,127 @@ internal sealed partial class SnapshotManager
     /// </summary>
     public void Applied(LogEntry entry)
     {
-        if (_shrink.HasShrunk(_node.Applier.StateBytes))
-            _freesAfter = entry.Index;
+        _hasAppliedMembers |= entry.Configuration is not null;
+        _space.Measure();
         if (_pace.IsDueAfter(entry, Latest))
-            Take();
+            Advance(SnapshotReasons.Pace);
     }
+
+    /// <summary>Takes a snapshot for <see cref="BytesAheadOfTheDisk"/>, unless one is in progress.</summary>
+    public void Take() => Advance(SnapshotReasons.Memory);
 
     /// <summary>Answers a caller when a durable snapshot covers all entries that are applied now.</summary>
     public void TakeFor(ICaller caller, bool wantsImage)
     {
         if (_callers.Add(caller, wantsImage))
-            Take();
+            Advance();
+    }
+
+    /// <summary>Answers a caller when the files have only the state that is applied now.</summary>
+    public void FreeFor(ICaller caller)
+    {
+        _space.Add(caller);
+        Advance();
+    }
+
+    /// <summary>The latest image is damaged. The state itself is sound, so a new snapshot is the repair.</summary>
+    public Signal? ReplaceDamaged(DamagedFileException damage)
+    {
+        if (!Kept.IsDamaged)
+            _thread.Warn("The node takes a new snapshot in the place of a damaged one. Check the disk", damage);
+        Kept.IsDamaged = true;
+        Advance();
+        return null;
     }
 
     /// <summary>
-    /// Takes a snapshot now. The node only captures its state; another thread writes the image while the node applies
-    /// more commands. The snapshot replaces the events that are durable now. Recovery applies later events after the
-    /// snapshot.
+    /// Replaces the snapshot and all events by an empty log. The identity, the term, the vote and the end of the former
+    /// log stay. The node has no state machine at this time, so it is idle.
     /// </summary>
-    public void Take()
+    /// <param name="next">Gets the exception or null.</param>
+    public void SaveEmpty(Func<Exception?, Signal?> next) =>
+        Save(Kept.Describe(new SnapshotHeader(0, 0, 0, Ledger.ConfigurationAt(0), 0, 0), [], 0), failure =>
+        {
+            _stage = SnapshotStage.Idle;
+            return next(failure);
+        });
+
+    /// <summary>
+    /// Carries out the snapshot actions of a turn: sends chunks, stores a part, or installs a snapshot.
+    /// </summary>
+    public void HandleTurn(Turn turn)
     {
-        var applied = _node.Applier;
-        if (_isWritingImage || _saving is not null || _changes.IsBusy || Replica.Installing
-            || !HasNews)
+        _sender.Send(turn.Chunks);
+        Archive.Read(turn.ArchiveParts);
+        if (turn.Part is { } part)
+            _installer.Add(part);
+        if (turn.Install is { } install)
+            (_install, _retryAt) = (install, TimeSpan.MinValue);
+        if (!Replica.Installing)
+            _installer.DeleteIfCovered(Replica.CommitIndex);
+        if (turn.WantsImage)
+            Whole.Want();
+        Advance();
+    }
+
+    /// <summary>Tries again what has failed, and stops the node if the snapshot store does not answer.</summary>
+    public void CheckDeadline(TimeSpan now)
+    {
+        Whole.CheckDeadline(now);
+        if (now >= _changes.DueAt)
+            _changes.Commit();
+        if (now < SaveDueAt)
             return;
-        _isWritingImage = true;
+        if (_stage != SnapshotStage.Saving)
+            Advance();
+        else if (_saveDeadline.HasPassed(now))
+            _thread.Stop(
+                $"the snapshot store has not responded for {_node.Settings.SnapshotDeadline.TotalSeconds:0.#} s",
+                null);
+    }
+
+    /// <summary>Begins the next work if the node is idle: a leader's snapshot, its own one, or disk space.</summary>
+    /// <param name="passing">A reason that holds only at this moment.</param>
+    private void Advance(SnapshotReasons passing = SnapshotReasons.None)
+    {
+        if (!CanBegin || _restorer.IsBusy)
+            return;
+        if (_install is { } install)
+        {
+            if (_node.Now >= _retryAt)
+                Install(install);
+        }
+        else if (IsDue(Owed | passing) && (AppliedIndex > Kept.Index || Kept.IsDamaged) && KnowsMembers)
+            Write();
+        else if (_space.CanBeFreed)
+        {
+            _stage = SnapshotStage.Freeing;
+            _space.Free(Rest);
+        }
+    }
+
+    private bool IsDue(SnapshotReasons reasons) =>
+        (reasons & SnapshotReasons.Urgent) != 0 || (reasons != 0 && _node.Now >= _retryAt);
+
+    /// <summary>A work has ended. A whole image needs the state on the disk as it is now, so it comes first.</summary>
+    private void Rest()
+    {
+        _stage = SnapshotStage.Idle;
+        Whole.Begin();
+        Advance();
+        _thread.Arm();
+    }
+
+    /// <summary>
+    /// The node only captures its state; another thread writes the image while the node applies more commands. The
+    /// snapshot replaces the events that are durable now. Recovery applies later events after the snapshot.
+    /// </summary>
+    private void Write()
+    {
+        _stage = SnapshotStage.Writing;
         _pace.Begin();
-        MakeRoom();
+        Kept.MakeRoom();
+        var applied = _node.Applier;
         var index = applied.AppliedIndex;
         var term = Ledger.Log.TermAt(index)
             ?? throw new InvariantViolation($"the log does not have entry {index}, which is applied");
@@ -153,7 +257,7 @@ internal sealed partial class SnapshotManager
             LastChange = (_node.Machine as IDurableStateMachine)?.LastChange ?? 0,
         };
         var (image, written) = (_changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
-        var taken = Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);
+        var taken = Kept.Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);
         var archive = Archive.Extend(index, _pace.StateBytes(Latest), _pace.Needed(Whole.Kept));
         _thread.Background(
             () =>
@@ -168,83 +272,14 @@ internal sealed partial class SnapshotManager
             });
     }
 
-    /// <summary>
-    /// Carries out the snapshot actions of a turn: sends chunks, stores a part, or installs a snapshot.
-    /// </summary>
-    public void HandleTurn(Turn turn)
-    {
-        _sender.Send(turn.Chunks);
-        Archive.Read(turn.ArchiveParts);
-        if (turn.Part is { } part)
-            _installer.Add(part);
-        if (turn.Install is { } install)
-            Begin(install);
-        if (!Replica.Installing)
-            _installer.DeleteIfCovered(Replica.CommitIndex);
-        if (turn.WantsImage)
-            Whole.Want();
-        if (LacksEpoch && !_node.IsWriting && _node.Now >= _savingSince + RetryDelay)
-            Take();
-        TakeIfOwed();
-        FreeIfOwed();
-    }
-
-    /// <summary>
-    /// Stops the node if the snapshot store has not answered within its time limit. Saves a leader's snapshot again
-    /// after a failure.
-    /// </summary>
-    public void CheckDeadline(TimeSpan now)
-    {
-        Whole.CheckDeadline(now);
-        if (now >= _changes.DueAt)
-            _changes.Commit();
-        if (now < SaveDueAt)
-            return;
-        if (_saving is null)
-            BeginNext();
-        else if (_saveDeadline.HasPassed(now))
-            _thread.Stop(
-                $"the snapshot store has not responded for {_node.Settings.SnapshotDeadline.TotalSeconds:0.#} s",
-                null);
-    }
-
-    /// <summary>
-    /// Whether the last snapshot is from before a recovery of the cluster. No new member can join with it.
-    /// </summary>
-    private bool LacksEpoch =>
-        Ledger.EpochStart > (Latest?.Snapshot.Index ?? 0) && _node.Applier.AppliedIndex >= Ledger.EpochStart;
-
-    /// <summary>
-    /// Creates the record of a snapshot from the present ledger. Between turns all events of the ledger are durable.
-    /// </summary>
-    private PositionedSnapshot Describe(
-        SnapshotHeader header, IReadOnlyList<LogEntry> tail, long number, long? changesSince = null) => new(
-        new LedgerSnapshot(Ledger.Bootstrap!, Ledger.Term, Ledger.VotedFor, header, tail, default)
-        {
-            ImageNumber = number,
-            PreviousImage = _latest?.Snapshot.ImageNumber ?? 0,
-            PreviousPosition = _latest?.Position ?? 0,
-            LeaseMs = Ledger.LeaseMs,
-            History = Ledger.History,
-            ChangesSince = changesSince,
-            IsFromLeader = Replica.Installing,
-            Lost = Replica.Lost.LacksState ? Replica.Lost.State! with { End = Replica.LostEnd } : null,
-        },
-        _node.Position);
-
     private Signal? Written(
         PositionedSnapshot taken, (long Length, uint Checksum, ReadOnlyMemory<byte> Small) image, Exception? failure)
     {
-        _isWritingImage = false;
         var (snapshot, header) = (taken.Snapshot, taken.Snapshot.Snapshot);
         if (failure is UnrestorableStateException)
             _observer.CannotRestore(header.Index, failure.Message);
         if (failure is IOException or UnauthorizedAccessException or UnrestorableStateException)
-        {
-            _savingSince = _node.Now;
             return NotSaved(snapshot, failure);
-        }
-
         if (failure is not null)
         {
             if (DamagedFileException.In(failure) is { } damage)
@@ -260,130 +295,94 @@ internal sealed partial class SnapshotManager
             snapshot = snapshot with { ImageNumber = 0, Image = image.Small };
         }
 
-        if (Replica.Installing || header.Index < Ledger.Log.BaseIndex)
+        if (_install is not null)
         {
             _numbers.Delete(snapshot.ImageNumber);       // the leader's snapshot is newer
             _changes.Discard();
-            Continue();
+            Rest();
             return null;
         }
 
-        header = header with { SizeBytes = image.Length, Checksum = image.Checksum };
-        Save(taken with { Snapshot = snapshot with { Snapshot = header } }, null);
+        snapshot = snapshot with { Snapshot = header with { SizeBytes = image.Length, Checksum = image.Checksum } };
+        Save(taken with { Snapshot = snapshot }, lost => lost is null ? Commit(snapshot) : NotSaved(snapshot, lost));
         return null;
     }
 
-    /// <summary>The node can take or install the next snapshot now.</summary>
-    private void Continue()
+    private void Save(PositionedSnapshot record, Func<Exception?, Signal?> next)
     {
-        Whole.Begin();
-        BeginNext();
-        if (_callers.AreWaiting)
-            Take();
-    }
-
-    /// <summary>Saves a leader's complete snapshot, and then installs it.</summary>
-    private void Begin(Install install)
-    {
-        if (_saving is null && !_changes.IsBusy)
-            Save(Describe(install.Header, install.Tail, _installer.Number), install);
-        else
-            _installNext = install;
-    }
-
-    private void BeginNext()
-    {
-        if (_installNext is not { } next)
-            return;
-        _installNext = null;
-        Begin(next);
-    }
-
-    private Signal? Saved(PositionedSnapshot saved, Install? install, Exception? failure)
-    {
-        _saving = null;
-        if (failure is not null && install is not null)
+        (_stage, _saveDeadline) = (SnapshotStage.Saving, new(_node.Settings.SnapshotDeadline, _node.Now));
+        _effects.SaveSnapshot(record.Snapshot, record.Position, _thread.Then(failure =>
         {
-            _installNext = install;             // the log waits for this snapshot
-            _warnings.Warn("The leader's snapshot was not saved. The node tries again", failure);
-            _thread.Arm();
-            return null;
-        }
+            if (failure is null)
+            {
+                _retryAt = TimeSpan.MinValue;
+                Kept.Add(record);
+            }
 
-        if (failure is not null)
-            return NotSaved(saved.Snapshot, failure);
-        _savingSince = TimeSpan.MinValue;       // only a failure delays the next snapshot
-        Replace(saved);
-        _observer.Saved(saved.Snapshot, install is not null);
+            return next(failure);
+        }));
+        _thread.Arm();
+    }
+
+    private void Announce(LedgerSnapshot saved)
+    {
+        _observer.Saved(saved, saved.IsFromLeader);
         _callers.Report(null);
         Whole.Begin();
-        if (install is not null)
-        {
-            _installer.Finish();
-            _pace.Begin();
-            _restorer.Restore(saved.Snapshot, new SnapshotInstalled(install.Header, install.Tail));
-            return null;
-        }
+    }
 
+    /// <summary>The node's own snapshot is durable. The turn of the returned signal advances.</summary>
+    private SnapshotSaved Commit(LedgerSnapshot saved)
+    {
+        Announce(saved);
+        _stage = saved.ChangesSince is null ? SnapshotStage.Idle : SnapshotStage.Committing;
         _changes.Commit();
-        if (!_changes.IsBusy)
-            Continue();
-        var header = saved.Snapshot.Snapshot;
+        var header = saved.Snapshot;
         return new SnapshotSaved(header, _pace.RetainFrom(header.Index, Whole.Kept))
         {
             Image = Whole.Latest?.Snapshot,
         };
     }
 
-    /// <summary>
-    /// Deletes the older snapshot if it has an image, so that the next image needs no more room. It stays if the next
-    /// snapshot has the position of the latest, and so overwrites it.
-    /// </summary>
-    private void MakeRoom()
-    {
-        if (_previous.Image == 0 || _latest is not { } latest || latest.Position == _node.Position)
-            return;
-        DeleteBefore(latest.Position);
-        _numbers.Delete(_previous.Image);
-        _previous.Image = 0;
-    }
-
-    /// <summary>Deletes what the new snapshot and the one before it replace.</summary>
-    private void Replace(PositionedSnapshot saved)
-    {
-        if (_latest is { } latest && latest.Position != saved.Position)
-        {
-            _numbers.Delete(_previous.Image);
-            _previous = (latest.Snapshot.ImageNumber, latest.Position);
-        }
-        else
-            _numbers.Delete(_latest?.Snapshot.ImageNumber ?? 0);
-        (_latest, _isDamaged) = (saved, false);
-        DeleteBefore(_previous.Position);
-        _events.DeleteUpTo(_previous.Position);
-    }
-
-    private void DeleteBefore(long position)
-    {
-        if (position > 1)                       // some plug-ins take a limit of 0 or less as no limit
-            _effects.DeleteSnapshots(position - 1);
-    }
-
-    /// <summary>A failure is no reason to stop: the journal has everything, and the next snapshot can
-    /// succeed.</summary>
+    /// <summary>A failure is no reason to stop: the journal has everything, and the next try can succeed.</summary>
     private Signal? NotSaved(LedgerSnapshot snapshot, Exception failure)
     {
         _changes.Discard();
         _callers.Report(failure);
-        Answer(_freeCallers, failure);
+        _space.Refuse(failure);
         if (failure is not UnrestorableStateException)
             _warnings.Warn(
                 $"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);
         _numbers.Delete(snapshot.ImageNumber);
-        BeginNext();
+        if (_install is null)
+            _retryAt = _node.Now + RetryDelay;
+        Rest();
         return null;
     }
 
-    /// <summary>A snapshot and the number of the last event that it covers.</summary>
-    private sealed record PositionedSnapshot(LedgerSnapshot Snapshot, long Position);
+    /// <summary>Saves a leader's snapshot, and restores the state machine from it. The log waits for both.</summary>
+    private void Install(Install install) =>
+        Save(Kept.Describe(install.Header, install.Tail, _installer.Number), failure =>
+        {
+            if (failure is not null)
+            {
+                _warnings.Warn("The leader's snapshot was not saved. The node tries again", failure);
+                _retryAt = _node.Now + RetryDelay;
+                Rest();
+                return null;
+            }
+
+            (_stage, _install) = (SnapshotStage.Restoring, null);
+            Announce(Latest!);
+            _installer.Finish();
+            _pace.Begin();
+            _restorer.Restore(Latest!, () => Restored(install));
+            return null;
+        });
+
+    private SnapshotInstalled Restored(Install install)
+    {
+        _stage = SnapshotStage.Idle;
+        return new SnapshotInstalled(install.Header, install.Tail);
+    }
 }

@@ -85,11 +85,12 @@ internal sealed class SnapshotPace(INodeState node)
     /// <summary>
     /// Whether this node is not far behind. A snapshot's record includes the log after its image. While a node applies
     /// a long log, that log could be too large for the record and for the memory, and the node needs its disk and its
-    /// processor to catch up. But a leader's archive can have more entries than fit into the memory.
+    /// processor to catch up. But a leader's archive can have more entries than fit into the memory. A repair
+    /// keeps the usual pace, because it must succeed with the memory that the node had before.
     /// </summary>
     private bool IsNearEnd(long index, LedgerSnapshot? latest) =>
         ((node.Role.Replica.AnnouncedCommit - index) / 4 < Math.Max(NearEnd, Settings.SnapshotEveryEntries)
-            || !FitsTransfer(latest?.Snapshot.Index ?? 0))
+            || node.Role.Replica.Lost.LacksState || !FitsTransfer(latest?.Snapshot.Index ?? 0))
         && Log.StartOfTail(Log.LastIndex, int.MaxValue, Settings.SnapshotEveryBytes) <= index;
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
 
@@ -86,6 +87,15 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
         _position = position;
     }
 
+    /// <summary>Whether the machine can begin at a snapshot with this disk. Null is the empty state.</summary>
+    public bool Fits(LedgerSnapshot? snapshot) => snapshot switch
+    {
+        null => _position == 0,
+        { ChangesSince: { } since, Snapshot: var header } =>
+            Fits(since, ClusterConfiguration.PositionOf(header.Configuration.Epoch, header.Index)),
+        _ => true,
+    };
+
     /// <summary>Checks the disk of a node without a snapshot: its log begins with an empty state.</summary>
     /// <exception cref="StateMismatchException">The disk has a state.</exception>
     public void CheckIsEmpty()
@@ -112,12 +122,14 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
             throw new StateMismatchException(
                 "the latest snapshot has only the changes of a state on the disk, and this state machine or its "
                 + "snapshot plug-in has none. Start the node with the program and the settings that it had");
-        if (since != 0 && _position != since && _position != position)
-            throw Protocol.DamagedFileException.Of(
+        if (!Fits(since, position))
+            throw DamagedFileException.Of(
                 _folder,
                 $"it has {(_position == 0 ? "no state" : $"the state at position {_position}")}, and the latest "
                 + $"snapshot needs the one at {since} or {position}");
     }
+
+    private bool Fits(long since, long position) => since == 0 || _position == since || _position == position;
 
     private void Change(Action change)
     {

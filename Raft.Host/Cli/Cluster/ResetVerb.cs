@@ -17,7 +17,8 @@ internal sealed class ResetVerb : ClientVerb
         : base(
             "reset",
             "Discard the state of a running node, and wait until it has that of the leader. Use it if the nodes have "
-                + "diverged.",
+                + "diverged. The node keeps the discarded state in snapshots.db-reset, and deletes that of its last "
+                + "reset.",
             "raft reset node-3               # prints: node-3 has the state of node-1") => Add(_node);
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
@@ -39,7 +40,12 @@ internal sealed class ResetVerb : ClientVerb
             return Fail(line, answer);
         var index = answer.Read(ApiJson.Bodies.ResetBody).Index;
         if (await WaitForState(cluster, node.Address, index, TimeoutOf(line), cancel) is { } leader)
+        {
+            WriteError(line, $"{name} keeps its former state in snapshots.db-reset in its data folder, until its next "
+                + "reset. Its log says how to read it");
             return Report(line, answer, output => output.WriteLine($"{name} has the state of {leader}"));
+        }
+
         WriteError(line, $"{name} has discarded its state, and does not respond or has no leader now. It continues by "
             + "itself: look at its log");
         return ExitCode.Unavailable;

@@ -220,6 +220,30 @@ public sealed class DamageSpecs : IAsyncLifetime
         Assert.Equal("3", await _node.Get("z"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_older_snapshot_replaces_a_damaged_image_unless_its_log_is_damaged_too(bool isLogDamaged)
+    {
+        _node.Start();
+        await _node.Set("large", new string('a', 300_000));
+        await _node.Snapshot();
+        await _node.Stop();
+        var older = Assert.Single(_node.Images);
+        await WriteAndStop(snapshot: true);
+        var latest = _node.Images.Single(image => image != older);
+        DiskNode.FlipInFile(latest, Needle);
+        if (isLogDamaged)
+            DiskNode.FlipInFile(_node.Journal, Needle);
+
+        _node.Start();
+
+        if (isLogDamaged)
+            Assert.Contains($"{latest} is damaged: its checksum is wrong. No other voter", await _node.ReasonOfEnd());
+        else
+            Assert.Equal(Needle, await _node.Get("x"));
+    }
+
     [Fact]
     public async Task A_read_only_journal_stops_the_node()
     {

@@ -68,6 +68,10 @@ internal sealed class DiskNode : IAsyncLifetime
     /// <summary>Skips an entry of the stopped node, as <c>raft recover --skip</c> does.</summary>
     public Task<JournalReport> Skip(long index) => Offline(node => node.Skip(index, "a spec"));
 
+    /// <summary>Makes the stopped node a cluster of its own, as <c>raft recover</c> does.</summary>
+    public Task<JournalReport> Recover() =>
+        Offline(node => node.Recover([new Member(new NodeId("n1"), "localhost:1")], "a spec"));
+
     /// <summary>Checks the files of the stopped node, as <c>raft log</c> and <c>raft recover</c> do.</summary>
     public Task<JournalReport> Check() => Offline(node => node.Read(_ => { }));
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
@@ -123,6 +124,7 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
         await _node.Stop();
         _node.Start($"state-memory = {memory}");        // a state on the disk has the snapshot's changes now
         await _node.Get(key);
+        await _node.Group.Client.Order(FreeSpace.Instance, DiskNode.MaxWait);       // no log can replace the image
         await _node.Stop();
     }
 }

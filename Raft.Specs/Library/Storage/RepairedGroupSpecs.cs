@@ -1,3 +1,4 @@
+using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 
@@ -70,8 +71,9 @@ public sealed class RepairedGroupSpecs : IAsyncLifetime
         Assert.Equal(Needle, await _group.Get(1, "x"));
     }
 
-    private bool IsAside(int node, string file) => File.Exists(
-        Path.Combine(_group.FolderOf(node), $"snapshots.db-damaged/raft-disk-n{node}/state", Path.GetFileName(file)));
+    private bool IsAside(int node, string file) => File.Exists(Path.Combine(
+        _group.FolderOf(node), $"snapshots.db-damaged/raft-disk-n{node}",
+        Path.GetRelativePath(_group.FolderOf(node), file)));
 
     private string[] Aside(int node, string pattern) => Directory.GetFiles(
         Path.Combine(_group.FolderOf(node), "snapshots.db-damaged"), pattern, SearchOption.AllDirectories);
@@ -83,5 +85,7 @@ public sealed class RepairedGroupSpecs : IAsyncLifetime
         await _group.Set(1, "x", Needle);
         await _group.Set(1, "large", new string('a', 300_000));
         await _group.Snapshots();
+        for (var node = 1; node <= 3; node++)   // otherwise the log could replace the image
+            await _group[node].Client.Order(FreeSpace.Instance, DiskNode.MaxWait);
     }
 }

@@ -1,5 +1,6 @@
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Specs.Pure.Client;
 
@@ -42,6 +43,30 @@ public sealed class BackupSpecs
             Assert.Throws<InvalidDataException>(() => Backup.Open(new MemoryStream(changed)));
             Assert.Throws<InvalidDataException>(() => Backup.Open(new MemoryStream(bytes[..i])));
         }
+    }
+
+    [Fact]
+    public void A_backup_has_nothing_of_one_node_also_if_its_file_has()
+    {
+        using var plain = Taken();
+        var (other, members) = (new NodeId("n2"), plain.Configuration);
+        var repaired = plain.Snapshot with
+        {
+            Bootstrap = new NodeBootstrapped("c", other, 2, ClusterConfiguration.Empty),
+            VotedFor = other,
+            PreviousPosition = 5,
+            LeaseMs = 100,
+            IsFromLeader = true,
+            Lost = new LostState(3, 9, 9, members),
+        };
+        var record = RaftCodec.Encode(repaired);
+
+        using var taken = new Backup(repaired, Stream.Null);
+        using var earlier = Backup.Open(new MemoryStream(
+            [.. "raft backup 2\n"u8, .. BitConverter.GetBytes(record.Length), .. record, .. Image]));
+
+        Assert.All(
+            [taken, earlier], one => Assert.Equal(RaftCodec.Encode(plain.Snapshot), RaftCodec.Encode(one.Snapshot)));
     }
 
     private static Backup Taken()

@@ -1,3 +1,4 @@
+using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Specs.Pure.Driver;
@@ -30,15 +31,29 @@ internal static partial class MutantList
         new("uses an image without its checksum", nameof(IImageStore),
             "checksum != header.Checksum", "header.SizeBytes < 0"),
         new("saves a leader's snapshot with events that are not durable", nameof(SnapshotManager),
-            " && !_node.IsWriting ? _savingSince", " ? _savingSince"),
+            " && !_node.IsWriting;",
+            ";"),
         new("calls the state machine while another thread restores it", nameof(Applier),
             "_beforeRestore?.StateBytes ?? machine.StateBytes", "machine.StateBytes"),
         new("a voter with priority 0 does not help a node that lost entries", nameof(Role),
             "replica.HasNewerLog |= !", "_ = !"),
-        new("forgets at a restart which entries it gave up for a repair", nameof(SnapshotManager),
-            "Replica.Lost.LacksState ? Replica.Lost.State!", "Ledger.Term < 0 ? Replica.Lost.State!")
+        new("forgets at a restart which entries it gave up for a repair", nameof(KeptSnapshots),
+            "replica.Lost.LacksState ? replica.Lost.State!",
+            "ledger.Term < 0 ? replica.Lost.State!")
         { Spec = nameof(StateRepairSpecs) },
         new("takes a damaged voter for one that never had the entries", nameof(Role),
             "replica.Lost.LacksState ? replica.LostEnd : Log.End", "Log.End") { Spec = nameof(StateRepairSpecs) },
+        new("a repair takes no snapshot until it has its whole log", nameof(SnapshotManager),
+            "&& KnowsMembers)", "&& KnowsMembers && !Replica.Lost.LacksState)") { Spec = nameof(RecoveryOrderSpecs) },
+        new("a repair never tries the older snapshot", nameof(RecoveryOrder),
+            "Loss.Image when isThere(RecoverySource.Older)", "Loss.Image when loss == Loss.None")
+        { Spec = nameof(RecoveryOrderSpecs) },
+        new("a repair uses the older snapshot with a later state on the disk", nameof(OlderSnapshot),
+            " || !disk.Fits(state)", "") { Spec = nameof(RecoveryOrderSpecs) },
+        new("a repair deletes the only sound image to make room", nameof(KeptSnapshots),
+            " || IsDamaged || ", " || ") { Spec = nameof(RecoveryOrderSpecs) },
+        new("a backup keeps the record of a node's repair", nameof(Backup),
+            "new LedgerSnapshot(cluster, record.Term, VotedFor: null, header, [], default)",
+            "record with { Bootstrap = cluster, VotedFor = null, Tail = [] }") { Spec = nameof(BackupSpecs) },
     ];
 }

@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
 namespace Raft.Testing.Simulation;
@@ -204,10 +205,11 @@ internal sealed partial class FaultInjector
         if (!node.IsUp)
             return;
         node.Crash();
-        if (node.Disk.LoseSnapshot())
+        Loss? part = (node.Disk.Written % 3) switch { 0 => Loss.Image, 1 => Loss.Record, _ => null };
+        if (node.Disk.LoseSnapshot(part))
         {
             _cluster.Count(FaultKinds.LostSnapshot);
-            _cluster.Say($"the latest snapshot of {node.Id} is lost");
+            _cluster.Say($"the latest snapshot of {node.Id} is lost{(part is null ? "" : $": its {part}")}");
         }
 
         RestartLater(node, random);
@@ -248,7 +250,7 @@ internal sealed partial class FaultInjector
         if (random.Next(3) == 0)
             node.Ask(new ClientCall(0, GetBackup.Instance, 0), answer => (answer as BackupTaken)?.Image.Dispose());
         else if (node.Crashes % 3 == 1)
-            node.Ask(new ClientCall(0, Actors.Driver.FreeSpace.Instance, 0), _ => { });
+            node.Ask(new ClientCall(0, FreeSpace.Instance, 0), _ => { });
         else
             node.TakeImage();
     }

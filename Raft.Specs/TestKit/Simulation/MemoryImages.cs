@@ -55,7 +55,10 @@ internal class MemoryImages : IImageStore
         return found;
     }
 
-    public virtual string? SetAside()
+    public virtual (LedgerSnapshot? Snapshot, IReadOnlyList<RaftEvent> Events) ReadBetween(long position, long last) =>
+        (null, []);
+
+    public virtual string? SetAside(LedgerSnapshot record, bool isReset)
     {
         _images.Clear();
         return null;

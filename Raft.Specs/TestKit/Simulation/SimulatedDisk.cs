@@ -7,8 +7,11 @@ namespace Raft.Testing.Simulation;
 /// <summary>The disk of a simulated node: events, snapshots and chunks of images. They remain after a crash.</summary>
 internal sealed class SimulatedDisk : MemoryImages
 {
+    private const long NoImage = 999;
+
     private readonly List<RaftEvent> _events = [];
     private readonly SortedList<long, LedgerSnapshot> _snapshots = [];
+    private SecondCopy? _copy;                  // of a record that is lost
     private long _deleted;
     private long _installed = -1;               // the position of the last snapshot from a leader
 
@@ -51,7 +54,7 @@ internal sealed class SimulatedDisk : MemoryImages
     /// <summary>Stores a snapshot. It replaces the events up to a position.</summary>
     public void Save(LedgerSnapshot snapshot, long position)
     {
-        _snapshots[position] = snapshot;
+        (_snapshots[position], _copy) = (snapshot, null);
         if (snapshot.Snapshot.Index == 0)
             NoteInstalled();
         LastIndex = Math.Max(LastIndex, snapshot.Snapshot.Index + snapshot.Tail.Count);
@@ -80,13 +83,21 @@ internal sealed class SimulatedDisk : MemoryImages
     /// previous snapshot must exist with all events after it, it must not be older than an image from a leader, because
     /// that image replaced the log, and it must fit the state on the disk.
     /// </summary>
-    public bool LoseSnapshot()
+    /// <param name="part">Only its image, or only its record and not the second copy; null for all of it.</param>
+    public bool LoseSnapshot(Loss? part = null)
     {
         if (_snapshots.Count < 2 || _snapshots.Keys[^2] < _deleted || _snapshots.Keys[^1] == _installed
             || _snapshots.Values[^2].Snapshot.Index == 0        // the empty one of a repair fits no state on the disk
-            || !FitsState(_snapshots.Values[^2]))
+            || _snapshots.Values[^2].ImageNumber == NoImage || !FitsState(_snapshots.Values[^2]))
             return false;
-        _snapshots.RemoveAt(_snapshots.Count - 1);
+        var (position, latest) = _snapshots.Last();
+        if (part != Loss.Image)
+            _snapshots.Remove(position);
+        else if (latest.IsFromLeader || latest.PreviousPosition != _snapshots.Keys[^2] || HasLostEvents)
+            return false;
+        else
+            _snapshots[position] = latest with { Image = default, ImageNumber = NoImage };
+        _copy = part == Loss.Record ? new SecondCopy(position, () => latest, found => Save(found, position)) : null;
         return true;
     }
 
@@ -106,8 +117,10 @@ internal sealed class SimulatedDisk : MemoryImages
 
         if (position < _deleted)
             throw new CheckFailed($"events up to {_deleted} are deleted, but the snapshot ends at {position}");
+        var replay = new JournalReplay(driver, () => _copy);
         for (var i = (int)(position - _deleted); i < _events.Count; i++)
-            driver.Recover(_events[i], ++position);
+            replay.Add(_events[i], ++position);
+        replay.End(position);
         LastIndex = driver.Ledger.Log.LastIndex;
     }
 
@@ -136,17 +149,22 @@ internal sealed class SimulatedDisk : MemoryImages
     {
         _events.Clear();
         _snapshots.Clear();
+        _copy = null;
         Clear();
         (_deleted, _installed, Term, Vote, LastIndex, HasLostEvents) = (0, -1, 0, null, 0, false);
         Registers = new RegisterDisk();
         LosesState?.Invoke();
     }
 
-    public override string? SetAside()
+    public override (LedgerSnapshot? Snapshot, IReadOnlyList<RaftEvent> Events) ReadBetween(long position, long last) =>
+        (_snapshots.GetValueOrDefault(position),
+            [.. _events.Take((int)(last - _deleted)).Skip((int)(position - _deleted))]);
+
+    public override string? SetAside(LedgerSnapshot record, bool isReset)
     {
         Registers.Write(0, new Register[RegisterMachine.Keys]);       // the state machine has this object
         LosesState?.Invoke();
-        return base.SetAside();
+        return base.SetAside(record, isReset);
     }
 
     /// <summary>Whether durable events were lost, or given up for a repair.</summary>

@@ -1,0 +1,63 @@
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// What a node does with its snapshots. It does one thing at a time, and a failure leads back to <see cref="Idle"/>.
+/// <code>
+///     its own snapshot      Idle -> Writing -> Saving -> Committing -> Idle
+///     that of a leader      Idle ------------> Saving -> Restoring --> Idle
+///     that of a repair      Idle ------------> Saving ---------------> Idle
+///     disk space            Idle -> Freeing -------------------------> Idle
+/// </code>
+/// </summary>
+internal enum SnapshotStage
+{
+    /// <summary>Nothing.</summary>
+    Idle,
+
+    /// <summary>Another thread writes the archive and the image.</summary>
+    Writing,
+
+    /// <summary>The snapshot store saves the record.</summary>
+    Saving,
+
+    /// <summary>A state on the disk gets the changes of the snapshot. A state in memory skips this.</summary>
+    Committing,
+
+    /// <summary>The state machine reads the image of a leader.</summary>
+    Restoring,
+
+    /// <summary>The older snapshot, its events and the unused space of the state are being deleted.</summary>
+    Freeing,
+}
+
+/// <summary>Why a node owes a snapshot. One snapshot settles all reasons.</summary>
+[Flags]
+internal enum SnapshotReasons
+{
+    /// <summary>It owes none.</summary>
+    None = 0,
+
+    /// <summary>The log has grown. This holds for one entry only, so that all nodes choose the same entries.</summary>
+    Pace = 1,
+
+    /// <summary>The node refuses entries, because too many changes wait in memory.</summary>
+    Memory = 2,
+
+    /// <summary>A caller waits for a snapshot or a backup.</summary>
+    Caller = 4,
+
+    /// <summary>The latest image is damaged.</summary>
+    Damage = 8,
+
+    /// <summary>A repair has the log again, and the latest snapshot is still its empty one.</summary>
+    Repair = 16,
+
+    /// <summary>The latest snapshot is from before a recovery of the cluster. No member can join with it.</summary>
+    Epoch = 32,
+
+    /// <summary>Disk space is to be returned.</summary>
+    Space = 64,
+
+    /// <summary>The reasons that a failure ends too. The others last, and wait for a pause after it.</summary>
+    Urgent = Pace | Memory | Caller,
+}
