@@ -116,6 +116,8 @@ internal sealed class ImageFolder(
         OwnFile.MakeFolder(aside);
         if (Ask(new SqliteSnapshotStore.SaveApart(file, _owner, record)) is Status.Failure failed)
             throw new IOException($"{file} was not written: {failed.Cause.Message}", failed.Cause);
+        // The record has the log. But the commands know a data folder by its journal, and an empty file is one.
+        OwnFile.Open(Path.Combine(aside, "journal.db"), FileMode.Create).Dispose();
         Replace($"{file}-images", _folder, isNeeded: record.ImageNumber != 0);
         Replace($"{file}-state", StateFolder, isNeeded: record.ChangesSince is not null);
         return aside;

@@ -52,6 +52,14 @@ public sealed class DivergedClusterSpecs
             (await Task.WhenAll(cluster.Running.Select(cluster.Status))).All(status => status is { Alarm: null }));
         Assert.Equal(0, (await Run(Admin, "hash")).Code);
 
+        var rescue = Directory.CreateDirectory(Path.Combine(cluster.Data, "rescue")).FullName;
+        Directory.Move(
+            Path.Combine(cluster.Data, $"node-{odd}", "snapshots.db-reset", $"raft-kv-node-{odd}"),
+            Path.Combine(rescue, $"node-{odd}"));
+        Assert.Equal(0, (await Cli.Run(
+            "recover", "--members", $"node-{odd}=127.0.0.1:1", "--yes", "--config", cluster.ConfigOf(odd), "--data",
+            rescue)).Code);
+
         Task<Cli> Run(string token, params string[] words) =>
             Cli.Run([.. words, "--nodes", cluster.Nodes, "--token", token, "--timeout", "60s"]);
     }
