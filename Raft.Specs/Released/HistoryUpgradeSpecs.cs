@@ -16,11 +16,8 @@ public sealed class HistoryUpgradeSpecs : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _cluster = await MixedCluster.Start(Release.Of("0.2.0"), UpgradePace.Shared);
-        _clients = new RestartClients(
-            [.. MixedCluster.Members.Select(Nodes.AddressOf)], MixedCluster.Token, ProcessCluster.MaxWait)
-        {
-            Rest = UpgradePace.Shared.Rest / 4,
-        };
+        _clients = _cluster.StartClients(ProcessCluster.MaxWait);
+        _clients.Rest = UpgradePace.Shared.Rest / 4;
         await ClientsContinue();
     }
 

@@ -28,8 +28,7 @@ internal sealed class HostUpgrade : IUpgradeCluster
     {
         (Release, _pace, _cluster, _session, _firstAnswer) = (release, pace, cluster, session, firstAnswer);
         _remote = new RemoteClients("kv", MixedCluster.Members.Select(Nodes.RemoteAddressOf).Select(Address.Parse));
-        _clients = new RestartClients(
-            [.. MixedCluster.Members.Select(Nodes.AddressOf)], MixedCluster.Token, RollingUpgrade.Patience);
+        _clients = cluster.StartClients(RollingUpgrade.Patience);
     }
 
     public Release Release { get; }

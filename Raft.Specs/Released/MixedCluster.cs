@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Raft.Specs.Chaos;
 using Raft.Specs.Processes;
 
 namespace Raft.Specs.Released;
@@ -37,6 +38,9 @@ internal sealed class MixedCluster : IAsyncDisposable
         await cluster.Nodes.Leader();
         return cluster;
     }
+
+    /// <summary>Starts clients of all nodes, which repeat a request for up to this time.</summary>
+    public RestartClients StartClients(TimeSpan patience) => new([.. Members.Select(Nodes.AddressOf)], Token, patience);
 
     /// <summary>Stops a node as a service manager does.</summary>
     public async Task Stop(int node)
