@@ -82,10 +82,10 @@ public sealed class Backup : IDisposable
     /// </exception>
     public static Backup Open(Stream file) => Read(file, checksImage: true);
 
-    /// <summary>The last index that a file covers, without a check of the whole file, which may be large.</summary>
+    /// <summary>What a file covers, without a check of the whole file, which may be large.</summary>
     /// <param name="file">The file, from its start.</param>
     /// <exception cref="InvalidDataException">It does not begin like a backup.</exception>
-    internal static long IndexOf(Stream file) => Read(file, checksImage: false).Index;
+    internal static SnapshotHeader HeaderOf(Stream file) => Read(file, checksImage: false).Snapshot.Snapshot;
 
     private static Backup Read(Stream file, bool checksImage)
     {

@@ -1,3 +1,4 @@
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Host;
@@ -53,19 +54,52 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     }
 
     [Fact]
-    public async Task A_folder_keeps_the_new_backup_and_those_with_the_highest_index()
+    public async Task A_folder_keeps_the_latest_backups_and_those_that_are_ahead_of_the_new_one()
     {
         foreach (var index in new[] { 10, 30, 20 })
         {
             HoldsUpTo(index);
             Assert.Equal(0, (await Backup(_folder, "--keep", "2")).Code);
         }
-        Assert.Equal([20, 30], Kept());
+        Assert.Equal([10, 20, 30], Kept());
 
         HoldsUpTo(31);
         await Backup(_folder, "--keep", "2");
 
         Assert.Equal([30, 31], Kept());
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task After_each_restore_of_one_backup_a_folder_has_the_latest(bool firstHasTime, bool secondHasTime)
+    {
+        HoldsUpTo(10);
+        var (monday, time) = (Operations.Image!, new DateTimeOffset(2026, 2, 2, 23, 0, 0, TimeSpan.Zero));
+        await SaveThree(monday, after: 900);
+
+        foreach (var (hasTime, writes) in new[] { (firstHasTime, 500), (secondHasTime, 5) })
+        {
+            var restored = RecoveryEvents.Restore(
+                monday, "raft-demo", monday.Bootstrap.Node, 6, [.. Members.Members.Values], time = time.AddMinutes(40),
+                hasTime);
+
+            Assert.Equal((await SaveThree(restored, writes))[1..], Kept());
+        }
+    }
+
+    [Fact]
+    public async Task The_backups_of_a_cluster_that_started_empty_do_not_replace_those_with_the_data()
+    {
+        HoldsUpTo(0);
+        var empty = Operations.Image!;
+
+        await SaveThree(empty, after: 900);
+        await SaveThree(empty with { Term = 7 }, after: 0);
+
+        Assert.Equal([2, 3, 902, 903], Kept());
     }
 
     [Fact]
@@ -127,6 +161,20 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     private void HoldsUpTo(int index) => Operations.Image = new LedgerSnapshot(
         new NodeBootstrapped("raft-demo", new NodeId("node-2"), 5, Members), 3, null,
         new SnapshotHeader(index, 3, 0, Members, 0, 0), [], default);
+
+    /// <summary>A cluster elects a leader and takes writes. Returns the indexes of its three backups.</summary>
+    private async Task<long[]> SaveThree(LedgerSnapshot start, int after)
+    {
+        long[] indexes = [.. Enumerable.Range(after + 1, 3).Select(writes => start.Snapshot.Index + writes)];
+        foreach (var index in indexes)
+        {
+            var header = start.Snapshot with { Index = index, Term = start.Term + 1 };
+            Operations.Image = start with { Term = header.Term, Snapshot = header };
+            Assert.Equal(0, (await Backup(_folder, "--keep", "2")).Code);
+        }
+
+        return indexes;
+    }
 
     private IEnumerable<long> Kept() => Directory.GetFiles(_folder)
         .Where(file => new FileInfo(file).Length > 20)
