@@ -38,7 +38,7 @@ export const brief = (text, most) => text.length > most ? `${text.slice(0, most)
 export const count = (number) => (number ?? 0).toLocaleString("en");
 
 /** A number in at most `room` characters. After a restore, terms and indexes are long, and only their ends differ. */
-export const lastDigits = (number, room) => String(number).length <= room ? String(number) : `…${String(number).slice(1 - room)}`;
+export const lastDigits = (number, room) => String(number).length <= room ? String(number) : `’${String(number).slice(1 - room)}`;
 
 /** The class for a term's colour, one of eight. */
 export const tint = (term) => `t${term % 8}`;

@@ -77,10 +77,17 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
         });
 
         var cell = page.Locator("#rows .cell[title*='term 31211282']").First;
-        Assert.Equal("…82", await cell.TextContentAsync());
-        Assert.Equal(0, await cell.EvaluateAsync<int>("cell => cell.scrollWidth - cell.clientWidth"));
+        Assert.Equal("’82", await cell.TextContentAsync());
+        Assert.True(await cell.EvaluateAsync<bool>("""
+            (cell) => {
+              const text = document.createRange();
+              text.selectNodeContents(cell);
+              const { width, height } = text.getBoundingClientRect();
+              return width <= cell.clientWidth && height <= cell.clientHeight;
+            }
+            """));
         await DemoPage.Until("the circle has the last digits", async () =>
-            await page.Locator(".node .term").First.TextContentAsync() == "term …82");
+            await page.Locator(".node .term").First.TextContentAsync() == "term ’82");
     }
 
     [BrowserFact]
