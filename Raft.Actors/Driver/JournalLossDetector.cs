@@ -27,6 +27,10 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         : replica.LacksEntries || _latest?.Position == node.Position ? TimeSpan.MaxValue
         : _next;
 
+    /// <summary>Whether a mark is of the disk and the epoch of a ledger.</summary>
+    public static bool BelongsTo(HighWaterMark mark, Ledger ledger) =>
+        mark.Incarnation == ledger.Bootstrap?.Incarnation && (ledger.Epoch ?? mark.ClusterEpoch) == mark.ClusterEpoch;
+
     /// <summary>The standing in the mark that <see cref="FindLoss"/> has read.</summary>
     /// <param name="latest">The latest snapshot. If a leader sent it after the mark, the state is a copy.</param>
     public Standing StoredStanding(LedgerSnapshot? latest) =>
@@ -41,9 +45,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     /// </summary>
     public HighWaterMark? FindLoss()
     {
-        var ledger = node.Ledger;
-        if (images.LoadMark() is not { } mark || mark.Incarnation != ledger.Bootstrap!.Incarnation
-            || (ledger.Epoch is { } epoch && epoch != mark.ClusterEpoch))
+        if (images.LoadMark() is not { } mark || !BelongsTo(mark, node.Ledger))
             return null;
         _found = mark;
         if (mark.Position <= node.Position)

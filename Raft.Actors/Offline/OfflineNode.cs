@@ -141,6 +141,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members, DateTimeOffset time) =>
         Restore(backup.Snapshot, RestoredImage.CopyOf(backup), members, time);
 
+    /// <summary>The index at which a majority has outvoted the node, or 0. This method blocks.</summary>
+    internal long OutvotedAt(Ledger ledger) =>
+        _images.LoadMark() is { } mark && JournalLossDetector.BelongsTo(mark, ledger) ? mark.DivergedAt : 0;
+
     /// <summary>Restores a state to an empty disk.</summary>
     /// <param name="backup">The record of the state.</param>
     /// <param name="write">Writes the image for the header of the restored snapshot.</param>

@@ -39,6 +39,16 @@ public sealed class DivergedClusterSpecs
             Assert.Equal(node == odd ? 503 : 200, (await cluster.Send(node, HttpMethod.Get, "/v1/kv/balance")).Status);
         }
 
+        await cluster[odd].Kill();
+        var copy = Path.Combine(cluster.Data, "copy");
+        var folder = Directory.CreateDirectory(Path.Combine(copy, $"node-{odd}")).FullName;
+        foreach (var file in Directory.GetFiles(Path.Combine(cluster.Data, $"node-{odd}"), "*.db*"))
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+        Assert.Contains("differs from the majority", (await Recover(copy)).Error);
+        cluster.Start(odd, WithToken);
+        await cluster.Until("the node has applied its log", async () =>
+            (await cluster.Status(odd))?.AppliedIndex >= skipped.GetProperty("index").GetInt64());
+
         Assert.Equal(1, (await Run(Admin, "hash")).Code);
         Assert.Equal(1, (await Run(Admin, "reset", "node-9")).Code);
         await cluster.Until("the node knows its users", async () =>
@@ -56,9 +66,11 @@ public sealed class DivergedClusterSpecs
         Directory.Move(
             Path.Combine(cluster.Data, $"node-{odd}", "snapshots.db-reset", $"raft-kv-node-{odd}"),
             Path.Combine(rescue, $"node-{odd}"));
-        Assert.Equal(0, (await Cli.Run(
+        Assert.Equal(0, (await Recover(rescue)).Code);
+
+        Task<Cli> Recover(string data) => Cli.Run(
             "recover", "--members", $"node-{odd}=127.0.0.1:1", "--yes", "--config", cluster.ConfigOf(odd), "--data",
-            rescue)).Code);
+            data);
 
         Task<Cli> Run(string token, params string[] words) =>
             Cli.Run([.. words, "--nodes", cluster.Nodes, "--token", token, "--timeout", "60s"]);

@@ -72,6 +72,10 @@ internal sealed class RecoverVerb : Verb
         }
 
         Warn(line, plan, report.Ledger, members);
+        if (offline.Node.OutvotedAt(report.Ledger) is > 0 and var outvoted)
+            WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
+                $"the state of {plan.Host.Node} differs from the majority at index {outvoted}, and the new cluster "
+                + "would have that state. Use another node or a backup, unless you know that this state is right"));
         if (!line.GetValue(_yes) && !IsSure(line, plan.Host.Node))
             throw new UsageException($"nothing was changed: type {plan.Host.Node}, or use --yes");
         return await Recover(line, offline, members);
