@@ -42,6 +42,10 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             History = Replica.History.ClaimFor(to),
         };
 
+    /// <summary>Whether an envelope has the right address. Only then is it opened.</summary>
+    public bool IsForThisNode(PeerEnvelope envelope) => envelope.ClusterId == node.Settings.ClusterId
+        && envelope.To == node.Settings.Node && envelope.From != node.Settings.Node;
+
     /// <summary>Whether the node may handle a message. A stranger is reported, and is told so.</summary>
     public bool Admits(Received received)
     {

@@ -126,7 +126,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     /// </summary>
     private void Receive(PeerEnvelope envelope)
     {
-        if (envelope.ClusterId != _setup.Settings.ClusterId || envelope.To != Me || envelope.From == Me)
+        if (!_driver.Gate.IsForThisNode(envelope))
         {
             _telemetry.WrongAddress(Sender.Path.Address, envelope);
             return;
