@@ -10,7 +10,7 @@ namespace Raft.Actors.Client;
 /// Sends the requests of one process to its node and receives the answers. <see cref="ClientCalls"/> makes the
 /// decisions.
 /// </summary>
-internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
+internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects, IWaiter
 {
     /// <summary>
     /// The number before a session's first command. Clients over HTTP can send a command with any session, but only
@@ -22,19 +22,21 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
     private readonly IActorRef _self = Context.Self;
     private readonly Transport _transport = Transport.Of(Context.System);
     private readonly ClientCalls _calls;
-    private readonly SharedMessages<int, ClientCall> _sent;
-    private readonly bool[] _readsBatches;        // for each node: false until it shows that it can
+    private readonly SharedMessages<IActorRef, ClientCall> _sent;
+    private readonly HashSet<Address> _readsBatches = [];       // the nodes that have shown that they can
     private readonly HashSet<Address> _answered = [];   // the leader answers directly, also if it is not in the setup
+    private IReadOnlyList<IActorRef> _nodes;
+    private Address? _asked;
 
     public ClientGateway(GatewaySetup setup)
     {
         _setup = setup;
-        _sent = new((node, calls) => _setup.Nodes[node].Tell(CallBatch.Of(calls), Self));
-        _readsBatches = new bool[setup.Nodes.Count];
+        _sent = new((node, calls) => node.Tell(CallBatch.Of(calls), Self));
+        _nodes = setup.Remote?.Nodes ?? setup.Nodes;
         _calls = new ClientCalls(
             new ClientCallSettings
             {
-                Nodes = setup.Nodes.Count,
+                Nodes = _nodes.Count,
                 Overdue = setup.Overdue,
                 SessionIdleLimit = setup.SessionIdleLimit,
                 ReportsLeaderChanges = setup.Local is not null,
@@ -81,6 +83,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         if (_setup.NodeStopped is not null)
             Context.Watch(_setup.Nodes[0]);
+        if (_setup.Remote is not null)
+            AskForMembers(_setup.Clock());
     }
 
     protected override void PostStop()
@@ -90,7 +94,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
         {
             { Exception: { } failure } => $"this node has stopped: {failure.GetBaseException().Message}",
             { IsCompleted: true } => "this node has stopped",
-            _ => "the actor system has stopped",
+            _ => _setup.Ended.Task.IsCompleted ? _setup.Ended.Task.Result : "the actor system has stopped",
         };
         _calls.Close(reason);
         _setup.Ended.TrySetResult(reason);
@@ -131,6 +135,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
             case LeadershipChanged: break;
             case DisassociatedEvent gone: ConnectionLost(gone.RemoteAddress, now); break;
             case Tick: _calls.Tick(now); break;
+            case MembersDue: AskForMembers(now); break;
+            case MembersTold told: Follow(told); break;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
@@ -138,22 +144,23 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
 
     void IClientEffects.Send(int node, ClientCall call)
     {
-        if (_setup.Nodes[node].IsRemote() && _transport.RefusalOf(call, Self, _setup.Nodes[node]) is { } tooLarge)
+        var to = _setup.Remote?.Receiver(call.Request, _nodes[node], node) ?? _nodes[node];
+        if (to.IsRemote() && _transport.RefusalOf(call, Self, to) is { } tooLarge)
         {
             Self.Tell(new ClientReturn(call.Call, tooLarge), Self);
             return;
         }
 
-        if (!_setup.Nodes[node].IsRemote() || !_readsBatches[node])
+        if (!to.IsRemote() || !_readsBatches.Contains(to.Path.Address))
         {
-            _setup.Nodes[node].Tell(call, Self);
+            to.Tell(call, Self);
             return;
         }
 
         // More requests may wait in the mailbox, before this message.
         if (_sent.IsEmpty)
             Self.Tell(SendShared.Instance);
-        _sent.Add(node, call, call.PayloadBytes());
+        _sent.Add(to, call, call.PayloadBytes());
     }
 
     void IClientEffects.WakeAt(TimeSpan at)
@@ -166,13 +173,33 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
     {
         if (_answered.Remove(address))
             _calls.SuspectLeader(now);
-        for (var node = 0; node < _setup.Nodes.Count; node++)
+        _readsBatches.Remove(address);          // it may return with another version
+        for (var node = 0; node < _nodes.Count; node++)
         {
-            if (!_setup.Nodes[node].Path.Address.Equals(address))
-                continue;
-            _readsBatches[node] = false;        // it may return with another version
-            _calls.ConnectionLost(node, now);
+            if (_nodes[node].Path.Address.Equals(address))
+                _calls.ConnectionLost(node, now);
         }
+    }
+
+    private void AskForMembers(TimeSpan now)
+    {
+        _asked = _nodes[_calls.Node].Path.Address;
+        _calls.Submit(RemoteNodes.AnyStatus, this, _setup.Overdue, now);
+    }
+
+    // As a message, because the calls are in the middle of their work.
+    void IWaiter.Complete(ClientAnswer answer) => _self.Tell(new MembersTold(answer, Sender));
+
+    /// <summary>Stays with a node that can serve, and otherwise goes on to the next one.</summary>
+    private void Follow(MembersTold told)
+    {
+        var serves = _setup.Remote!.Learn(told.Answer, told.By);
+        var (present, nodes) = (_nodes[_calls.Node].Path.Address, _setup.Remote.Nodes.ToList());
+        var place = nodes.FindIndex(node => node.Path.Address.Equals(present));
+        var moves = place < 0 || (!serves && present.Equals(_asked));
+        _nodes = nodes;
+        _calls.UseNodes(nodes.Count, moves ? (place + 1) % nodes.Count : place);
+        Timers.StartSingleTimer(nameof(MembersDue), new MembersDue(), _setup.Overdue);
     }
 
     /// <summary>Remembers the node that sent an answer, and whether it can read several calls in a message.</summary>
@@ -180,9 +207,14 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects
     {
         var address = Sender.Path.Address;
         _answered.Add(address);
-        for (var node = 0; readsBatches && node < _readsBatches.Length; node++)
-            _readsBatches[node] |= _setup.Nodes[node].Path.Address.Equals(address);
+        if (readsBatches)
+            _readsBatches.Add(address);
     }
+
+    private sealed record MembersDue : INoSerializationVerificationNeeded;
+
+    private sealed record MembersTold(ClientAnswer Answer, IActorRef By)
+        : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
 
     private sealed record Tick
     {

@@ -12,6 +12,9 @@ internal sealed record GatewaySetup
     /// </summary>
     public required IReadOnlyList<IActorRef> Nodes { get; init; }
 
+    /// <summary>Finds the nodes that replace <see cref="Nodes"/>, or null if they never change.</summary>
+    public RemoteNodes? Remote { get; init; }
+
     /// <summary>The monotonic clock.</summary>
     public required Func<TimeSpan> Clock { get; init; }
 

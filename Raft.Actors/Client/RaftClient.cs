@@ -15,7 +15,7 @@ namespace Raft.Actors.Client;
 /// applied twice, because it has a number in a session. The client is thread-safe. Commands that are in progress at the
 /// same time can be applied in any order: wait for the response to one before you send a command that depends on it.
 /// </summary>
-public sealed class RaftClient
+public sealed class RaftClient : IDisposable
 {
     private static readonly TimeSpan Overdue = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SessionIdleLimit = TimeSpan.FromMinutes(10);
@@ -45,6 +45,9 @@ public sealed class RaftClient
     /// <summary>The node in this process, or null for a remote client.</summary>
     internal NodeLink? Link { get; init; }
 
+    /// <summary>Ends a remote client; null for one that belongs to a group.</summary>
+    private TaskCompletionSource<string>? End { get; init; }
+
     /// <summary>The reason if the gateway has stopped, or null.</summary>
     internal string? EndedBecause => _ended.IsCompletedSuccessfully ? _ended.Result : null;
 
@@ -54,10 +57,10 @@ public sealed class RaftClient
         : null;
 
     /// <summary>
-    /// Creates a client, over Akka.Remote, of a group without a node in this actor system. Pass the addresses of all
-    /// nodes: the client uses no others, so it needs one of them to run.
+    /// Creates a client, over Akka.Remote, of a group without a node in this actor system. One running node is enough:
+    /// the client learns the members, and follows them. Requests about one node go only to the given addresses.
     /// If the nodes have a secret, this system needs the same <c>raft.secret</c>; otherwise the nodes drop its
-    /// messages. Create one client for each group and keep it: it has an actor that runs as long as the actor system.
+    /// messages. Create one client for each group and keep it: it has an actor that runs until you dispose of it.
     /// </summary>
     /// <param name="system">
     /// An actor system with Akka.Remote. All nodes must be able to connect to it, because they answer it directly.
@@ -66,20 +69,41 @@ public sealed class RaftClient
     /// <param name="nodes">The addresses of nodes: <c>akka.tcp://system@host:port</c>.</param>
     public static RaftClient Connect(ActorSystem system, string group, params IEnumerable<Address> nodes)
     {
-        var provider = ((ExtendedActorSystem)system).Provider;
-        var paths = nodes.Select(node => provider.ResolveActorRef(node + RemotePeers.LocalPath(group))).ToList();
-        return paths.Count > 0
-            ? Through(system, paths)
+        var given = nodes.ToList();
+        return given.Count > 0
+            ? Through(system, [], new RemoteNodes(system, group, () => given))
             : throw new ArgumentException("a client needs the address of a node", nameof(nodes));
     }
 
+    /// <summary>Creates such a client in a member of an Akka.Cluster. It needs no addresses.</summary>
+    /// <param name="system">An actor system with Akka.Cluster.</param>
+    /// <param name="group">The group's name.</param>
+    /// <param name="role">The role of the members that run the group's nodes. They may join later.</param>
+    public static RaftClient ConnectToRole(ActorSystem system, string group, string role = "raft")
+    {
+        var cluster = Akka.Cluster.Cluster.Get(system);
+        return Through(system, [], new RemoteNodes(system, group, () =>
+            [.. cluster.State.Members.Where(member => member.HasRole(role)).Select(member => member.Address)]));
+    }
+
+    /// <summary>
+    /// Ends a client of <see cref="Connect"/> or <see cref="ConnectToRole"/>. The outcome of its open commands is
+    /// unknown. The client of a node in this process ends with that node, and ignores this call.
+    /// </summary>
+    public void Dispose()
+    {
+        if (End?.TrySetResult("the client is disposed") == true)
+            Gateway.Tell(PoisonPill.Instance);
+    }
+
     /// <summary>Creates a client that sends its requests to these actors.</summary>
-    internal static RaftClient Through(ActorSystem system, IReadOnlyList<IActorRef> nodes)
+    internal static RaftClient Through(ActorSystem system, IReadOnlyList<IActorRef> nodes, RemoteNodes? remote = null)
     {
         SystemDefaults.AddTo(system);
         var setup = new GatewaySetup
         {
             Nodes = nodes,
+            Remote = remote,
             Clock = MachineClock.Of(system),
             Overdue = Overdue,
             SessionIdleLimit = SessionIdleLimit,
@@ -87,6 +111,7 @@ public sealed class RaftClient
         return new RaftClient(system.ActorOf(ClientGateway.Props(setup)), setup.Ended.Task)
         {
             Time = SystemTime.Of(system),
+            End = remote is null ? null : setup.Ended,
         };
     }
 
@@ -214,7 +239,7 @@ public sealed class RaftClient
             return await CatchUp(new Freshness(ReadConsistency.Linearizable), timeout, cancel)
                 .ConfigureAwait(false) is { } reason
                 ? (null, reason)
-                : (await Status(timeout, cancel).ConfigureAwait(false), null);
+                : (await Submit(RemoteNodes.AnyStatus, timeout, cancel).ConfigureAwait(false), null);
         }
         catch (TimeoutException silent)
         {

@@ -89,8 +89,8 @@ internal sealed class Replica
     public long CommitIndex { get; private set; }
 
     /// <summary>
-    /// The highest commit index that a leader announced. This node's log may end before it. It is only for display: no
-    /// decision uses it.
+    /// The highest commit index that a leader announced. This node's log may end before it. No rule of the
+    /// consensus uses it.
     /// </summary>
     public long AnnouncedCommit { get; internal set; }
 

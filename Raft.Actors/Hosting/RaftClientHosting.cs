@@ -18,7 +18,7 @@ public static class RaftClientHosting
     /// <param name="services">The host's services.</param>
     /// <param name="group">The group's name.</param>
     /// <param name="nodes">
-    /// Null if this process has a node. Otherwise the addresses of all nodes, <c>akka.tcp://system@host:port</c>; the
+    /// Null if this process has a node. Otherwise the addresses of some nodes, <c>akka.tcp://system@host:port</c>; the
     /// host then needs an actor system with Akka.Remote: see <see cref="RaftClient.Connect"/>.
     /// </param>
     /// <param name="timeout">The time limit of each request; 30 s by default.</param>

@@ -92,11 +92,9 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
     /// <summary>The path of a node's actor, below <c>/user</c>.</summary>
     public static string LocalPath(string group) => $"/user/{RaftGuardian.NameOf(group)}/{RaftGuardian.NodeName}";
 
-    private string PathOf(string address)
-    {
-        var root = address.Contains("://", StringComparison.Ordinal)
-            ? address
-            : $"{system.Provider.DefaultAddress.Protocol}://{system.Name}@{address}";
-        return root + LocalPath(group);
-    }
+    /// <summary>The whole address of a member, with the protocol and the system's name of a peer.</summary>
+    public static string RootOf(string address, Address peer) =>
+        address.Contains("://", StringComparison.Ordinal) ? address : $"{peer.Protocol}://{peer.System}@{address}";
+
+    private string PathOf(string address) => RootOf(address, system.Provider.DefaultAddress) + LocalPath(group);
 }

@@ -51,6 +51,8 @@ internal sealed class LoopbackGroup : IAsyncDisposable
     /// <summary>Returns a node of the group.</summary>
     public RaftGroup this[int node] => _groups[node];
 
+    public Address AddressOf(int node) => ((ExtendedActorSystem)_systems[node]).Provider.DefaultAddress;
+
     /// <summary>Stops a node, and starts it again in its actor system.</summary>
     public async Task Restart(int node)
     {

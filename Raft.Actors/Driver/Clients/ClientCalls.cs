@@ -38,6 +38,7 @@ internal sealed partial class ClientCalls(
     private TimeSpan _wakeAt = Never;
     private TimeSpan _hurryUntil;
     private int _node;
+    private int _nodes = settings.Nodes;
 
     // The number of leaders that the local node has had. If it has none, it keeps a request for the next one.
     private long _leaders;
@@ -48,6 +49,12 @@ internal sealed partial class ClientCalls(
 
     /// <summary>The number of open requests.</summary>
     public int Count => _calls.Count;
+
+    /// <summary>The number of the node that gets the next request.</summary>
+    public int Node => _node;
+
+    /// <summary>The list of nodes has changed. The session and all open requests stay.</summary>
+    public void UseNodes(int count, int next) => (_nodes, _node) = (count, next);
 
     /// <summary>Accepts a request and sends it.</summary>
     /// <param name="request">
@@ -151,7 +158,7 @@ internal sealed partial class ClientCalls(
     /// <summary>The connection to a node broke: sends its requests to another node.</summary>
     public void ConnectionLost(int node, TimeSpan now)
     {
-        if (settings.Nodes == 1)
+        if (_nodes == 1)
             return;
         SkipNode(node);
         SendAgain(call => call.Node == node, now);
@@ -275,6 +282,12 @@ internal sealed partial class ClientCalls(
             call.MayBeApplied();
         else
             call.Refused(answer);
+        if (call.Waiter is null && answer is CommandAnswer.NotCommitted { Reason: Requests.Removed })
+        {
+            foreach (var waiting in _inOrder.Where(other => other.NeedsNumber))
+                waiting.Refused(answer);        // no leader will ever open their session through this node
+        }
+
         if (answer is CommandAnswer.NotCommitted or ReadAnswer.Unavailable)
             SkipNode(call.Node);
         if (call.MayBeSent && next < call.Until)
@@ -335,7 +348,7 @@ internal sealed partial class ClientCalls(
     private void SkipNode(int node)
     {
         if (node == _node)
-            _node = (_node + 1) % settings.Nodes;
+            _node = (_node + 1) % _nodes;
     }
 
     private void WakeFor(PendingCall call, TimeSpan at) => WakeAt(_due.Set(call, at));

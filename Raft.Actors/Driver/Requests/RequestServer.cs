@@ -14,6 +14,13 @@ internal sealed class RequestServer(
 
     private Replica Replica => node.Role.Replica;
 
+    private bool IsRemoved => node.Ledger.Configuration is { Members.IsEmpty: false } members
+        && !members.IsMember(Replica.Self) && node.Ledger.History is not { Awaited: > 0 } && !Replica.LacksEntries;
+
+    /// <summary>Whether a request concerns the node that gets it, and not the group.</summary>
+    public static bool IsAboutOneNode(IClientRequest request) =>
+        request is GetStatus or TakeSnapshot or FreeSpace or GetBackup or ReadLog or GetStateHash or ResetState;
+
     /// <summary>Handles a request, forwards it to the leader, or keeps it until there is a leader.</summary>
     /// <returns>The signal for the role if the request needs a turn, or null.</returns>
     public Signal? Serve(ClientCall call, ICaller caller)
@@ -24,6 +31,8 @@ internal sealed class RequestServer(
             requests.Answer(caller, Requests.Refusal(call, diverged));
         else if (node.Role is Leader || IsServedByAnyNode(call.Request))
             return ServeHere(call, caller);
+        else if (Replica.Leader is null && IsRemoved)
+            requests.Answer(caller, Requests.Refusal(call, Requests.Removed));
         else if (node.Role is not Follower || Replica.Leader is not { } leader)
             requests.Park(call, caller, node.Now);
         else if (call.IsForwarded)
@@ -59,10 +68,19 @@ internal sealed class RequestServer(
 
     private bool IsServedByAnyNode(IClientRequest request) => request switch
     {
-        ClientRead read => read.Consistency == ReadConsistency.Stale || Replica.Leader is not null,
-        GetStatus or TakeSnapshot or FreeSpace or GetBackup or ReadLog or GetStateHash or ResetState => true,
-        _ => false,
+        ClientRead read => read.Consistency == ReadConsistency.Stale
+            || (Replica.Leader is { } leader && !IsFasterAt(leader, read)),
+        _ => IsAboutOneNode(request),
     };
+
+    /// <summary>
+    /// Whether this node is so far behind that the leader should answer a read. One without a query is a barrier for
+    /// this node, and an earlier version may not know the query.
+    /// </summary>
+    private bool IsFasterAt(NodeId leader, ClientRead read) =>
+        Replica.AnnouncedCommit > Replica.CommitIndex && !read.Query.IsEmpty
+        && (restorer.IsBusy || !Replica.Data.IsWithin(node.Settings.Consensus.ElectionTimeoutMax, node.Now))
+        && Replica.Levels.Of(leader) >= node.Applier.MachineLevel;
 
     private Signal? ServeHere(ClientCall call, ICaller caller)
     {

@@ -8,6 +8,9 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal sealed class Requests(NodeSettings settings, TurnObserver observer)
 {
+    /// <summary>The reason of a node that is no member.</summary>
+    public const string Removed = "the node was removed from the group: use another node";
+
     private readonly Dictionary<long, Waiter> _waiting = [];
     private readonly LinkedList<Parked> _parked = new();
     private long _lastTicket;

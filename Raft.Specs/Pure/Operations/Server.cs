@@ -16,6 +16,7 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
 
     private NodeDriver _driver = null!;
     private Step? _step;
+    private ClientAnswer? _answer;
 
     public SimulatedNode Node => node;
 
@@ -112,6 +113,10 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
         if (entry.Kind == EntryKind.Command)
             Reach(writes.Add(State, RegisterCommand.Read(entry.Payload.Span)!.Value, node));
     }
+
+    public bool IsAnswering(ClientAnswer answer) => ReferenceEquals(answer, _answer);
+
+    public override void Answered(long ticket, ClientAnswer answer, TimeSpan took) => _answer = answer;
 
     public override void Compared(Divergence? divergence)
     {

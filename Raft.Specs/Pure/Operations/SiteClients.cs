@@ -38,7 +38,7 @@ internal sealed class SiteClients(Site site)
         {
             if (answer is not (CommandAnswer.Committed or ReadAnswer.Value))
                 return;
-            var seen = answer is ReadAnswer.Value value ? Read(server, key, value) : site.Writes[number];
+            var seen = answer is ReadAnswer.Value value ? Read(key, value) : site.Writes[number];
             if (history != 0)
                 _answered[history] = Follow(floor, seen, _answered.GetValueOrDefault(history, floor), server);
             if (isKept && !server.IsStray && epoch is not null && epoch == server.Ledger.Epoch)
@@ -46,8 +46,9 @@ internal sealed class SiteClients(Site site)
         });
     }
 
-    private static Write Read(Server server, int key, ReadAnswer.Value value)
+    private Write Read(int key, ReadAnswer.Value value)
     {
+        var server = site.Servers.Single(one => one.IsAnswering(value));        // a node that is behind forwards reads
         if (server.IsOutvoted && Server.HasWrongValue(server.Node.Machine))
             throw new CheckFailed($"{server.Id} was outvoted, and serves its wrong state again");
         return RegisterMachine.ReadAnswer(value.Result.Span) == server.State.Registers[key]

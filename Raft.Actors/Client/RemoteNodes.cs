@@ -1,0 +1,73 @@
+using Akka.Actor;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Client;
+
+/// <summary>
+/// The nodes of a group, for a client in another process. It begins with some seeds, and learns the members from the
+/// status of a node. While no member with a leader responds, it also tries the seeds again.
+/// </summary>
+/// <param name="system">The client's actor system.</param>
+/// <param name="group">The group's name.</param>
+/// <param name="seeds">Returns the addresses at which nodes may run now.</param>
+internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOnlyList<Address>> seeds)
+{
+    /// <summary>Asks for the members. Unlike a user's request for a status, it may go to any node.</summary>
+    public static readonly GetStatus AnyStatus = new();
+
+    private List<Address> _members = [];
+    private List<Address> _rumours = [];
+    private bool _isLost = true;
+
+    /// <summary>The nodes to try. Without any, requests go nowhere, and are sent again later.</summary>
+    public IReadOnlyList<IActorRef> Nodes =>
+    [
+        .. (_isLost ? seeds().Union(_members).Union(_rumours) : _members).Select(Resolve)
+            .DefaultIfEmpty(ActorRefs.Nobody),
+    ];
+
+    /// <summary>Takes the answer to <see cref="AnyStatus"/>. Returns whether its sender can serve requests.</summary>
+    public bool Learn(ClientAnswer answer, IActorRef sender)
+    {
+        _isLost = true;
+        if (answer is not NodeStatus status)
+            return false;
+        var from = AddressOf(sender);
+        _rumours =
+        [
+            .. status.Configuration.Members.Values
+                .Select(member => member.Node == status.Node ? from : AddressOf(member, from)).OfType<Address>(),
+        ];
+        if (status.Leader is not null && status.Configuration.IsMember(status.Node))
+            (_members, _isLost) = (_rumours, false);
+        return !_isLost;
+    }
+
+    /// <summary>
+    /// The receiver of a request. One about a single node, such as its status or its log, goes only to a seed: the user
+    /// has chosen those.
+    /// </summary>
+    /// <param name="request">The request.</param>
+    /// <param name="node">The node that serves the other requests.</param>
+    /// <param name="number">Its number, which changes when it does not respond.</param>
+    public IActorRef Receiver(IClientRequest request, IActorRef node, int number)
+    {
+        if (Driver.RequestServer.IsAboutOneNode(request) && !ReferenceEquals(request, AnyStatus)
+            && seeds() is { Count: > 0 } given && !given.Contains(AddressOf(node)))
+            return Resolve(given[number % given.Count]);
+        // A node in the client's own system may have started since, or started again.
+        return node.IsRemote() || node.IsNobody() ? node : Resolve(AddressOf(node));
+    }
+
+    private IActorRefProvider Provider => ((ExtendedActorSystem)system).Provider;
+
+    private static Address? AddressOf(Member member, Address peer) =>
+        Address.TryParse(RemotePeers.RootOf(member.Address, peer), out var address) ? address : null;
+
+    private Address AddressOf(IActorRef node) =>
+        node.Path.Address.HasLocalScope ? Provider.DefaultAddress : node.Path.Address;
+
+    private IActorRef Resolve(Address node) =>
+        Provider.ResolveActorRef(ActorPath.Parse(node + RemotePeers.LocalPath(group)));
+}

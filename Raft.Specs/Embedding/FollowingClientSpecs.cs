@@ -1,0 +1,66 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Configuration;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Specs.Host;
+using Raft.Specs.Library.Node;
+using Raft.Specs.Processes;
+using static Raft.Specs.Embedding.LoopbackGroup;
+
+namespace Raft.Specs.Embedding;
+
+/// <summary>A client in a process without a node finds its group, over real connections.</summary>
+public sealed class FollowingClientSpecs
+{
+    [Fact]
+    public async Task A_client_keeps_its_session_when_the_only_node_that_it_was_given_is_removed()
+    {
+        await using var group = new LoopbackGroup();
+        using var system = ActorSystem.Create("client", Remoting("remote", 0));
+        var client = RaftClient.Connect(system, "kv", group.AddressOf(0));
+        await Write(client);
+        var first = (await client.Status(MaxWait)).Node;
+
+        Assert.IsType<CommandAnswer.Committed>(await group[1].Client.Members.Remove(first, MaxWait));
+        await group[0].Stop();
+        await Write(client);
+
+        await group[1].Client.Barrier(MaxWait);
+        var commands = (await group[1].Client.ReadLog(1, 100, MaxWait)).Entries.Where(e => e.Kind == EntryKind.Command);
+        Assert.Single(commands.Select(entry => entry.Session).Distinct());
+        await Assert.ThrowsAsync<TimeoutException>(() => client.Status(TimeSpan.FromMilliseconds(200)));
+        client.Dispose();
+        Assert.Equal(new ReadAnswer.Unavailable("the client is disposed"), await client.Barrier(MaxWait));
+    }
+
+    [Fact]
+    public async Task A_client_finds_a_node_that_starts_later_by_its_address_or_its_role()
+    {
+        var (folder, port) = (Directory.CreateTempSubdirectory("raft-client-"), FreePort.Next());
+        var system = ActorSystem.Create("shop", Remoting("cluster", port)
+            .WithFallback(EmbeddedNode.Configure(folder.FullName, 0, [port]))
+            .WithFallback(RaftSettings.DefaultConfig()));
+        var cluster = Cluster.Get(system);
+        using var byAddress = RaftClient.Connect(system, "kv", cluster.SelfAddress);
+        using var byRole = RaftClient.ConnectToRole(system, "kv");
+
+        cluster.Join(cluster.SelfAddress);
+        var group = RaftGroups.Get(system).Start("kv", () => new KeyValueMachine());
+        group.Client.Dispose();
+
+        await Task.WhenAll(Write(byAddress), Write(byRole), Write(group.Client));
+        await system.Terminate();
+        folder.Delete(recursive: true);
+    }
+
+    private static Config Remoting(string provider, int port) => ConfigurationFactory.ParseString($$"""
+        akka { loglevel = OFF, actor.provider = {{provider}}, cluster.roles = [raft] }
+        akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
+        """);
+
+    private static async Task Write(RaftClient client) =>
+        Assert.IsType<CommandAnswer.Committed>(await client.Execute(KeyValues.Put("x", "1"), MaxWait));
+}
