@@ -160,7 +160,7 @@ public sealed class OfflineSpecs
         Assert.Equal(0, recovered.Code);
         Assert.Equal(("old", "new"), (await cluster.Get(1, "after"), await cluster.Get(3, "after")));
         Assert.Equal("node-3", (await cluster.Status(3))!.Leader);
-        Assert.Contains("Empty the data folder", cluster[3].Output + cluster[1].Output, StringComparison.Ordinal);
+        Assert.Contains("of another history", cluster[3].Output + cluster[1].Output, StringComparison.Ordinal);
     }
 
     [Fact]
