@@ -171,7 +171,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
             Context.System.EventStream.Publish(new Dropped(command, $"{outcome}", sender, Self));
             if (_throttle.Allows(outcome.GetType()))
                 _log.Warning(
-                    "A {0} without a sender has the outcome {1}. Each such command is published as Dropped. To get "
+                    "Command {0} without a sender has the outcome {1}. Each such one is published as Dropped. To get "
                     + "the outcome, use Ask or a client, or send it from an actor", command.GetType().Name, outcome);
         }
     }

@@ -38,7 +38,7 @@ internal sealed class MachineOutlet(INodeState node, MachineCore machine, NodeLi
     public void Update()
     {
         int? restores = HasState ? node.Applier.Hashes.Restores : null;
-        if (restores != _restores)
+        if (restores != _restores || HasState != link.States.HasState)
             link.States.Publish(HasState ? node.Applier.Position : 0, HasState ? machine.Last : null, follows: false);
         _restores = restores;
 

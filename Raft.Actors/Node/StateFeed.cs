@@ -20,6 +20,9 @@ internal sealed class StateFeed(TimeProvider time)
     private (long Index, MachineStep? Step) _now;
     private bool _hasEnded;
 
+    /// <summary>Whether new readers get a state. Only the node's thread reads it.</summary>
+    public bool HasState => _now.Step is not null;
+
     /// <summary>Adds a reader, which begins with the present state.</summary>
     public Reader Open()
     {
