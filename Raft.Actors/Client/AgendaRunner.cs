@@ -70,6 +70,9 @@ internal sealed class AgendaRunner(string group, NodeId node, RaftClient client,
 
     private static bool IsInLog(CommandAnswer outcome) => outcome is CommandAnswer.Committed or CommandAnswer.Failed;
 
+    private static bool IsPostponed(CommandAnswer outcome) => outcome is CommandAnswer.Failed failed
+        && failed.Reason.StartsWith(MachineCore.NoRoom, StringComparison.Ordinal);
+
     private void Learn(AgendaChanged now) =>
         (_known, _knownAt, _entryMs) = (now, client.Time.GetTimestamp(), now.ClockMs);
 
@@ -114,9 +117,13 @@ internal sealed class AgendaRunner(string group, NodeId node, RaftClient client,
             Report($"the effect '{effect.Kind}' {IdOf(effect)}", failed);
     }
 
-    private void Report(string source, CommandAnswer.Failed failed) => _log.Warning(
-        "The command of {0} in group {1} has failed at entry {2}, and is not tried again: {3}", source, group,
-        failed.Index, failed.Reason);
+    private void Report(string source, CommandAnswer.Failed failed)
+    {
+        if (!IsPostponed(failed) || _throttle.Allows(MachineCore.NoRoom))
+            _log.Warning(
+                "The command of {0} in group {1} has failed at entry {2}, and is {3}: {4}", source, group,
+                failed.Index, IsPostponed(failed) ? "tried again later" : "not tried again", failed.Reason);
+    }
 
     private string IdOf(PendingEffect effect) => $"{group}-{effect.Id.Index}-{effect.Id.Number}";
 
@@ -138,7 +145,7 @@ internal sealed class AgendaRunner(string group, NodeId node, RaftClient client,
             var outcome = await Propose(result).ConfigureAwait(false);
             done = new Attempted(
                 attempt with { Result = outcome is CommandAnswer.Refused ? default : result },
-                IsInLog(outcome) ? null : $"its result is not committed: {outcome}", outcome);
+                IsInLog(outcome) && !IsPostponed(outcome) ? null : $"its result is not applied: {outcome}", outcome);
         }
         catch (Exception broken)
         {

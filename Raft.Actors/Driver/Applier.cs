@@ -50,7 +50,7 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     public StateOnDisk Disk { get; } = new(machine);
 
     /// <summary>The hashes of the entries, of their results and of the state.</summary>
-    public AppliedHashes Hashes { get; } = new(hashesState ? machine as IHashedState : null);
+    public AppliedHashes Hashes { get; } = new(hashesState ? machine.Hashed : null);
 
     /// <summary>The highest feature level that the state machine knows.</summary>
     public int MachineLevel => _beforeRestore?.Level ?? machine.Level;

@@ -11,7 +11,7 @@ internal static class ApplyFailure
     /// <summary>The reason for which the node stops.</summary>
     public static string Explain(LogEntry entry, Exception broken, Applier applier)
     {
-        var problem = $"the state machine cannot apply entry {entry.Index}: {broken.Message}";
+        var problem = $"the state machine cannot apply entry {entry.Index}: {broken.Message.TrimEnd('.')}";
         return broken switch
         {
             TooOldException => broken.Message,

@@ -68,6 +68,9 @@ public interface IStateMachine
     /// <summary>Runs commands before the leader appends them, or null if the machine cannot do that.</summary>
     internal IRehearsal? Rehearsal => null;
 
+    /// <summary>Gives the hash of the state, or null.</summary>
+    internal IHashedState? Hashed => this as IHashedState;
+
     /// <summary>
     /// The approximate size of the state in bytes, or 0 if the state machine does not measure it. The node reads it
     /// often, so it must be fast.
@@ -157,7 +160,11 @@ public interface IMachineImage
 /// exception at any time, and its client throws this one.
 /// </summary>
 /// <param name="reason">The reason for the client, as a sentence.</param>
-public sealed class CommandFailedException(string reason) : Exception(reason);
+public sealed class CommandFailedException(string reason) : Exception(reason)
+{
+    /// <summary>Whether a limit of this library is the reason, and the same command can succeed later.</summary>
+    internal bool IsTemporary { get; init; }
+}
 
 /// <summary>An image does not restore the state that it was written from, so it must not replace the log.</summary>
 internal sealed class UnrestorableStateException(string problem) : Exception(problem);

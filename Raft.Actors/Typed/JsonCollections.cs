@@ -31,6 +31,7 @@ internal sealed class JsonCollections : JsonConverterFactory
         typeof(HashSet<>), typeof(ISet<>), typeof(IReadOnlySet<>), typeof(SortedSet<>), typeof(ImmutableHashSet<>),
         typeof(IImmutableSet<>), typeof(ImmutableSortedSet<>), typeof(FrozenSet<>), typeof(Stack<>),
         typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>), typeof(RaftSet<>),
+        typeof(RaftList<>),
     ];
 
     private static readonly Dictionary<string, StringComparer> Comparers = new(StringComparer.Ordinal)
@@ -304,6 +305,7 @@ internal sealed class JsonCollections : JsonConverterFactory
                 "SortedSet`1" => new SortedSet<T>(items, order),
                 "ImmutableHashSet`1" or "IImmutableSet`1" => items.ToImmutableHashSet(equal),
                 "ImmutableSortedSet`1" => items.ToImmutableSortedSet(order),
+                "RaftList`1" => new RaftList<T>(items),
                 "RaftSet`1" => new RaftSet<T>(items),
                 "FrozenSet`1" => items.ToFrozenSet(equal),
                 "Stack`1" => new Stack<T>(Enumerable.Reverse(items)),

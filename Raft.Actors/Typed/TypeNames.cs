@@ -50,7 +50,8 @@ internal static class TypeNames
         ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(Show))}>"
         : type.Name;
 
-    private static IEnumerable<Type> TypesOf(Assembly assembly)
+    /// <summary>The types of an assembly that can be loaded.</summary>
+    public static IEnumerable<Type> TypesOf(Assembly assembly)
     {
         try
         {

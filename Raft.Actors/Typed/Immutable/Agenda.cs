@@ -135,9 +135,10 @@ internal sealed record Agenda
     // It throws for half of a surrogate pair, which would come back as another name.
     private static int SizeOf(PendingTimer timer) => StrictText.GetByteCount(timer.Name) + timer.Command.Length;
 
+    private static CommandFailedException Full(string reason) => new(reason) { IsTemporary = true };
+
     private long BytesWith(int more, int count, int most, string what) =>
-        count >= most ? throw new CommandFailedException($"{most} {what} are waiting already")
-        : Bytes + more > MaxBytes
-            ? throw new CommandFailedException($"the timers and effects would have more than {MaxBytes >> 20} MiB")
-            : Bytes + more;
+        count >= most ? throw Full($"{most} {what} are waiting already")
+        : Bytes + more > MaxBytes ? throw Full($"the timers and effects would have more than {MaxBytes >> 20} MiB")
+        : Bytes + more;
 }

@@ -29,10 +29,11 @@ internal sealed class Handlers(TypedBytes bytes, Type state)
     /// <summary>Refuses a machine with data beside its state, which no snapshot would have.</summary>
     public static void CheckFields(Type machine)
     {
+        var fields = StorableTypes.FieldsOf(machine).Where(field => field.DeclaringType != typeof(RaftMachine));
         // The compiler's field for a parameter of a primary constructor is never readonly.
-        if (StorableTypes.FieldsOf(machine).FirstOrDefault(field =>
-            (!field.IsInitOnly && !field.Name.EndsWith(">P", StringComparison.Ordinal)) || field.FieldType is
-            { IsClass: true, Namespace: "System.Collections.Generic" or "System.Collections.Concurrent" }) is { } own)
+        if (fields.FirstOrDefault(field =>
+            (!field.IsInitOnly && !field.Name.EndsWith(">P", StringComparison.Ordinal))
+            || IsMutableCollection(field.FieldType)) is { } own)
             throw new InvalidOperationException(
                 $"{machine.Name}.{StorableTypes.MemberOf(own).Name} can change, and a restart would lose it. Move it "
                 + "into the state, or make it readonly and immutable");
@@ -89,6 +90,12 @@ internal sealed class Handlers(TypedBytes bytes, Type state)
 
     public ReadOnlyMemory<byte> WriteEffect(IRaftEffect effect) =>
         Write(effect, OfEffect(TypeNames.KeyOf(effect.GetType()))?.Type);
+
+    private static bool IsMutableCollection(Type type) => type.IsArray
+        || (type.Namespace is "System.Collections" or "System.Collections.Generic" or "System.Collections.Concurrent"
+                or "System.Collections.ObjectModel" or "System.Collections.Specialized"
+            && !type.IsValueType && !Array.Exists(
+                ["ReadOnly", "Enumerable", "Comparer"], word => type.Name.Contains(word, StringComparison.Ordinal)));
 
     private ReadOnlyMemory<byte> Write(object message, Type? handled) => handled == message.GetType()
         ? bytes.WriteJson(message, handled, Purpose.Command)

@@ -20,15 +20,22 @@ internal sealed record MachineStep(object State, Agenda Agenda)
 /// Runs the handlers of a <see cref="RaftMachine{TState}"/>. An entry is a function from one immutable step to the
 /// next. So the leader can compute the steps before the commit, and only adopts them afterwards.
 /// </summary>
-internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsal
+internal sealed class MachineCore(Handlers handlers, object initial, Func<bool> hasOldEntries) : IRehearsal
 {
+    /// <summary>The beginning of the reason if a timer or an effect stays although its command has failed.</summary>
+    public const string NoRoom = "there is no room now: ";
+
     private const int MaxReasonLength = 1000;
+    private const long PostponeMs = 10_000;
 
     private readonly Queue<(CommandContext Context, MachineStep Step)> _rehearsed = new();
     private readonly MachineStep _empty = new(initial, Agenda.Empty);
     private MachineStep? _ahead;                // the last rehearsed step
 
     public Handlers Handlers => handlers;
+
+    /// <summary>Logs the first exception of <see cref="Look"/>.</summary>
+    public Action<string>? Warn { get; set; }
 
     /// <summary>The step of the last applied entry.</summary>
     public MachineStep Last { get; private set; } = new(initial, Agenda.Empty);
@@ -44,10 +51,18 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         var (before, entry) = (_ahead ?? Last, MachineEntry.Read(command));
         if (!isInLog)
             entry = Decide(entry, before.Agenda, context.ClockMs);
-        var step = Next(before, context, entry, isInLog, out var bug);
-        if (!isInLog && step.Failure is { } reason)
+        var step = Next(before, context, entry, isInLog, out var thrown);
+        if (entry.Cause != EntryCause.Client && IsTemporary(thrown))
+        {
+            // No caller would send this command again.
+            var cause = entry.Cause == EntryCause.Timer ? EntryCause.Postponed : EntryCause.Client;
+            entry = new MachineEntry(cause, TypedBytes.Failure(NoRoom + step.Failure), entry.Timer);
+            step = Next(before, context, entry, isInLog, out _);
+        }
+        else if (!isInLog && step.Failure is { } reason)
             entry = entry with { Command = TypedBytes.Failure(reason) };
         _rehearsed.Enqueue((context, _ahead = step));
+        var bug = thrown is CommandFailedException ? null : thrown;
         return new Rehearsed(entry.Write(), step.ReplyBytes, step.Failure, bug);
     }
 
@@ -77,11 +92,20 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             : TypedBytes.Refusal(read.Problem);
     }
 
-    /// <summary>Calls code of the user that reads the state.</summary>
-    public TResult Look<T, TResult>(T argument, Func<T, TResult> look)
+    /// <summary>Calls a member of the user that reads the state. Its exception would stop all nodes.</summary>
+    public TResult Look<T, TResult>(string member, T argument, Func<T, TResult> look, TResult otherwise)
     {
         using var scope = new HandlerScope(this, Last.State, Last.Agenda, null);
-        return look(argument);
+        try
+        {
+            return look(argument);
+        }
+        catch (Exception broken)
+        {
+            Warn?.Invoke($"{member} throws, so the node uses {otherwise} instead. Correct it: {broken}");
+            Warn = null;
+            return otherwise;
+        }
     }
 
     public IMachineImage Capture() => new Image(handlers, Last);
@@ -107,22 +131,24 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         _ => new MachineEntry(EntryCause.Tick),
     };
 
-    private static bool IsLocal(Exception? broken) =>
-        broken is not null && (broken is OutOfMemoryException || IsLocal(broken.InnerException));
+    private static bool IsTemporary(Exception? thrown) =>
+        thrown?.GetBaseException() is OutOfMemoryException or CommandFailedException { IsTemporary: true };
 
     private static string Short(string reason) =>
         reason.Length > MaxReasonLength ? $"{reason[..MaxReasonLength]}…" : reason;
 
     /// <summary>A timer and an effect end with their entry, also if its command fails.</summary>
     private MachineStep Next(
-        MachineStep before, CommandContext context, MachineEntry entry, bool isInLog, out Exception? bug)
+        MachineStep before, CommandContext context, MachineEntry entry, bool isInLog, out Exception? thrown)
     {
-        bug = null;
+        thrown = null;
         var (agenda, command) = entry.Cause switch
         {
             EntryCause.Client => (before.Agenda, entry.Command),
             EntryCause.Timer when before.Agenda.TimerOf(entry.Timer) is { } timer =>
                 (before.Agenda.WithoutTimer(timer.Name), entry.Command.IsEmpty ? timer.Command : entry.Command),
+            EntryCause.Postponed when before.Agenda.TimerOf(entry.Timer) is { } timer =>
+                (before.Agenda.With(timer with { DueMs = context.ClockMs + PostponeMs }), entry.Command),
             EntryCause.Timer => throw new InvalidDataException(
                 $"the timer '{entry.Timer}' has fired, but this version of the state machine has not started it. A "
                 + "stored command must start the same timers in all versions"),
@@ -135,13 +161,21 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             if (failure is null && (entry.Cause == EntryCause.Client || !command.IsEmpty))
                 return Run(before.State, agenda, context, command, isInLog);
         }
+        catch (CommandFailedException rejected) when (!isInLog)
+        {
+            (thrown, failure) = (rejected, Short(rejected.Message));
+        }
         catch (CommandFailedException rejected)
         {
-            failure = isInLog ? rejected.Message : Short(rejected.Message);
+            failure = hasOldEntries() ? rejected.Message : throw new InvalidDataException(
+                $"this version rejects a command that has succeeded on its leader: {rejected.Message}. Start the "
+                + "version of that leader, and give a changed command a new Version. If a TypedMachine has written "
+                + "the entry, override WasTypedMachine");
         }
-        catch (Exception broken) when (!isInLog && !IsLocal(broken))
+        catch (Exception broken) when (!isInLog)
         {
-            bug = broken;
+            // Also a lack of memory: one absurd size in a command would otherwise stop one leader after the other.
+            thrown = broken;
             failure = Short(
                 $"the handler of '{TypedBytes.NameIn(command)}' threw {broken.GetType().Name}: {broken.Message}");
         }

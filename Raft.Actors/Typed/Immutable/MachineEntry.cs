@@ -14,6 +14,9 @@ internal enum EntryCause : byte
 
     /// <summary>An effect is done.</summary>
     Effect = 6,
+
+    /// <summary>There is no room for the command of a timer, so it fires again later.</summary>
+    Postponed = 7,
 }
 
 /// <summary>The payload of an entry in the log of a <see cref="RaftMachine{TState}"/>.</summary>
@@ -29,7 +32,7 @@ internal readonly record struct MachineEntry(
     public static MachineEntry Read(ReadOnlyMemory<byte> payload)
     {
         var from = new CompactReader(payload);
-        return (EntryCause)from.Byte() is >= EntryCause.Tick and <= EntryCause.Effect and var cause
+        return (EntryCause)from.Byte() is >= EntryCause.Tick and <= EntryCause.Postponed and var cause
             && new MachineEntry(cause, from.Blob(), from.Text(), new(from.Number(), from.Number())) is var entry
             && from.Complete
                 ? entry

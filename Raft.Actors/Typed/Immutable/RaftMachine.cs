@@ -40,11 +40,13 @@ public abstract class RaftMachine<TState> : RaftMachine
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class RaftMachine : IObjectMachine
 {
+    private long? _size = 0;
+
     private protected RaftMachine(object initial, Type state, JsonSerializerOptions? json)
     {
         ArgumentNullException.ThrowIfNull(initial);
         Handlers.CheckFields(GetType());
-        Core = new MachineCore(new Handlers(TypedBytes.ForStorable(json), state), initial);
+        Core = new MachineCore(new Handlers(TypedBytes.ForStorable(json), state), initial, () => WasTypedMachine);
     }
 
     internal MachineCore Core { get; }
@@ -58,13 +60,23 @@ public abstract class RaftMachine : IObjectMachine
     /// </summary>
     protected virtual long? EstimatedBytes => null;
 
+    /// <summary>
+    /// Whether the group has had a <c>TypedMachine</c>, whose log also has the commands that it has rejected. Otherwise
+    /// a node that rejects a command of the log stops, because it would lose an acknowledged write.
+    /// </summary>
+    protected virtual bool WasTypedMachine => false;
+
+    private long? Size => _size = Core.Look(nameof(EstimatedBytes), this, static own => own.EstimatedBytes, _size);
+
+    IHashedState? IStateMachine.Hashed => this is IHashedState own ? new ScopedHash(Core, own) : null;
+
     TypedBytes IObjectMachine.Bytes => Core.Handlers.Bytes;
 
     object IObjectMachine.State => Core.Last.State;
 
-    bool IObjectMachine.HasSize => Core.Look(this, static machine => machine.EstimatedBytes) is not null;
+    bool IObjectMachine.HasSize => Size is not null;
 
-    long IStateMachine.StateBytes => Core.Look(this, static machine => machine.EstimatedBytes) ?? 0;
+    long IStateMachine.StateBytes => Size ?? 0;
 
     int IStateMachine.Level => Core.Handlers.Level;
 
@@ -122,6 +134,8 @@ public abstract class RaftMachine : IObjectMachine
     protected void StartTimer(string name, TimeSpan delay, IAnyRaftCommand command)
     {
         var scope = HandlerScope.ToChange(Core);
+        if (delay == Timeout.InfiniteTimeSpan)
+            throw new ArgumentOutOfRangeException(nameof(delay), "A timer must end. Use CancelTimer for none");
         var dueMs = scope.Context.ClockMs + (long)Math.Ceiling(Math.Max(0, delay.TotalMilliseconds));
         scope.Agenda = scope.Agenda.With(new PendingTimer(name, dueMs, Core.Handlers.WriteCommand(command)));
     }
@@ -144,7 +158,11 @@ public abstract class RaftMachine : IObjectMachine
     /// <summary>Whether a command is refused when the state has reached <c>raft.max-state-size</c>.</summary>
     protected virtual bool MayGrow(IAnyRaftCommand command) => true;
 
-    void IObjectMachine.Start(Action<string> warn) => Core.Handlers.Close();
+    void IObjectMachine.Start(Action<string> warn)
+    {
+        Core.Handlers.Close();
+        Core.Warn = warn;
+    }
 
     (object? Command, object? Answer) IObjectMachine.Read(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> answer) =>
         Core.Handlers.ReadCommand(command) is ({ } handler, var read)
@@ -154,7 +172,8 @@ public abstract class RaftMachine : IObjectMachine
     int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => TypedBytes.LevelIn(MachineEntry.Read(command).Command);
 
     bool IStateMachine.MayGrow(ReadOnlyMemory<byte> command) =>
-        Core.Handlers.ReadCommand(command).Read.Value is IAnyRaftCommand known && Core.Look(known, MayGrow);
+        Core.Handlers.ReadCommand(command).Read.Value is IAnyRaftCommand known
+        && Core.Look(nameof(MayGrow), known, MayGrow, true);
 
     ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command) =>
         Core.Apply(context, command);
@@ -169,4 +188,9 @@ public abstract class RaftMachine : IObjectMachine
     IMachineImage IStateMachine.Capture() => Core.Capture();
 
     void IStateMachine.Restore(Stream image) => Core.Restore(image);
+
+    private sealed class ScopedHash(MachineCore core, IHashedState machine) : IHashedState
+    {
+        public ulong StateHash => core.Look(nameof(StateHash), machine, static own => own.StateHash, 0UL);
+    }
 }

@@ -18,6 +18,9 @@ internal static class KeyOrder
     private static IComparer? Of(Type type, Type[] owners)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
+        // Only the name is stored, so a later version can have other numbers.
+        if (type.IsEnum)
+            return Comparer<object>.Create((one, other) => string.CompareOrdinal(one.ToString(), other.ToString()));
         if (StorableTypes.IsAtom(type))
             return type == typeof(string) ? StringComparer.Ordinal : Comparer.DefaultInvariant;
         if (!type.IsSealed || !StorableTypes.IsRecord(type) || owners.Contains(type))

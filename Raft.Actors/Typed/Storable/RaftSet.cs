@@ -52,6 +52,9 @@ public static class RaftCollections
     public static RaftMap<TKey, TValue> CreateMap<TKey, TValue>(ReadOnlySpan<KeyValuePair<TKey, TValue>> items)
         where TKey : notnull => new(items.ToArray());
 
+    /// <summary>Creates a list.</summary>
+    public static RaftList<T> CreateList<T>(ReadOnlySpan<T> items) => new(items.ToArray());
+
     /// <summary>Creates a set.</summary>
     public static RaftSet<T> CreateSet<T>(ReadOnlySpan<T> items) => new(items.ToArray());
 }

@@ -29,7 +29,10 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
     private static readonly Type[] Keyed = [typeof(RaftMap<,>), typeof(RaftSet<>)];
 
     private static readonly Type[] Lists =
-        [typeof(ImmutableList<>), typeof(ImmutableArray<>), typeof(ImmutableQueue<>), typeof(ImmutableStack<>)];
+    [
+        typeof(RaftList<>), typeof(ImmutableList<>), typeof(ImmutableArray<>), typeof(ImmutableQueue<>),
+        typeof(ImmutableStack<>),
+    ];
 
     private readonly HashSet<Type> _seen = [];
 
@@ -78,7 +81,7 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
         var problem = Has("Sorted") ? "can have an order that depends on the culture"
             : Has("Immutable") && !type.IsInterface ? "has an order that can differ between processes"
             : "can be a collection that changes";
-        return $"{problem}. Use {(Has("Dictionary") ? "RaftMap" : Has("Set") ? "RaftSet" : "ImmutableList")}";
+        return $"{problem}. Use {(Has("Dictionary") ? "RaftMap" : Has("Set") ? "RaftSet" : "RaftList")}";
 
         bool Has(string word) => type.Name.Contains(word, StringComparison.Ordinal);
     }
@@ -89,6 +92,11 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
 
     private void CheckHierarchy(Type type, string path)
     {
+        if (!type.IsSealed && TypeNames.TypesOf(type.Assembly).FirstOrDefault(one =>
+            one is { IsAbstract: false, IsGenericTypeDefinition: true } && type.IsAssignableFrom(one)) is { } generic)
+            throw Refusal(path, $"its subclass {TypeNames.Show(generic)} is generic. Use a subclass for each type");
+        if (type.IsAbstract && !TypeNames.ConcreteTypes(type).Any())
+            throw Refusal(path, $"{TypeNames.Show(type)} needs subclasses that are in its assembly, and not generic");
         foreach (var subclass in TypeNames.ConcreteTypes(type).Where(one => one != type))
         {
             if (TypeNames.Of(subclass) is null)

@@ -61,6 +61,28 @@ public sealed class AgendaSpecs
         Assert.Single(cluster.Log, line => line.Contains("The command of a timer"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_timer_and_the_result_of_an_effect_wait_for_room(bool isMemory)
+    {
+        var (isFull, sent) = (true, 0);
+        Exception full = isMemory
+            ? new InsufficientMemoryException()
+            : new CommandFailedException("a limit") { IsTemporary = true };
+        using var cluster = DiaryCluster.Of(() => new Diary(
+            text => _ = isFull && text is "a" or "b" ? throw full : text, (_, _) => Task.FromResult(sent++)));
+        cluster.Send(new Later("b", 1));
+        cluster.Send(new Post("a"));
+        cluster.Pass(15);
+        Assert.Equal("", cluster.Agreed());
+
+        isFull = false;
+        cluster.Pass(15);
+
+        Assert.Equal(("a b", 1), (cluster.Agreed(), sent));
+    }
+
     [Fact]
     public void A_failing_effect_is_tried_ever_more_rarely_is_visible_and_blocks_no_other()
     {

@@ -72,15 +72,37 @@ public sealed class CommandSpecs
         Assert.Contains("has failed and changed nothing", Assert.Single(cluster.Log));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_lack_of_memory_stops_only_its_node(bool isLeader)
+    [Fact]
+    public void A_command_with_an_absurd_size_stops_no_node()
+    {
+        using var cluster = DiaryCluster.Of(() => new Diary(text => _ = text.PadLeft(int.MaxValue)));
+
+        Assert.Throws<CommandFailedException>(() => cluster.Send(new Write("a")));
+
+        Assert.Equal("", cluster.Agreed());
+    }
+
+    [Fact]
+    public void An_estimate_that_throws_stops_no_node_and_a_hash_finds_a_difference()
+    {
+        var made = 0;
+        using var cluster = DiaryCluster.Of(() => new Careless(Math.Min(++made, 2)));
+
+        cluster.Send(new Never("a"));
+        cluster.Pass(10);
+
+        Assert.DoesNotContain(cluster.Nodes, node => node.Group().Stopped.IsCompleted);
+        Assert.Equal(3, cluster.Log.Count(line => line.Contains("EstimatedBytes throws")));
+        Assert.Contains(cluster.Nodes, node => node.Group().Link.Divergence is not null);
+    }
+
+    [Fact]
+    public void A_lack_of_memory_for_a_committed_command_stops_only_its_node()
     {
         TestNode? small = null;
         using var cluster = new RaftTestCluster(node => node.Start("diary", () => new Diary(
             text => _ = node == small ? throw new InsufficientMemoryException() : text)));
-        small = isLeader ? cluster.WaitForLeader() : cluster.Follower();
+        small = cluster.Follower();
 
         Assert.Equal(1, cluster.Wait(cluster.Nodes.First(node => node != small).Client().Send(new Write("a"))));
         cluster.Pass(1);
@@ -126,6 +148,15 @@ public sealed class CommandSpecs
     [RaftType("promise", Version = 2)]
     private sealed record Promise(string Account) : IRaftCommand;
 
+    private sealed class Careless : RaftMachine<int>, IHashedState
+    {
+        public Careless(int own) : base(0) => Command((Never _) => State = own);
+
+        public ulong StateHash => (ulong)State;
+
+        protected override long? EstimatedBytes => State == 0 ? 0 : throw new FormatException();
+    }
+
     private sealed class OldBank : TypedMachine<Shop.Mutable.Deposit, string, long, Dictionary<string, long>>
     {
         private Dictionary<string, long> _all = [];
@@ -151,5 +182,7 @@ public sealed class CommandSpecs
             });
             Command((Promise one) => StartTimer("pay", TimeSpan.FromSeconds(1), new Shop.Deposit(one.Account, 1)));
         }
+
+        protected override bool WasTypedMachine => true;
     }
 }

@@ -51,7 +51,7 @@ internal sealed partial class RandomValues(Random random)
 
     public abstract record Tree;
     [RaftType("leaf")] public sealed record Leaf(string? Text) : Tree;
-    [RaftType("fork")] public sealed record Fork(ImmutableList<Tree> Trees, RaftSet<string> Names) : Tree;
+    [RaftType("fork")] public sealed record Fork(RaftList<Tree> Trees, RaftSet<string> Names) : Tree;
     public readonly record struct Point(int X, string Name);
 
     public sealed record Atoms(

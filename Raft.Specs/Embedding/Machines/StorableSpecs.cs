@@ -30,13 +30,15 @@ public sealed class StorableSpecs
     [InlineData(typeof(Dictionary<string, int>), "State.Value cannot", "Use RaftMap")]
     [InlineData(typeof(ImmutableDictionary<string, int>), "between processes", "Use RaftMap")]
     [InlineData(typeof(ImmutableSortedSet<string>), "culture", "Use RaftSet")]
-    [InlineData(typeof(IReadOnlyList<int>), "changes", "Use ImmutableList")]
-    [InlineData(typeof(byte[]), "changes", "Use ImmutableList")]
+    [InlineData(typeof(IReadOnlyList<int>), "changes", "Use RaftList")]
+    [InlineData(typeof(byte[]), "changes", "Use RaftList")]
     [InlineData(typeof(RaftMap<int, Settable>), "State.Value[].Count", "Use init")]
     [InlineData(typeof(RaftSet<RaftSet<int>>), "cannot be a key", "a tuple")]
     [InlineData(typeof(Hidden), "State.Value.Count", "public")]
     [InlineData(typeof(Ignored), "State.Value.Count", "Remove the attribute")]
     [InlineData(typeof(Animal), nameof(Cat), "[RaftType")]
+    [InlineData(typeof(Shape), "is generic", "a subclass for each type")]
+    [InlineData(typeof(IRaftCommand), "State.Value", "in its assembly")]
     [InlineData(typeof(object), "is no record", "JsonConverter")]
     [InlineData(typeof(Uri), "is no record", "JsonConverter")]
     [InlineData(typeof(PriorityQueue<int, int>), "is no record", "JsonConverter")]
@@ -61,6 +63,14 @@ public sealed class StorableSpecs
     [Fact]
     public void A_text_can_be_larger_than_the_buffer() =>
         Assert.Equal(1 << 20, RoundTrip(new Box<RaftSet<string>>([new('x', 1 << 20)])).Value.Single().Length);
+
+    [Fact]
+    public void A_record_with_a_RaftList_equals_its_restored_copy() =>
+        Assert.True(new Box<RaftList<int>>([2, 1, 2]) == RoundTrip(new Box<RaftList<int>>([2, 1, 2])));
+
+    [Fact]
+    public void Enums_are_sorted_by_their_stored_names() =>
+        Assert.Equal(DayOfWeek.Friday, new RaftSet<DayOfWeek>([DayOfWeek.Monday, DayOfWeek.Friday]).First());
 
     [Fact]
     public void A_map_takes_a_value_that_equals_the_old_one() =>
@@ -116,7 +126,7 @@ public sealed class StorableSpecs
     private sealed class Holder<T>(T state, JsonSerializerOptions? json = null) : RaftMachine<T>(state, json)
         where T : notnull;
 
-    private sealed class Beside() : RaftMachine<int>(0) { public List<int> Seen { get; } = []; }
+    private sealed class Beside() : RaftMachine<int>(0) { public IList<int> Seen { get; } = []; }
 
     private sealed class Waiting : RaftMachine<int>
     {
@@ -127,6 +137,8 @@ public sealed class StorableSpecs
     private sealed record Settable { public int Count { get; set; } }
     private sealed record Hidden { internal int Count { get; init; } }
     private sealed record Ignored([property: JsonIgnore] int Count);
+    private abstract record Shape;
+    [RaftType("any")] private sealed record AnyShape<T> : Shape;
     private abstract record Animal;
     private sealed record Cat : Animal;
 

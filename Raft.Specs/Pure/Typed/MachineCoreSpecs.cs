@@ -34,6 +34,14 @@ public sealed class MachineCoreSpecs
         Assert.Throws<FormatException>(() => _leader.Apply(new(1, 1), Bytes(new Write("bad"))));
 
     [Fact]
+    public void A_stricter_version_stops_instead_of_losing_a_write() => Assert.Throws<InvalidDataException>(
+        () => new Diary(_ => throw new CommandFailedException("no")).Core.Apply(new(1, 1), Bytes(new Write("a"))));
+
+    [Fact]
+    public void An_infinite_delay_is_an_error() => Assert.IsType<ArgumentOutOfRangeException>(
+        _leader.Rehearse(new(1, 1), Bytes(new Later("a", -0.001)), isInLog: false).Bug);
+
+    [Fact]
     public void A_rehearsed_command_has_no_effect_if_another_leader_replaces_it()
     {
         _leader.Rehearse(new(1, 1), Bytes(new Write("lost")), isInLog: false);
@@ -102,7 +110,8 @@ public sealed class MachineCoreSpecs
         for (var i = 1; i <= 256; i++)
             agenda = agenda.With(new PendingEffect(new(i, 1), large));
 
-        Assert.Throws<CommandFailedException>(() => agenda.With(new PendingTimer("a", 0, default)));
+        var full = Assert.Throws<CommandFailedException>(() => agenda.With(new PendingTimer("a", 0, default)));
+        Assert.True(full.IsTemporary);
         Assert.Single(agenda.WithoutEffect(new(1, 1)).With(new PendingTimer("a", 0, default)).Timers);
     }
 

@@ -83,6 +83,8 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             var at = input.IsEmpty ? "" : $" at {tested.Describe(input)}";
+            if (_machine is RaftMachine)
+                throw new MachineFault($"{method} throws a {e.GetType().Name}{at}: {e.Message}");
             throw new MachineFault($"{method} throws a {e.GetType().Name}{at}: {e.Message}\n"
                 + "An exception stops every node, except in a query. If a command is impossible, return a response "
                 + "that says so, or throw a CommandFailedException before the state changes.");
