@@ -126,15 +126,28 @@ public sealed class CommandSpecs
     }
 
     [Fact]
-    public void Failures_and_timers_agree_after_every_fault() => RaftSimulation.Run(
-        () => new Diary(text => _ = text == "0" ? throw new CommandFailedException("no") : text),
-        random => random.Next(3) switch
-        {
-            0 => new Later($"{random.Next(4)}", random.NextDouble()),
-            1 => new Post("letter"),
-            _ => new Write($"{random.Next(4)}"),
-        },
-        _ => new Texts(), texts => Assert.DoesNotContain("0", texts), seeds: 30);
+    public void Failures_and_timers_agree_after_every_fault()
+    {
+        var fired = 0;
+
+        RaftSimulation.Run(
+            () => new Diary(text => _ = text == "0" ? throw new CommandFailedException("no") : text),
+            random => random.Next(3) switch
+            {
+                0 => new Later($"{random.Next(5)}", random.NextDouble() / 10),
+                1 => new Post("letter"),
+                _ => new Write($"{random.Next(4)}"),
+            },
+            _ => new Texts(),
+            texts =>
+            {
+                Assert.DoesNotContain("0", texts);
+                Interlocked.Add(ref fired, texts is [.., "4"] ? 1 : 0);     // only a timer writes it
+            },
+            seeds: 30);
+
+        Assert.NotEqual(0, fired);
+    }
 
     [Fact]
     public void A_TypedMachine_moves_to_a_RaftMachine_node_by_node() => RaftSimulation.Upgrade(

@@ -72,6 +72,8 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
     public ulong StateHash => FieldHash.Empty.And(MemoryMarshal.AsBytes(_registers.AsSpan()))
         .And((user as IHashedState)?.StateHash ?? 0).Value;
 
+    IRehearsal? IStateMachine.Rehearsal => user?.Rehearsal is { } own ? new UserRehearsal(own) : null;
+
     public int Level => level ?? NewLevel;
 
     /// <summary>The registers count as much as some dozens of entries, so that an archive is worth its files.</summary>

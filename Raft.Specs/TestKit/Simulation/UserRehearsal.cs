@@ -1,0 +1,17 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Testing.Simulation;
+
+/// <summary>Rehearses the part of each <see cref="RegisterCommand"/> that the machine under test gets.</summary>
+internal sealed class UserRehearsal(IRehearsal user) : IRehearsal
+{
+    public void Begin() => user.Begin();
+
+    public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
+    {
+        if (RegisterCommand.Read(command.Span) is not { Key: >= 0 } set)
+            return new Rehearsed(command, default, null, null);
+        var own = user.Rehearse(context, command[RegisterCommand.Length..], isInLog);
+        return new Rehearsed(set.ToBytes(own.Payload.Span), own.Result, null, null);
+    }
+}
