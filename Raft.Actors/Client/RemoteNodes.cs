@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Client;
 
@@ -68,6 +69,9 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
     private Address AddressOf(IActorRef node) =>
         node.Path.Address.HasLocalScope ? Provider.DefaultAddress : node.Path.Address;
 
-    private IActorRef Resolve(Address node) =>
-        Provider.ResolveActorRef(ActorPath.Parse(node + RemotePeers.LocalPath(group)));
+    private IActorRef Resolve(Address node)
+    {
+        ConnectionCheck.Watch(system, node);
+        return Provider.ResolveActorRef(ActorPath.Parse(node + RemotePeers.LocalPath(group)));
+    }
 }

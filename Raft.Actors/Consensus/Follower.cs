@@ -15,6 +15,8 @@ internal sealed class Follower : Role
     private TimeSpan _deadline;
     private long _writesAfter;                  // the batch in the journal follows this durable entry of the leader
     private long _answeredRound;
+    private TimeSpan? _movedAt;                 // of the last bytes on a slow link with the leader
+    private bool _isCutOff;
 
     /// <summary>Creates a follower.</summary>
     /// <param name="replica">The state that all roles of the node use.</param>
@@ -44,6 +46,7 @@ internal sealed class Follower : Role
         {
             case ElectionTimeout: OnElectionTimeout(turn); break;
             case PeerLost lost: OnPeerLost(lost.Peer, turn); break;
+            case PeerActive active: OnPeerActive(active.Peer, turn.Now); break;
             case CampaignNow: CampaignOnRequest(turn); break;
             case StepDownNow: RestartElectionTimer(turn.Now); break;
             case BootstrapGroup bootstrap: OnBootstrapGroup(bootstrap, turn); break;
@@ -91,9 +94,11 @@ internal sealed class Follower : Role
     internal override bool HasOtherLeader(NodeId candidate, TimeSpan now)
     {
         return Replica.Leader is { } leader && leader != candidate
-            && Replica.LeaderContactAt is { } contact
+            && (_movedAt > Replica.LeaderContactAt ? _movedAt : Replica.LeaderContactAt) is { } contact
             && now - contact < Settings.ElectionTimeoutMin + Replica.LeaderPause;
     }
+
+    internal override bool IsCutOff(TimeSpan now) => _isCutOff;
 
     internal override void Leave(Turn turn) =>
         _reads.Refuse("this node lost its leader before the leader confirmed the read", turn);
@@ -177,6 +182,16 @@ internal sealed class Follower : Role
             _deadline = turn.Now;
     }
 
+    /// <summary>The leader's heartbeats wait behind a large message, so this node waits for them.</summary>
+    private void OnPeerActive(NodeId peer, TimeSpan now)
+    {
+        if (Replica.Leader == peer && now - Replica.LeaderContactAt < Contact.LongestMessage + Replica.LeaderPause)
+        {
+            _movedAt = now;
+            RestartElectionTimer(now + Replica.LeaderPause);
+        }
+    }
+
     private string ElectionReason(TimeSpan now)
     {
         if (Replica.Leader is not { } leader)
@@ -204,6 +219,7 @@ internal sealed class Follower : Role
     private void OnAppendEntries(NodeId leader, AppendEntries append, Turn turn)
     {
         RecordLeader(leader, TimeSpan.FromMilliseconds(Math.Clamp(append.PauseMs, 0, MaxWaitMs)), turn);
+        _isCutOff = append.IsCutOff;
         Replica.AnnouncedCommit = Math.Max(Replica.AnnouncedCommit, append.LeaderCommit);
         Replica.IdleClock.Heard(append.Term, append.IdleClockMs);
         _reads.Expire(turn);

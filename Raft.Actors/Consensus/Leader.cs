@@ -123,6 +123,7 @@ internal sealed partial class Leader : Role
             case StartTransfer transfer: _transfer.Begin(transfer, _peers, turn); break;
             case CampaignNow: StepDownAndCampaign(turn); break;
             case StepDownNow: StepDown(Ledger.Term, null, "an operator requested it", turn); break;
+            case PeerActive active: _peers.GetValueOrDefault(active.Peer)?.Contact.Moved(turn.Now); return;
             default: return;                    // ElectionTimeout and PeerLost are for followers
         }
 
@@ -145,6 +146,8 @@ internal sealed partial class Leader : Role
 
     internal override bool HasOtherLeader(NodeId candidate, TimeSpan now) =>
         now - Later(_rounds.MajorityAt, _pace.ExpectsAnswersSince(now)) < Settings.ElectionTimeoutMin;
+
+    internal override bool IsCutOff(TimeSpan now) => SilenceOfMajority(now) > Contact.CutOffAfter(Settings);
 
     /// <summary>The candidate did not get this leader's heartbeats, so the next one follows at once.</summary>
     internal override void OnVoteRefused(TimeSpan now) => _pace.Resume(now);
@@ -224,7 +227,8 @@ internal sealed partial class Leader : Role
     private void OnHeartbeatDue(Turn turn)
     {
         var silence = SilenceOfMajority(turn.Now);
-        if (Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax)
+        if (Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax
+            && !_replication.HasMovedSince(turn.Now - Settings.ElectionTimeoutMax))
         {
             StepDown(Ledger.Term, null, $"no majority has responded for {silence.TotalMilliseconds:0} ms", turn);
             return;
@@ -294,6 +298,8 @@ internal sealed partial class Leader : Role
         ConfirmReads(turn);
         if (reply.Success)
         {
+            if (reply.MatchIndex > progress.Match)
+                progress.Contact.Moved(turn.Now);
             progress.Matches(reply.MatchIndex);
             Advance(turn);
             _transfer.Continue(from, progress, turn);

@@ -129,6 +129,9 @@ internal abstract class Role(Replica replica)
     /// </summary>
     internal virtual bool HasOtherLeader(NodeId candidate, TimeSpan now) => false;
 
+    /// <summary>Whether a follower lacks a recent round trip to its leader, or a leader one to a majority.</summary>
+    internal virtual bool IsCutOff(TimeSpan now) => false;
+
     /// <summary>Called when this node has refused a vote or a pre-vote.</summary>
     internal virtual void OnVoteRefused(TimeSpan now)
     {

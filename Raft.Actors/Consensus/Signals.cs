@@ -72,6 +72,10 @@ internal sealed record Flush : Signal
 /// <param name="Peer">The peer.</param>
 internal sealed record PeerLost(NodeId Peer) : Signal;
 
+/// <summary>Bytes move on a slow link with a peer, so its heartbeats or answers may wait behind them.</summary>
+/// <param name="Peer">The peer.</param>
+internal sealed record PeerActive(NodeId Peer) : Signal;
+
 /// <summary>An operator's order: start an election now, also if there is a leader.</summary>
 internal sealed record CampaignNow : Signal
 {

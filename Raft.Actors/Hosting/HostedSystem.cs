@@ -40,9 +40,11 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
 
     private ActorSystem Create(RaftGroupOptions options)
     {
-        // The host logs and stops it. Its serializers are those of this library, which never wait.
+        // The host logs and stops it. Its serializers are those of this library, which never wait. It has no clients
+        // of the application, so each node can write to a connection of its own: see remote.conf.
         var own = Akka.Configuration.ConfigurationFactory.ParseString($$"""
             akka { loggers = [], stdout-loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
+            akka.remote.use-passive-connections = off
             akka.remote.use-dispatcher = {{Node.DirectDispatcher.Path}}
             """);
         var system = ActorSystem.Create(

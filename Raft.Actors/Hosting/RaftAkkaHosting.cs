@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
+using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Hosting;
 
@@ -43,7 +44,8 @@ public static class RaftAkkaHosting
     /// </summary>
     /// <remarks>
     /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>: what you set there overrides what the group
-    /// brings for Akka.Remote. Without them, the node listens at its own address in <see
+    /// brings for Akka.Remote. The group's time limits and sizes replace the defaults of Akka.NET, and the log lists
+    /// them. Without these calls, the node listens at its own address in <see
     /// cref="RaftGroupOptions.Members"/>. <c>IRequiredActor&lt;TMachine&gt;</c> is the node; see <see
     /// cref="GetRaftGroup"/>. If a setting is not valid, the start of the host fails with a <see
     /// cref="RaftConfigException"/>. It also fails if the node cannot read its disk. There are two health checks,
@@ -82,6 +84,15 @@ public static class RaftAkkaHosting
             .WithHealthCheck($"raft-{group}-live", (_, _, _) => Task.FromResult(node.Live()), tags: ["live"])
             .WithHealthCheck($"raft-{group}-ready", (_, _, _) => Task.FromResult(node.Ready()), tags: ["ready"]);
     }
+
+    /// <summary>
+    /// Makes <see cref="RaftTcpTransport"/> the transport of Akka.Remote, for all actors of the system. Other systems
+    /// can keep Akka's own.
+    /// </summary>
+    /// <param name="akka">The configuration of the actor system.</param>
+    public static AkkaConfigurationBuilder WithRaftTransport(this AkkaConfigurationBuilder akka) => akka.AddHocon(
+        $"akka.remote.dot-netty.tcp.transport-class = \"{typeof(RaftTcpTransport).FullName}, Raft.Actors\"",
+        HoconAddMode.Prepend);
 
     /// <summary>Waits until the node of a group has started. Returns the group.</summary>
     /// <typeparam name="TMachine">The group's state machine.</typeparam>

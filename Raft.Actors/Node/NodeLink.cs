@@ -14,7 +14,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile string? _effectProblem;
     private volatile Protocol.Divergence? _divergence;
     private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
-    private volatile bool _isBehind;
+    private volatile bool _isBehind, _isCutOff;
 
     /// <summary>The first state machine of the node, or null if the node has stopped without one.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -51,6 +51,13 @@ internal sealed class NodeLink(TimeProvider time)
     {
         get => _otherHistories;
         set => _otherHistories = value;
+    }
+
+    /// <inheritdoc cref="Protocol.NodeStatus.IsCutOff"/>
+    public bool IsCutOff
+    {
+        get => _isCutOff;
+        set => _isCutOff = value;
     }
 
     /// <summary>Whether the node lacks so many committed entries that a linearizable read would not wait.</summary>

@@ -139,6 +139,7 @@ internal sealed class NodeTelemetry : TurnObserver
         _traces.TurnEnded();
         Publish();
         _setup.Link.IsBehind = IsBehind(turn.Role.Replica);
+        _setup.Link.IsCutOff = turn.Role.IsCutOff(turn.Now);
         _outlet?.Update();
         _metrics.Show(_driver);
         Draw(turn);

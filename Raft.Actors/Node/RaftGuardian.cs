@@ -4,12 +4,13 @@ using Akka.Remote;
 using Raft.Actors.Consensus;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Node;
 
 /// <summary>
-/// The parent of a node's actor. It starts the node, reports broken connections to it, and logs why it stopped. It does
-/// not restart a failed node, because the journal may be damaged.
+/// The parent of a node's actor. It starts the node, reports broken and slow connections to it, and logs why it
+/// stopped. It does not restart a failed node, because the journal may be damaged.
 /// </summary>
 internal sealed class RaftGuardian : UntypedActor
 {
@@ -40,6 +41,7 @@ internal sealed class RaftGuardian : UntypedActor
     {
         _node = Context.Watch(Context.ActorOf(RaftNode.Props(_setup), NodeName));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(BytesMoving));
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
     }
 
@@ -62,11 +64,12 @@ internal sealed class RaftGuardian : UntypedActor
                 _node.Tell(message);
                 break;
             case DisassociatedEvent gone: ReportPeerLost(gone.RemoteAddress); break;
+            case BytesMoving slow when _setup.Peers.At(slow.Remote) is { } at: _node.Tell(new PeerActive(at)); break;
             case DeadLetter { Message: PeerEnvelope lost } when IsOurs(lost):
                 NodeMetrics.Dropped(_setup.Group, lost.From);
                 break;
             case DeadLetter late when IsForFormerNode(late): _node.Tell(late.Message, late.Sender); break;
-            case DeadLetter: break;
+            case DeadLetter or BytesMoving: break;
             case IClientRequest: _node.Forward(message); break;
             default: ToFront(message); break;
         }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Node;
 
@@ -39,6 +40,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
             }
 
             peers[member.Node] = (member, system.Provider.ResolveActorRef(PathOf(member.Address)));
+            ConnectionCheck.Watch(system, peers[member.Node].Ref.Path.Address);
             _senders.Remove(member.Node);
         }
 
@@ -94,7 +96,9 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
 
     /// <summary>The whole address of a member, with the protocol and the system's name of a peer.</summary>
     public static string RootOf(string address, Address peer) =>
-        address.Contains("://", StringComparison.Ordinal) ? address : $"{peer.Protocol}://{peer.System}@{address}";
+        address.Contains("://", StringComparison.Ordinal)
+            ? address
+            : $"{peer.Protocol}://{peer.System}@{HostNames.WithPortInAkka(address)}";
 
     private string PathOf(string address) => RootOf(address, system.Provider.DefaultAddress) + LocalPath(group);
 }

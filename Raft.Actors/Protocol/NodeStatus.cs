@@ -77,6 +77,13 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>The nodes that this node ignores because they belong to another history; null if none.</summary>
     public IReadOnlyList<NodeId>? OtherHistories { get; init; }
 
+    /// <summary>Whether a follower lacks a recent round trip to its leader, or a leader one to a majority.</summary>
+    internal bool IsCutOff { get; init; }
+
+    /// <summary>Why such a node is not ready.</summary>
+    internal const string CutOffProblem = "The node has had no recent round trip to its leader, or as the leader to a "
+        + "majority. Check that the nodes can connect to each other in both directions.";
+
     /// <summary>The problems that an operator must know of, as sentences, or null.</summary>
     public string? Alarm() => OtherHistories is null
         ? StateAlarm()

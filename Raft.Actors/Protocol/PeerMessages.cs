@@ -116,6 +116,9 @@ internal sealed record AppendEntries(
 
     /// <summary>From time to time the hashes of the leader and of the other followers; otherwise null.</summary>
     public IReadOnlyList<HashReport>? Hashes { get; init; }
+
+    /// <summary>Whether the leader has long had no answer from the receiver. False from an older version.</summary>
+    public bool IsCutOff { get; init; }
 }
 
 /// <summary>The answer to <see cref="AppendEntries"/>.</summary>

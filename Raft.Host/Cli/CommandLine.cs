@@ -38,6 +38,8 @@ public static class CommandLine
         io.EnableDefaultExceptionHandler = false;
         // Long-running verbs handle signals themselves: a node must stop more than one task.
         io.ProcessTerminationTimeout = null;
+        if (line.CommandResult.Command is NodeVerb node && line.Action == node.Action)
+            return await RunQueued(line, io);
         if (line.Errors.Count == 0)
             return await line.InvokeAsync(io);
         io.Error.WriteLine($"raft: {Explain(line)}");
@@ -46,6 +48,14 @@ public static class CommandLine
     }
 
     internal static RootCommand Root() => Root(Groups());
+
+    /// <summary>Runs a command that must never wait for the reader of its output.</summary>
+    private static async Task<int> RunQueued(ParseResult line, InvocationConfiguration io)
+    {
+        using QueuedWriter output = new(io.Output), error = new(io.Error);
+        (io.Output, io.Error) = (output, error);
+        return await line.InvokeAsync(io);
+    }
 
     private static RootCommand Root(IEnumerable<(string Group, Verb[] Verbs)> groups)
     {

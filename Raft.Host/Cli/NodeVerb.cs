@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Raft.Actors.Driver;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
@@ -93,9 +94,10 @@ internal sealed class NodeVerb : Verb
         if (line.GetValue(_check))
         {
             await CheckData(plan, log);
+            var http = plan.Host.Http;
             log.Line(LogEventId.CouldStart,
-                $"{plan.Host.Node} could start: clients on {plan.Host.Http.Address}:{plan.Host.Http.Port}, "
-                    + $"peers on {plan.Host.Remoting.Host}:{plan.Host.Remoting.Port}, data in {plan.Host.DataFolder}");
+                $"{plan.Host.Node} could start: clients on {new IPEndPoint(http.Address, http.Port)}, "
+                    + $"peers on {ListenAddresses.Describe(plan.Host)}, data in {plan.Host.DataFolder}");
             return ExitCode.Done;
         }
 

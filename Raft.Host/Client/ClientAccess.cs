@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Remoting;
 using Raft.Host.Configuration;
 using Raft.Host.Security;
 
@@ -75,13 +76,25 @@ public sealed class ClientAccess
 
     private bool IsNode(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
+        if (certificate is not X509Certificate2 shown)
+            return false;
         var isTrusted = _nodes is null
-            ? errors == SslPolicyErrors.None
-            : !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                && PemFiles.IsSignedBy(certificate, chain, _nodes, forServers: true, forClients: false);
-        // The library's own message does not have the date.
-        return isTrusted || certificate is not X509Certificate2 shown || PemFiles.Lapse(shown) is not { } lapse
-            ? isTrusted
-            : throw new InvalidDataException($"the node's certificate {lapse}");
+            ? (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None
+            : PemFiles.IsSignedBy(certificate, chain, _nodes, forServers: true, forClients: false);
+        // The library's own message has neither the date nor the names.
+        if (!isTrusted)
+            return PemFiles.Lapse(shown) is { } lapse
+                ? throw new InvalidDataException($"the node's certificate {lapse}")
+                : false;
+        var host = HostNames.InCertificate(((SslStream)sender).TargetHostName);
+        var names = shown.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(all => all.EnumerateDnsNames().Concat(all.EnumerateIPAddresses().Select(one => $"{one}")));
+        // On some systems the library takes a final dot as a part of the name.
+        return !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+            || (Uri.CheckHostName(host) == UriHostNameType.Dns && shown.MatchesHostname(host, allowCommonName: false))
+            ? true
+            : throw new InvalidDataException(
+                $"the node's certificate is only for {string.Join(", ", names.DefaultIfEmpty(shown.Subject))}. Use "
+                + "such a host, or add this one to raft.host.http.names and run raft init --renew");
     }
 }

@@ -137,7 +137,7 @@ internal sealed class ClusterFiles(
           # A node ignores messages from other clusters. Never change the id of a cluster that has data.
           cluster-id = "{{cluster}}"
 
-          # The first members, with the address for the other nodes. `raft add` adds later ones.
+          # The first members, with the addresses that they advertise to each other. `raft add` adds later ones.
           members {
         {{Lines(node => $"    {Quoted(node.Name)} = \"{node.PeerAddress}\"")}}
           }
@@ -216,9 +216,12 @@ internal sealed class ClusterFiles(
 
             raft.node = "{node.Name}"
 
-            # The address for clients. Other nodes use its address in raft.members.
-            raft.host.http.host = "{node.HttpBind}"
+            # Where it listens for clients. "*" means all addresses of its machine.
+            raft.host.http.host = "{node.ListenHost}"
             raft.host.http.port = {node.HttpPort}
+
+            # Where it listens for the other nodes. They connect to its advertised address, which is in raft.members.
+            raft.host.peers.host = "{node.ListenHost}"
 
             """);
         foreach (var use in withCertificates ? new[] { "http", "peers" } : [])

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Net;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 using Raft.Host.Configuration;
+using Raft.Host.Nodes;
 
 namespace Raft.Host.Init;
 
@@ -16,11 +18,13 @@ internal sealed record PlannedNode(string Name, string Host, int HttpPort, int P
     public const int Most = 9;
 
     /// <summary>Whether only this machine reaches it.</summary>
-    public bool IsLoopback =>
-        Host == "localhost" || (IPAddress.TryParse(Bare, out var address) && IPAddress.IsLoopback(address));
+    public bool IsLoopback => HostNames.IsLoopback(Host);
 
-    /// <summary>The address to listen on for clients: its own, or all addresses if the host is a name.</summary>
-    public string HttpBind => Host == "localhost" ? "127.0.0.1" : IPAddress.TryParse(Bare, out _) ? Bare : "0.0.0.0";
+    /// <summary>
+    /// The address to listen on: its own, or all if the host is a name. On its own machine a name can have other
+    /// addresses than the peers use, and they can change.
+    /// </summary>
+    public string ListenHost => IPAddress.TryParse(Bare, out _) ? Bare : IsLoopback ? "127.0.0.1" : ListenAddresses.All;
 
     /// <summary>Its entry in <c>raft.members</c>.</summary>
     public string PeerAddress => $"{Host}:{PeerPort}";
@@ -45,7 +49,7 @@ internal sealed record PlannedNode(string Name, string Host, int HttpPort, int P
         var node = Read(named, known.Min(other => other.HttpPort), known.Min(other => other.PeerPort), "--add")[0];
         if (known.Any(other => other.Name == node.Name))
             throw new UsageException($"--add {text}: the cluster has a node {node.Name} already");
-        var beside = known.Where(other => other.Host == node.Host).ToList();
+        var beside = known.Where(other => HostNames.InAkka(other.Host) == node.Host).ToList();
         return beside.Count == 0 ? node : node with
         {
             HttpPort = beside.Max(other => other.HttpPort) + 1,
@@ -76,12 +80,12 @@ internal sealed record PlannedNode(string Name, string Host, int HttpPort, int P
                 throw new UsageException($"{option} {part}: a name must be 1 to 64 letters, digits, '-', '_' or '.'");
             var bare = host.Trim('[', ']');
             if (Uri.CheckHostName(bare) == UriHostNameType.Unknown
-                || (IPAddress.TryParse(bare, out var any) && any.Equals(IPAddress.Any)))
+                || (IPAddress.TryParse(bare, out var any) && any.GetAddressBytes().All(part => part == 0)))
                 throw new UsageException($"{option} {part}: must be a host such as 10.0.0.1 or db-1.example.com; "
                     + "ports are --http-port and --peer-port");
             if (nodes.Exists(node => node.Name == name))
                 throw new UsageException($"{option} {part}: there are two nodes named {name}");
-            var wrapped = bare.Contains(':', StringComparison.Ordinal) ? $"[{bare}]" : bare;
+            var wrapped = HostNames.InAkka(HostNames.InDns(bare));
             var before = nodes.Count(node => node.Host == wrapped);
             nodes.Add(new PlannedNode(name, wrapped, httpPort + before, peerPort + before));
         }

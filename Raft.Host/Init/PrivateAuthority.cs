@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Remoting;
 
 namespace Raft.Host.Init;
 
@@ -89,7 +90,7 @@ internal sealed class PrivateAuthority : IDisposable
     {
         var request = new CertificateRequest(owner, key, HashAlgorithmName.SHA256);
         var hosts = new SubjectAlternativeNameBuilder();
-        foreach (var name in names.Distinct(StringComparer.OrdinalIgnoreCase))
+        foreach (var name in names.Select(HostNames.InCertificate).Distinct())
         {
             if (IPAddress.TryParse(name, out var address))
                 hosts.AddIpAddress(address);

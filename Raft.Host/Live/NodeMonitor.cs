@@ -23,6 +23,7 @@ internal sealed class NodeMonitor : IDisposable
     private long _lostLeaderAt = Stopwatch.GetTimestamp();
     private volatile string? _lastLeader;
     private volatile LeadershipChanged? _leadership;
+    private NodeLink? _link;
 
     /// <param name="node">The node's name.</param>
     /// <param name="settings">Its timeouts.</param>
@@ -56,6 +57,9 @@ internal sealed class NodeMonitor : IDisposable
     /// <summary>Whether it follows a leader, or leads.</summary>
     public bool HasLeader => _leadership?.Leader is not null;
 
+    /// <summary>Whether it has a leader, and has had a recent round trip to it.</summary>
+    public bool ReachesLeader => HasLeader && _link?.IsCutOff != true;
+
     /// <summary>Whether it has had no leader for three election timeouts, and for three seconds.</summary>
     public bool IsCutOff => !HasLeader && Stopwatch.GetElapsedTime(Volatile.Read(ref _lostLeaderAt)) >= _patience;
 
@@ -88,6 +92,7 @@ internal sealed class NodeMonitor : IDisposable
     /// <summary>Reads the state of this running node from now on.</summary>
     public void Attach(RaftGroup group)
     {
+        _link = group.Link;
         Picture = cancel => ReadPicture(group, cancel);
         Feed.Autopilot = () => group.Autopilot;
         if (Network is not null)

@@ -15,7 +15,7 @@ public sealed class ConsoleLogger : UntypedActor
     // Anyone can send input that leads to warnings: they must not fill the disk.
     private const int MostAMinute = 60;
 
-    private readonly NodeLog _log = new(
+    private readonly NodeLog _log = Context.System.Settings.Setup.Get<NodeLog>().GetOrElse(null!) ?? new(
         Console.Out, LogSettings.Create(Context.System.Settings.Config),
         Context.System.Settings.Config.GetString("raft.node"));
 

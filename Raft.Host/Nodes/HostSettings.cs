@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 using Raft.Host.Audit;
 using Raft.Host.Http;
 using Raft.Host.Live;
@@ -13,7 +14,7 @@ namespace Raft.Host.Nodes;
 /// <param name="Node">This node's name.</param>
 /// <param name="Group">The group's name.</param>
 /// <param name="Remoting">Where its peers reach it: its own entry in <c>raft.members</c>.</param>
-/// <param name="Listening">Where it listens for them: the same address, unless <c>akka.remote.dot-netty.tcp</c> has
+/// <param name="Listening">Where it listens for them: the same address, unless <c>raft.host.peers</c> has
 /// another one.</param>
 /// <param name="Peers">The other members' names by their addresses.</param>
 /// <param name="DataFolder">This node's own folder, as an absolute path.</param>
@@ -51,8 +52,9 @@ public sealed record HostSettings(
     {
         var node = config.GetString("raft.node", "");
         var read = new SettingsReader(config);
+        var listen = new ListenAddresses(config);
         var http = new HttpSettings(
-            read.Address("raft.host.http.host"),
+            listen.ForClients(),
             read.Count("raft.host.http.port", 1, 65535),
             read.Span("raft.host.request-timeout"),
             read.Span("raft.host.max-request-timeout"),
@@ -84,13 +86,14 @@ public sealed record HostSettings(
         if (folder.Length == 0)
             folder = Path.Combine("data", node);
         // RaftSettings refuses two members with one address.
-        var peers = members.Where(member => member.Key != node).DistinctBy(member => member.Value)
-            .ToDictionary(member => member.Value, member => member.Key);
+        var peers = members.Where(member => member.Key != node)
+            .Select(member => (Address: HostNames.WithPortInAkka(member.Value), Name: member.Key))
+            .DistinctBy(peer => peer.Address).ToDictionary();
         return new HostSettings(
             node,
             group,
             remoting,
-            ListeningAt(config, read, remoting),
+            listen.ForPeers(remoting),
             peers,
             Path.GetFullPath(folder),
             http,
@@ -158,15 +161,6 @@ public sealed record HostSettings(
             addresses[name] = address.GetLeftPart(UriPartial.Authority);
         }
         return addresses;
-    }
-
-    // Behind a relay or in a container, a node listens on another address than the one that its peers use.
-    private static DnsEndPoint ListeningAt(Config config, SettingsReader read, DnsEndPoint remoting)
-    {
-        const string hostname = "akka.remote.dot-netty.tcp.hostname", port = "akka.remote.dot-netty.tcp.port";
-        return new DnsEndPoint(
-            config.GetString(hostname, "") is { Length: > 0 } host ? host : remoting.Host,
-            config.HasPath(port) ? read.Count(port, 1, 65535) : remoting.Port);
     }
 
     private static Dictionary<string, string> Members(Config config) =>

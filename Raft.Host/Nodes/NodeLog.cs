@@ -3,15 +3,17 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
+using Akka.Actor.Setup;
 using Raft.Host.Output;
 
 namespace Raft.Host.Nodes;
 
 /// <summary>The log of a node on its console. It has a line for each change, and none for a heartbeat.</summary>
+/// <remarks><see cref="ConsoleLogger"/> finds it in the setup of the actor system.</remarks>
 /// <param name="output">The console.</param>
 /// <param name="settings">The format and the least level.</param>
 /// <param name="node">The name of the node.</param>
-internal sealed class NodeLog(TextWriter output, LogSettings settings, string node)
+internal sealed class NodeLog(TextWriter output, LogSettings settings, string node) : Setup
 {
     private static readonly JsonWriterOptions Readable = new()
     {
@@ -19,6 +21,7 @@ internal sealed class NodeLog(TextWriter output, LogSettings settings, string no
     };
 
     private readonly TextWriter _output = TextWriter.Synchronized(output);
+    private readonly QueuedWriter? _queue = output as QueuedWriter;
 
     /// <summary>Writes a line, if its level is high enough.</summary>
     /// <param name="kind">The kind of event.</param>
@@ -28,6 +31,10 @@ internal sealed class NodeLog(TextWriter output, LogSettings settings, string no
     {
         if (!settings.Shows(kind))
             return;
+        if (_queue?.TakeDropped() is > 0 and var lines)
+            Line(
+                LogEventId.LinesDropped, $"{lines} lines of this log are missing: check its reader or its disk",
+                ("lines", lines));
         _output.WriteLine(settings.Format == LogFormat.Json ? Json(kind, sentence, fields) : Text(kind, sentence));
     }
 

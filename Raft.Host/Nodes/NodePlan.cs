@@ -44,9 +44,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
         {
             var course = readCourse(plan.Config);
             var log = plan.Host.Log with { IsCourse = course.HasConsole };
-            var secured = (plan with { Course = course, Host = plan.Host with { Log = log } }).Secure();
-            secured.CheckFolderAndPorts();
-            return secured;
+            return (plan with { Course = course, Host = plan.Host with { Log = log } }).Secure().CheckFolderAndPorts();
         });
 
     /// <summary>The same for a node that is not started: ports and security are not checked.</summary>
@@ -166,16 +164,16 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
     public static string Text(string value) =>
         $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    private void CheckFolderAndPorts()
+    /// <summary>Returns the plan with the IP addresses to bind.</summary>
+    private NodePlan CheckFolderAndPorts()
     {
         DataFolder.RefuseIfInUse(Host.DataFolder);
-        var (http, remoting) = (Host.Http, Host.Listening);
-        Ports.Check("raft.host.http.port", $"{http.Port}", http.Address.ToString(), http.Port);
-        Ports.Check(
-            remoting.Equals(Host.Remoting) ? $"raft.members.{Host.Node}" : "akka.remote.dot-netty.tcp.port",
-            $"{remoting.Host}:{remoting.Port}", remoting.Host, remoting.Port);
-        if (http.Probes is { } probes)
+        var listen = new ListenAddresses(Config);
+        var host = listen.Resolve(Host, NodeSecurity.MayBeOpen(Config));
+        listen.Check(host);
+        if (host.Http.Probes is { } probes)
             Ports.Check("raft.host.probes.port", $"{probes.Port}", probes.Address.ToString(), probes.Port);
         Course?.CheckPorts();
+        return this with { Host = host };
     }
 }

@@ -3,6 +3,7 @@ using Akka.Remote;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 using Raft.Host.Output;
 
 namespace Raft.Host.Nodes;
@@ -13,7 +14,7 @@ namespace Raft.Host.Nodes;
 internal sealed class NodeReporter(
     NodeLog log, Func<string, string?> nameAt, string? address, Action<LeadershipChanged> onChange) : UntypedActor
 {
-    private readonly Dictionary<string, bool> _reachable = new(StringComparer.Ordinal);
+    private readonly PeerLines _peers = new(log);
     private ClusterConfiguration? _members;
     private LeadershipChanged? _before;
     private string? _lastLine;
@@ -33,6 +34,7 @@ internal sealed class NodeReporter(
         system.EventStream.Subscribe(reporter, typeof(LeadershipChanged));
         system.EventStream.Subscribe(reporter, typeof(AutopilotDecision));
         system.EventStream.Subscribe(reporter, typeof(AssociationEvent));
+        system.EventStream.Subscribe(reporter, typeof(ConnectFailed));
     }
 
     protected override void OnReceive(object message)
@@ -56,14 +58,11 @@ internal sealed class NodeReporter(
             case AutopilotDecision { Order: { } order } decision:
                 log.Line(LogEventId.Autopilot, decision.Reason, ("action", order.Action));
                 break;
-            case AssociatedEvent peer:
-                ReportPeer(peer.RemoteAddress, reachable: true);
+            case AssociationEvent happened:
+                ReportPeer(happened.RemoteAddress, happened);
                 break;
-            case AssociationErrorEvent peer:
-                ReportPeer(peer.RemoteAddress, reachable: false);
-                break;
-            case DisassociatedEvent peer:
-                ReportPeer(peer.RemoteAddress, reachable: false);
+            case ConnectFailed failed:
+                ReportPeer(failed.Remote, failed);
                 break;
             default:
                 Unhandled(message);
@@ -106,18 +105,11 @@ internal sealed class NodeReporter(
             _ => "has no leader",
         };
 
-    // Akka.Remote reports every attempt. The log has only the changes.
-    private void ReportPeer(Address address, bool reachable)
+    private void ReportPeer(Address address, object happened)
     {
         var at = $"{address.Host}:{address.Port}";
-        var member = _members?.Members.Values.FirstOrDefault(member => member.Address == at);
-        if ((member?.Node.Value ?? nameAt(at)) is not { } peer
-            || (_reachable.TryGetValue(at, out var before) && before == reachable))
-            return;
-        _reachable[at] = reachable;
-        if (reachable)
-            log.Line(LogEventId.PeerReached, $"{peer} is reachable", ("peer", peer), ("address", at));
-        else
-            log.Line(LogEventId.PeerLost, $"{peer} cannot be reached at {at}", ("peer", peer), ("address", at));
+        var member = _members?.Members.Values.FirstOrDefault(member => HostNames.WithPortInAkka(member.Address) == at);
+        if ((member?.Node.Value ?? nameAt(at)) is { } peer)
+            _peers.Report(peer, at, happened);
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Configuration;
+using Raft.Actors.Remoting;
 using Raft.Host.Security;
 
 namespace Raft.Host.Nodes;
@@ -57,6 +58,9 @@ internal sealed record NodeSecurity(
         return new NodeSecurity(http, peers, nodes, AccessTokens.Create(config)) { Own = own, Clients = clients };
     }
 
+    /// <summary>Whether a setting lets the node listen beyond this machine without protection.</summary>
+    public static bool MayBeOpen(Config config) => new SettingsReader(config).Switch(Acceptance);
+
     /// <summary>The certificates that the node uses now.</summary>
     public IReadOnlyList<UsedCertificate> Certificates()
     {
@@ -96,7 +100,7 @@ internal sealed record NodeSecurity(
     /// <exception cref="RaftConfigException">The address is not protected.</exception>
     public void RefuseIfOpen(Config config, HostSettings host, RaftSettings raft, ICourse? course)
     {
-        if (new SettingsReader(config).Switch(Acceptance))
+        if (MayBeOpen(config))
             return;
         var hasRights = Tokens.Any || Clients.ByName.Count > 0;
         var isProtected = Http is not null && (hasRights || Http.Current().Clients is { IsOptional: false });
@@ -108,11 +112,9 @@ internal sealed record NodeSecurity(
                     + $"set {HttpSection} with raft.host.http.tokens or client certificates, or {Acceptance} = on");
         course?.RefuseIfOpen(hasRights, Acceptance);
         var secured = raft.Secret is not null && (Peers is not null || HasOwnTls(config));
-        if (!secured && !IsLoopback(host.Listening.Host))
+        if (!secured && !HostNames.IsLoopback(host.Listening.Host))
             throw new RaftConfigException(
-                host.Listening.Host == host.Remoting.Host
-                    ? $"raft.members.{host.Node}"
-                    : "akka.remote.dot-netty.tcp.hostname",
+                new ListenAddresses(config).HostKey,
                 $"{host.Listening.Host}:{host.Listening.Port}",
                 $"anyone who reaches this address could write into the log: set {PeerSection} and raft.secret, "
                     + $"or {Acceptance} = on");
@@ -132,7 +134,8 @@ internal sealed record NodeSecurity(
             if (PrivateFile.IsOpen(file) && (key != TokenFile.Key || Tokens.File!.IsReadable))
                 yield return $"every user of this machine can read {file} ({key}): chmod 600 it";
         }
-        if (raft.Secret is not null && Peers is null && !HasOwnTls(config) && !IsLoopback(host.Listening.Host))
+        if (raft.Secret is not null && Peers is null && !HasOwnTls(config)
+            && !HostNames.IsLoopback(host.Listening.Host))
             yield return $"raft.secret without {PeerSection}: anyone who can listen to this network can read the "
                 + "nodes' messages, "
                 + "and can send a client's command again";
@@ -142,13 +145,6 @@ internal sealed record NodeSecurity(
     private static bool HasOwnTls(Config config) =>
         config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl")
         && !config.GetBoolean("akka.remote.dot-netty.tcp.ssl.suppress-validation");
-
-    private static bool IsLoopback(string host)
-    {
-        if (IPAddress.TryParse(host.Trim('[', ']'), out var address))
-            return IPAddress.IsLoopback(address);
-        return host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
-    }
 
     private static ReloadedFiles<HttpTls>? HttpTlsOf(Config config)
     {

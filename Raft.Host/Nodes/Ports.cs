@@ -27,6 +27,21 @@ internal static class Ports
             };
     }
 
+    /// <summary>Refuses an address that this machine does not have.</summary>
+    /// <param name="key">The setting with the address.</param>
+    /// <param name="address">The address.</param>
+    /// <param name="behindNat">What to do if NAT is the reason.</param>
+    /// <exception cref="RaftConfigException">The address is not available.</exception>
+    public static void CheckAddress(string key, IPAddress address, string behindNat)
+    {
+        var host = $"{address}";
+        if (Try(host, 0) is { SocketErrorCode: SocketError.AddressNotAvailable } failure)
+            throw new RaftConfigException(key, host, $"{Explain(failure, host, 0)}. Behind NAT, {behindNat}")
+            {
+                CanPass = true,
+            };
+    }
+
     /// <summary>The error for a port that another process took after the check.</summary>
     public static RaftConfigException Taken(string key, int port, Exception failure) =>
         new(key, $"{port}", failure.Message) { CanPass = true };
@@ -35,8 +50,10 @@ internal static class Ports
     {
         try
         {
-            var address = IPAddress.TryParse(host, out var ip) ? ip : Dns.GetHostAddresses(host).First();
+            var address = IPAddress.Parse(host);
             using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            if (address.Equals(IPAddress.IPv6Any))
+                socket.DualMode = true;
             // Like a server on Unix, ignore old connections in TIME_WAIT. On Windows this option would share the port.
             if (!OperatingSystem.IsWindows())
                 socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);

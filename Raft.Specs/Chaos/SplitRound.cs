@@ -35,6 +35,8 @@ internal sealed class SplitRound : IAsyncDisposable
                   actor.provider = cluster
                   stdout-loglevel = OFF
                   loglevel = INFO
+                  # So each message passes the relay of its receiver.
+                  remote.use-passive-connections = off
                   remote.dot-netty.tcp {
                     hostname = "127.0.0.1"
                     port = {{ports[node - 1]}}

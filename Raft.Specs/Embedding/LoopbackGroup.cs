@@ -35,6 +35,8 @@ internal sealed class LoopbackGroup : IAsyncDisposable
                   loglevel = OFF
                   stdout-loglevel = OFF
                   actor.provider = remote
+                  # So each message passes the relay of its receiver.
+                  remote.use-passive-connections = off
                   remote.dot-netty.tcp {
                     hostname = "127.0.0.1"
                     port = {{_relays[node].Target}}

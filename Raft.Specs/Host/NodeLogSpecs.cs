@@ -1,8 +1,12 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Akka.Actor;
+using Akka.Remote;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 using Raft.Host.Nodes;
+using Raft.Host.Output;
 using Raft.Specs.Tidy;
 
 namespace Raft.Specs.Host;
@@ -13,6 +17,43 @@ public sealed partial class NodeLogSpecs : IDisposable
     private readonly StringWriter _written = new();
 
     public void Dispose() => _written.Dispose();
+
+    [Fact]
+    public void An_unreachable_peer_has_one_line_for_each_cause()
+    {
+        var (lines, peer) = (new PeerLines(Log(LogFormat.Text)), Address.Parse("akka.tcp://raft@db:1"));
+        object[] attempt =
+        [
+            new ConnectFailed(peer, ConnectCause.Dns, "no name"), new DisassociatedEvent(peer, peer, false),
+            new AssociatedEvent(peer, peer, inbound: true), new ConnectFailed(peer, ConnectCause.Refused, "refused"),
+        ];
+
+        foreach (var happened in (object[])[.. attempt, .. attempt, new AssociatedEvent(peer, peer, inbound: false)])
+            lines.Report("b", "db:1", happened);
+
+        Assert.Equal(
+            ["warning: b cannot be reached at db:1: no name", "warning: b cannot be reached at db:1: refused",
+                "b is reachable"],
+            _written.ToString().TrimEnd().Split(Environment.NewLine).Select(line => line.Split("  ")[2]));
+    }
+
+    [Fact]
+    public void A_reader_that_hangs_holds_up_no_line_and_no_end_and_dropped_lines_are_counted()
+    {
+        var reader = TextWriter.Synchronized(_written);
+        var queue = new QueuedWriter(reader);
+
+        lock (reader)
+        {
+            for (var i = 0; i < 7; i++)
+                queue.Write(new string('x', QueuedWriter.MostChars / 4));
+            queue.Dispose();
+            Assert.Equal(0, queue.TakeDropped());
+        }
+
+        // The queue has a thread of its own.
+        Assert.True(SpinWait.SpinUntil(() => queue.TakeDropped() == 3, TimeSpan.FromSeconds(30)));
+    }
 
     [Fact]
     public void A_line_of_text_has_a_time_an_id_and_a_sentence()

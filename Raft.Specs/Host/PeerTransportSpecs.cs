@@ -9,8 +9,8 @@ using Akka.Event;
 using Akka.Remote.Transport;
 using Akka.Remote.Transport.DotNetty;
 using Google.Protobuf;
+using Raft.Actors.Remoting;
 using Raft.Host.Nodes;
-using Raft.Host.Peers;
 using Raft.Host.Security;
 using Raft.Specs.Host.Security;
 
@@ -113,6 +113,17 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_failed_connection_says_why()
+    {
+        var (end, port) = (await Start(), FreePort.Next());
+
+        var failure = await Assert.ThrowsAsync<InvalidAssociationException>(
+            () => end.Transport.Associate(end.Address.WithPort(port)));
+
+        Assert.Contains($"127.0.0.1:{port} refused the connection", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_client_with_a_certificate_of_another_CA_is_not_passed_to_Akka()
     {
         using var foreign = new Authority(_folder, "foreign");
@@ -183,7 +194,8 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         var greeting = Greeting(peer.Address, process: 2);
         new Link(await (await Start()).Transport.Associate(end.Address)).Send([greeting]);
 
-        Assert.Equal(new PeerGreeting($"127.0.0.1:{peer.Address.Port}", 2), PeerGreeting.Read(greeting.ToByteArray()));
+        Assert.Equal(
+            new PeerGreeting("", "127.0.0.1", peer.Address.Port!.Value, 2), PeerGreeting.Read(greeting.ToByteArray()));
         Assert.Equal([greeting], await new Link(await Next(end.Accepted)).Receive(1));
         Assert.False(end.Errors.Reader.TryRead(out _));
     }
@@ -287,7 +299,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         if (tls is not null)
             setup = isAkka
                 ? setup.And(new DotNettySslSetup(tls.Identity().Certificate, true, requireMutualAuthentication: true))
-                : setup.And(new PeerHandshake(tls));
+                : setup.And(PeerTcpTransport.Handshake(tls));
         var system = ActorSystem.Create("raft", setup);
         var end = new End(system, isAkka
             ? (Transport)Activator.CreateInstance(Type.GetType(config.GetString("transport-class"))!, system, config)!

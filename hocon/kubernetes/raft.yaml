@@ -76,7 +76,7 @@ spec:
             - node
             - --config=/config/$(NODE).conf
             - --data=/data
-            - --set=akka.remote.dot-netty.tcp.hostname=0.0.0.0
+            - --set=raft.host.peers.host=0.0.0.0
             - --json
           env:
             - { name: NODE, valueFrom: { fieldRef: { fieldPath: metadata.name } } }

@@ -58,6 +58,9 @@ internal sealed class Progress(long next, long firstRound = 0)
     /// <summary>The time of the follower's last answer, or null.</summary>
     public TimeSpan? AnsweredAt { get; set; }
 
+    /// <summary>The signs of life of the follower.</summary>
+    public Contact Contact { get; } = new();
+
     /// <summary>The time since which the follower answers without a break.</summary>
     public TimeSpan AnsweredSince { get; private set; }
 
@@ -81,6 +84,7 @@ internal sealed class Progress(long next, long firstRound = 0)
         if (AnsweredAt is not { } last || now - last > longestBreak)
             AnsweredSince = now;
         AnsweredAt = now;
+        Contact.Answered();
     }
 
     /// <summary>Whether the leader may send entries now.</summary>

@@ -66,6 +66,10 @@ internal sealed class Replication
         }
     }
 
+    /// <summary>Whether a majority has taken entries, or bytes of them, since a time.</summary>
+    public bool HasMovedSince(TimeSpan time) => VoteResult.Won == Quorum.Count(
+        Configuration, node => node == _replica.Self || _peers.GetValueOrDefault(node)?.Contact.MovedAt > time);
+
     /// <summary>The incarnation of a node's disk, or 0 if it has not answered yet.</summary>
     public long IncarnationOf(NodeId node)
     {
@@ -99,6 +103,8 @@ internal sealed class Replication
     {
         if (!_peers.TryGetValue(from, out var progress) || round < progress.FirstRound)
             return null;
+        if (progress.Contact.IsCutOff(now, _replica.Settings))
+            _pace.Resume(now);                  // it is not ready until the next heartbeat
         progress.Answered(now, _replica.Settings.ElectionTimeoutMin);
         _rounds.Answered(from, round, Configuration);
         return progress;
@@ -120,6 +126,8 @@ internal sealed class Replication
     /// <summary>Handles a follower's answer to a chunk of a snapshot.</summary>
     public void Take(NodeId from, Progress progress, SnapshotReply reply, Turn turn)
     {
+        if (reply.NextOffset > progress.Transfer?.Acknowledged)
+            progress.Contact.Moved(turn.Now);
         if (_snapshots.Answered(from, progress, reply, turn))
             SendMissing(from, progress, turn);
     }
@@ -294,10 +302,12 @@ internal sealed class Replication
             bytes += entries[i].SizeBytes;
         var request = progress.Sent(prev + entries.Count, bytes);
         progress.SentCommitIndex = _replica.CommitIndex;
+        progress.Contact.Asked(turn.Now);
         turn.Request(peer, new AppendEntries(
             _replica.Ledger.Term, prev, Archived.TermAt(prev) ?? 0, entries, _replica.CommitIndex, _rounds.Latest,
             request, (long)_pace.Pause.TotalMilliseconds)
         {
+            IsCutOff = progress.Contact.IsCutOff(turn.Now, _replica.Settings),
             LeaseMs = _replica.Settings.LeaseMs,
             IdleClockMs = _replica.IdleClock.MsOf(_replica.Ledger.Term),
         });

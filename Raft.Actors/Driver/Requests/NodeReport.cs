@@ -25,6 +25,7 @@ internal static class NodeReport
             StateBytes = node.Applier.StateBytes is > 0 and var bytes ? bytes : null,
             MaxStateBytes = node.Settings.MaxStateBytes,
             AwaitsRepair = replica.Lost.LacksState,
+            IsCutOff = node.Role.IsCutOff(node.Now),
             Divergence = node.Comparison.Divergence,
             History = ledger is { History: not null, Epoch: not null } ? $"{replica.History.Name:x16}" : null,
             OtherHistories = node.Gate.Strangers,

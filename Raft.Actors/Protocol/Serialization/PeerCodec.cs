@@ -151,18 +151,21 @@ internal static class PeerCodec
         to.Number(9, append.LeaseMs);
         to.Number(10, append.IdleClockMs);
         HashCodec.Write(to, append.Hashes);
+        to.Number(30, Bit(append.IsCutOff));
     }
 
     private static AppendEntries ReadAppendEntries(WireReader from)
     {
         Span<long> field = stackalloc long[11];
         List<LogEntry>? entries = null;
+        var isCutOff = false;
         List<HashReport>? hashes = null;
         while (from.Next())
         {
             switch (from.Field)
             {
                 case 7: (entries ??= []).Add(LogCodec.ReadEntry(from.Message())); break;
+                case 30: isCutOff = from.Flag(); break;
                 case HashCodec.Field: HashCodec.ReadReport(from.Message(), ref hashes); break;
                 case < 11: field[from.Field] = from.Number(); break;
                 default: from.Skip(); break;
@@ -173,6 +176,7 @@ internal static class PeerCodec
             field[1], field[2], field[3], (IReadOnlyList<LogEntry>?)entries ?? [], field[4], field[5], field[6],
             field[8])
         {
+            IsCutOff = isCutOff,
             LeaseMs = field[9],
             IdleClockMs = field[10],
             Hashes = hashes,

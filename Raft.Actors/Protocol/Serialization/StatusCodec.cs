@@ -29,6 +29,7 @@ internal static class StatusCodec
         foreach (var other in status.OtherHistories ?? [])
             to.Node(17, other);
         HashCodec.Write(to, status.Divergence);
+        to.Number(30, status.IsCutOff ? 1 : 0);
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -38,7 +39,7 @@ internal static class StatusCodec
         long term = 0, commitIndex = 0, appliedIndex = 0, lastIndex = 0, snapshotIndex = 0;
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
-        var awaitsRepair = false;
+        bool awaitsRepair = false, isCutOff = false;
         string? history = null;
         List<NodeId>? otherHistories = null;
         List<PeerStatus> peers = [];
@@ -65,6 +66,7 @@ internal static class StatusCodec
                 case 16: history = from.Text(); break;
                 case 17: (otherHistories ??= []).Add(from.Node()); break;
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
+                case 30: isCutOff = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -85,6 +87,7 @@ internal static class StatusCodec
             MaxStateBytes = maxStateBytes,
             Divergence = divergence,
             AwaitsRepair = awaitsRepair,
+            IsCutOff = isCutOff,
             History = history,
             OtherHistories = otherHistories,
             Configuration = configuration,

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Raft.Actors.Configuration;
 
@@ -22,10 +23,28 @@ internal sealed class SystemDefaults : IExtension
     /// <summary>Adds them. Later calls do nothing.</summary>
     public static void AddTo(ActorSystem system) => Provider.Instance.Apply(system);
 
+    /// <summary>Each setting of Akka.Remote that has the library's value, with the default of Akka.NET.</summary>
+    public static IEnumerable<string> RemoteChanges(Config used)
+    {
+        var ours = SettingsReader.RemoteDefaults();
+        var akka = ConfigurationFactory.FromResource<Akka.Remote.RemoteSettings>(
+            "Akka.Remote.Configuration.Remote.conf");
+        return KeysBelow("akka.remote").Where(key => used.GetString(key) == ours.GetString(key))
+            .Select(key => $"{key} = {ours.GetString(key)} (instead of {akka.GetString(key)})");
+
+        IEnumerable<string> KeysBelow(string path) => ours.GetValue(path).IsObject()
+            ? ours.GetConfig(path).AsEnumerable().SelectMany(child => KeysBelow($"{path}.{child.Key}"))
+            : [path];
+    }
+
     private static void CheckRemote(ExtendedActorSystem system)
     {
         if (!system.Provider.DefaultAddress.HasGlobalScope)
             return;
+        if (system.Log.IsInfoEnabled && RemoteChanges(system.Settings.Config).ToList() is [_, ..] changes)
+            system.Log.Info(
+                "These settings of Raft apply to all actors of this system, unless your HOCON overrides them: {0}",
+                string.Join(", ", changes));
         var silence = system.Settings.Config.GetTimeSpan(SilenceKey, TimeSpan.Zero);
         if (silence > LongSilence)
             system.Log.Warning(

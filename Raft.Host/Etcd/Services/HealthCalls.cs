@@ -7,14 +7,14 @@ using Serving = Raft.Host.Etcd.Protocol.HealthCheckResponse.Types.ServingStatus;
 namespace Raft.Host.Etcd;
 
 /// <summary>
-/// The health check of gRPC. A node serves while it has a leader and answers requests for keys. A full one does:
+/// The health check of gRPC. A node serves while it reaches a leader and answers requests for keys. A full one does:
 /// clients must reach it to delete keys. There are no services with a health of their own.
 /// </summary>
 internal sealed class HealthCalls(NodeMonitor monitor, StoreService service) : Health.HealthBase
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private Serving Now => monitor.HasLeader && service.NotServing() is null && service.Identities.Problem is null
+    private Serving Now => monitor.ReachesLeader && service.NotServing() is null && service.Identities.Problem is null
         ? Serving.Serving
         : Serving.NotServing;
 

@@ -68,7 +68,9 @@ internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Ident
         // Probes of liveness ask in this way. A restart does not bring a leader back.
         if (query["serializable"] == "true")
             return null;
-        return now.Leader is null ? "RAFT NO LEADER" : identities.Problem is null ? null : "NOT CAUGHT UP";
+        if (now.Leader is null || now.IsCutOff)
+            return "RAFT NO LEADER";
+        return identities.Problem is null ? null : "NOT CAUGHT UP";
     }
 
     private static Task Write(HttpContext context, HealthBody body) =>

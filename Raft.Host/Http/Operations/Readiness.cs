@@ -60,6 +60,8 @@ public sealed class Readiness(int maxApplyLag)
             return now.Alarm();
         if (now.Leader is null)
             return now.OtherHistories is null ? "No leader is known." : $"No leader is known. {now.Alarm()}";
+        if (now.IsCutOff)
+            return NodeStatus.CutOffProblem;
         if (now is { AppliedIndex: 0, AnnouncedCommit: > 0 })
             return "The node has no data yet.";
         return now.ApplyLag() <= maxApplyLag ? null : string.Create(

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
+using Raft.Actors.Remoting;
 using Raft.Host.Server;
 
 namespace Raft.Host.Http;
@@ -52,7 +53,8 @@ internal sealed class HostCheck(HttpSettings settings, Func<IEnumerable<string>>
     private HashSet<string> Names() => pages()
         .Select(page => Uri.TryCreate(page, UriKind.Absolute, out var address) ? address.Host : "localhost")
         .Concat(settings.Names)
-        .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        .Select(HostNames.InCertificate)
+        .ToHashSet();
 
     // An attacker cannot make an IP address, or a name without a dot, resolve to this node.
     private bool IsNameOfNode(HostString asked)
@@ -60,7 +62,8 @@ internal sealed class HostCheck(HttpSettings settings, Func<IEnumerable<string>>
         if (asked.Value == _lastValidHost)
             return true;
         var host = asked.Host;
-        if (host.Contains('.', StringComparison.Ordinal) && !IPAddress.TryParse(host, out _) && !Names().Contains(host))
+        if (host.Contains('.', StringComparison.Ordinal) && !IPAddress.TryParse(host, out _)
+            && !Names().Contains(HostNames.InCertificate(host)))
             return false;
         _lastValidHost = asked.Value;
         return true;

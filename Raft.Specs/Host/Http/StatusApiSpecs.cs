@@ -48,6 +48,16 @@ public sealed class StatusApiSpecs : HttpFixture
     }
 
     [Fact]
+    public async Task A_node_without_a_round_trip_to_its_leader_is_only_live()
+    {
+        Status = Status! with { IsCutOff = true };
+
+        Assert.Equal(503, (await Get("/health/ready")).Status);
+        Assert.Equal(503, (await Get("/health")).Status);
+        Assert.Equal(200, (await Get("/health?serializable=true")).Status);
+    }
+
+    [Fact]
     public async Task A_node_without_the_data_of_its_cluster_is_not_ready()
     {
         Status = Status! with { CommitIndex = 0, AppliedIndex = 0, AnnouncedCommit = 1 };

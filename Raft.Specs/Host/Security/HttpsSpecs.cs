@@ -67,7 +67,11 @@ public sealed class HttpsSpecs : IDisposable
     {
         await using var server = await Serve("10.9.8.7");
 
-        Assert.Equal(3, (await Run(server, "set", "ana", "4", "--ca", _authority.File)).Code);
+        var result = await Run(server, "set", "ana", "4", "--ca", _authority.File);
+
+        Assert.Equal(3, result.Code);
+        Assert.Contains("certificate is only for 10.9.8.7", result.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("--ca", result.Error, StringComparison.Ordinal);
         Assert.Empty(server.Store.Timeouts);
     }
 

@@ -41,6 +41,7 @@ internal sealed class Samples(int seed)
             LeaseMs = s.Number(),
             IdleClockMs = s.Number(),
             Hashes = s.Reports(),
+            IsCutOff = s.Coin(),
         },
         [typeof(AppendReply)] = s => new AppendReply(
             s.Number(), s.Coin(), s.Number(), s.Number(), s.Number(), s.Number(), s.Number())
@@ -295,6 +296,7 @@ internal sealed class Samples(int seed)
         StateBytes = Coin() ? Number() : null,
         MaxStateBytes = Coin() ? Number() : null,
         AwaitsRepair = Coin(),
+        IsCutOff = Coin(),
         History = Coin() ? $"{Number():x16}" : null,
         OtherHistories = Coin() ? [Node(), Node()] : null,
         Divergence = Coin() ? new Divergence(Number(), [Node(), Node()], Coin(), Coin()) : null,

@@ -21,7 +21,7 @@ internal static class Structure
         nameof(LedgerSnapshot.ImageNumber), nameof(LedgerSnapshot.PreviousImage),
         nameof(LedgerSnapshot.PreviousPosition), nameof(EntriesAppended.Committed), nameof(PeerEnvelope.Epoch),
         nameof(NodeStatus.AwaitsRepair), nameof(NodeStatus.History), nameof(NodeStatus.OtherHistories),
-        nameof(NodeBootstrapped.StartIndex), nameof(AppendEntries.IdleClockMs),
+        nameof(NodeBootstrapped.StartIndex), nameof(AppendEntries.IdleClockMs), nameof(AppendEntries.IsCutOff),
         nameof(ClientRead.MinIndex), nameof(NodeStatus.StateBytes), nameof(NodeStatus.MaxStateBytes),
         nameof(ChangeMembership.ExpectedConfigurationIndex), nameof(ChangeMembership.ChangedNode),
         nameof(ClusterConfiguration.Demoted), nameof(AppendEntries.PauseMs),

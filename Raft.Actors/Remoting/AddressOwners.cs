@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Event;
 
-namespace Raft.Host.Peers;
+namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// Keeps a copy of a peer, such as a cloned machine, away from Akka.Remote, which would take it for a restart and close
@@ -44,7 +44,6 @@ internal sealed class AddressOwners(ILoggingAdapter log)
         owner.HasRefused = true;
         if (!isRepeated)
             return false;
-        // Log errors: the console does not show warnings about connections.
         log.Error(
             "Two processes claim to be the member at {0}: one responds at {1}, and another one connects from {2}:{3}. "
             + "This node refuses the second. Stop it: a copy of a node must never run. A new member needs its own "

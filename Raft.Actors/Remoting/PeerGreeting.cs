@@ -1,12 +1,17 @@
 using Google.Protobuf;
 
-namespace Raft.Host.Peers;
+namespace Raft.Actors.Remoting;
 
 /// <summary>The first message of Akka.Remote in each direction of a connection.</summary>
-/// <param name="Address">The address that the sender says it has, as <c>host:port</c>.</param>
+/// <param name="System">The name of the sender's actor system.</param>
+/// <param name="Host">The host that the sender says it has.</param>
+/// <param name="Port">Its port.</param>
 /// <param name="Process">A random number, which is another one after each start of the sender.</param>
-internal sealed record PeerGreeting(string Address, ulong Process)
+internal sealed record PeerGreeting(string System, string Host, int Port, ulong Process)
 {
+    /// <summary>The host and the port.</summary>
+    public string Address => $"{Host}:{Port}";
+
     /// <summary>Reads a frame. Returns null for any other message, which is left to Akka.Remote.</summary>
     public static PeerGreeting? Read(byte[] frame)
     {
@@ -18,7 +23,9 @@ internal sealed record PeerGreeting(string Address, ulong Process)
             return Find(origin, 2, WireFormat.WireType.LengthDelimited) is { } host
                 && Find(origin, 3, WireFormat.WireType.Varint) is { } port
                 && Find(handshake, 2, WireFormat.WireType.Fixed64) is { } process
-                ? new PeerGreeting($"{host.ReadString()}:{port.ReadUInt32()}", process.ReadFixed64())
+                ? new PeerGreeting(
+                    Find(origin, 1, WireFormat.WireType.LengthDelimited)?.ReadString() ?? "", host.ReadString(),
+                    port.ReadInt32(), process.ReadFixed64())
                 : null;
         }
         catch (InvalidProtocolBufferException)

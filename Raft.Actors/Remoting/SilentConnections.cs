@@ -1,4 +1,4 @@
-namespace Raft.Host.Peers;
+namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// The accepted connections that have sent no message yet. A node or a client of Akka.Remote sends one at once. So

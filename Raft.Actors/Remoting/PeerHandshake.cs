@@ -5,23 +5,33 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Event;
-using Raft.Host.Security;
 
-namespace Raft.Host.Peers;
+namespace Raft.Actors.Remoting;
 
-/// <summary>
-/// Mutual TLS between nodes, with the CA of this cluster instead of those of the machine. The transport finds it in the
-/// setup of its actor system.
-/// </summary>
-internal sealed class PeerHandshake(PeerTls tls) : Setup
+/// <summary>TLS between actor systems. The transport finds it in the setup of its actor system.</summary>
+/// <param name="own">Returns the current certificate of this end, and those between it and its CA.</param>
+/// <param name="problemOf">Checks the certificate of the other end.</param>
+/// <param name="settings">The name of the settings, for the log.</param>
+/// <param name="isMutual">Whether the end that connects needs a certificate too.</param>
+internal sealed class PeerHandshake(
+    Func<(X509Certificate2 Certificate, X509Certificate2Collection? Between)> own,
+    PeerHandshake.Judge problemOf, string settings, bool isMutual = true) : Setup
 {
+    /// <summary>The problem of a certificate without the name that the connecting end expects.</summary>
+    public const string OtherHost = "for another host";
+
     private Shown? _shown;
+
+    /// <summary>Returns the words after "shows a certificate" for one that is refused; otherwise null.</summary>
+    public delegate string? Judge(
+        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, Address remote);
 
     // Otherwise the node would download from any address that is written in a certificate.
     private static X509ChainPolicy Offline =>
         new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
 
     /// <summary>Returns the encrypted stream, which owns the socket.</summary>
+    /// <exception cref="ConnectException">The certificate of the other end is refused.</exception>
     /// <exception cref="AuthenticationException">The handshake has failed, and the log says why.</exception>
     public async Task<Stream> Run(
         Socket socket, Address remote, bool isClient, ILoggingAdapter log, CancellationToken limit)
@@ -36,8 +46,8 @@ internal sealed class PeerHandshake(PeerTls tls) : Setup
                 ? stream.AuthenticateAsClientAsync(
                     new SslClientAuthenticationOptions
                     {
-                        TargetHost = remote.Host!.Trim('[', ']'),
-                        ClientCertificateContext = OwnCertificate(),
+                        TargetHost = HostNames.InCertificate(remote.Host!),
+                        ClientCertificateContext = isMutual ? OwnCertificate() : null,
                         CertificateChainPolicy = Offline,
                         RemoteCertificateValidationCallback = Check,
                         AllowTlsResume = false,
@@ -46,7 +56,7 @@ internal sealed class PeerHandshake(PeerTls tls) : Setup
                 : stream.AuthenticateAsServerAsync(
                     new SslServerAuthenticationOptions
                     {
-                        ClientCertificateRequired = true,
+                        ClientCertificateRequired = isMutual,
                         ServerCertificateContext = OwnCertificate(),
                         CertificateChainPolicy = Offline,
                         RemoteCertificateValidationCallback = Check,
@@ -59,37 +69,35 @@ internal sealed class PeerHandshake(PeerTls tls) : Setup
         catch (Exception failure)
         {
             await stream.DisposeAsync();
-            // Log errors: the console does not show warnings about connections.
             if (problem is not null)
+            {
                 log.Error("{0}:{1} shows a certificate {2}", remote.Host, remote.Port, problem);
-            else if (failure is AuthenticationException)
+                throw new ConnectException(
+                    ConnectCause.Certificate, $"it shows a certificate {problem}. Check its {settings}");
+            }
+
+            if (failure is AuthenticationException)
                 log.Error(
-                    "The TLS handshake with {0}:{1} has failed. If that is a node, check its raft.host.peers.tls: {2}",
-                    remote.Host, remote.Port, failure.GetBaseException().Message);
+                    "The TLS handshake with {0}:{1} has failed. If that is a node, check its {2}: {3}",
+                    remote.Host, remote.Port, settings, failure.GetBaseException().Message);
             throw;
         }
 
         bool Check(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
-            (problem = ProblemOf(certificate, chain, errors)) is null;
+            (!isClient && !isMutual)
+            || (problem = problemOf(certificate as X509Certificate2, chain, errors, remote)) is null;
     }
-
-    /// <summary>Only the side that connects has the expected host name.</summary>
-    private string? ProblemOf(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
-        errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? "for another host"
-        : PemFiles.Problem(
-            certificate, chain?.ChainPolicy.ExtraStore ?? [], tls.Nodes(), forServers: true, forClients: true)
-            is { } problem ? $"that {problem}"
-        : null;
 
     private SslStreamCertificateContext OwnCertificate()
     {
-        var (now, shown) = (tls.Identity(), _shown);
-        if (!ReferenceEquals(shown?.Identity, now))
-            _shown = shown = new(now, SslStreamCertificateContext.Create(now.Certificate, now.Between, offline: true));
+        var (now, shown) = (own(), _shown);
+        if (!ReferenceEquals(shown?.Certificate, now.Certificate))
+            _shown = shown = new(
+                now.Certificate, SslStreamCertificateContext.Create(now.Certificate, now.Between, offline: true));
         return shown!.Context;
     }
 
-    private sealed record Shown(PemIdentity Identity, SslStreamCertificateContext Context);
+    private sealed record Shown(X509Certificate2 Certificate, SslStreamCertificateContext Context);
 
     /// <summary>A handshake needs milliseconds, so it must leave the thread that waits for all sockets.</summary>
     private sealed class YieldingStream(Socket socket) : NetworkStream(socket, ownsSocket: true)

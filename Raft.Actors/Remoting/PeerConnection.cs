@@ -8,7 +8,7 @@ using Akka.Event;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
-namespace Raft.Host.Peers;
+namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// A connection of Akka.Remote. Each message is a frame: its length in four bytes, and its bytes. The sender's thread
@@ -36,13 +36,14 @@ internal sealed class PeerConnection : AssociationHandle
     /// <param name="log">The log of the transport.</param>
     /// <param name="close">Closes the stream. It may be called more than once.</param>
     /// <param name="admits">Gets the greeting before Akka.Remote does. False closes the connection.</param>
+    /// <param name="moves">Gets the greeting again whenever a slow frame makes progress.</param>
     public PeerConnection(
         Address local, Address remote, Stream stream, PeerSockets settings, ILoggingAdapter log, Action close,
-        Func<PeerConnection, PeerGreeting, Task<bool>> admits)
+        Func<PeerConnection, PeerGreeting, Task<bool>> admits, Action<PeerGreeting> moves)
         : base(local, remote)
     {
         (_stream, _settings, _log, _close) = (stream, settings, log, close);
-        _ = Receive(admits);
+        _ = Receive(admits, moves);
     }
 
     /// <summary>Completes when the connection is closed.</summary>
@@ -141,7 +142,7 @@ internal sealed class PeerConnection : AssociationHandle
         }
     }
 
-    private async Task Receive(Func<PeerConnection, PeerGreeting, Task<bool>> admits)
+    private async Task Receive(Func<PeerConnection, PeerGreeting, Task<bool>> admits, Action<PeerGreeting> moves)
     {
         // It is set in an actor, whose thread must not read the socket.
         var listener = await ReadHandlerSource.Task.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -149,7 +150,9 @@ internal sealed class PeerConnection : AssociationHandle
         var reader = PipeReader.Create(_stream, new StreamPipeReaderOptions(bufferSize: ChunkBytes, leaveOpen: true));
         try
         {
-            var isOpen = await PeekGreeting(reader) is not { } greeting || await admits(this, greeting);
+            var greeting = await PeekGreeting(reader);
+            var isOpen = greeting is null || await admits(this, greeting);
+            var slow = greeting is null ? null : new SlowFrames(this, listener, () => moves(greeting));
             for (var inARow = 0; isOpen;)
             {
                 var reading = reader.ReadAsync();
@@ -158,7 +161,8 @@ internal sealed class PeerConnection : AssociationHandle
                     await Task.Yield();
                 var read = await reading;
                 var rest = read.Buffer;
-                isOpen = Deliver(ref rest, listener) && !read.IsCompleted;
+                isOpen = Deliver(ref rest, listener, slow) && !read.IsCompleted;
+                slow?.Read(isInFrame: isOpen && !rest.IsEmpty);
                 reader.AdvanceTo(rest.Start, rest.End);
                 if (isOpen)
                     _reads++;
@@ -194,17 +198,16 @@ internal sealed class PeerConnection : AssociationHandle
     }
 
     /// <summary>Passes on the complete frames. Returns false after an invalid length.</summary>
-    private bool Deliver(ref ReadOnlySequence<byte> rest, IHandleEventListener listener)
+    private bool Deliver(ref ReadOnlySequence<byte> rest, IHandleEventListener listener, SlowFrames? slow)
     {
         for (SequenceReader<byte> bytes = new(rest); bytes.TryReadLittleEndian(out int written); bytes = new(rest))
         {
             var length = (uint)InByteOrder(written);
             if (length > _settings.FrameBytes)
             {
-                // Log errors: the console does not show warnings about connections.
                 _log.Error(
                     "{0}:{1} sent a frame of {2} bytes, so the connection is closed. If that is a node, give it the "
-                    + "same raft.host.peers.tls and akka.remote.dot-netty.tcp.maximum-frame-size as this one",
+                    + "same TLS settings and akka.remote.dot-netty.tcp.maximum-frame-size as this one",
                     RemoteAddress.Host, RemoteAddress.Port, length);
                 return false;
             }
@@ -212,15 +215,19 @@ internal sealed class PeerConnection : AssociationHandle
             if (rest.Length - LengthBytes < length)
                 break;
             if (length > 0)
-                listener.Notify(new InboundPayload(
-                    UnsafeByteOperations.UnsafeWrap(rest.Slice(LengthBytes, length).ToArray())));
+            {
+                var frame = UnsafeByteOperations.UnsafeWrap(rest.Slice(LengthBytes, length).ToArray());
+                slow?.Arrived(frame);
+                listener.Notify(new InboundPayload(frame));
+            }
+
             rest = rest.Slice(LengthBytes + length);
         }
 
         return true;
     }
 
-    /// <summary>NodeReporter logs a lost connection if it belongs to a member.</summary>
+    /// <summary>Akka.Remote reports a lost connection itself.</summary>
     private void Report(Exception failure)
     {
         if (!IsLost(failure) && !Volatile.Read(ref _isClosing))

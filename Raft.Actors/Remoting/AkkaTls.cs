@@ -1,0 +1,55 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Remote.Transport.DotNetty;
+
+namespace Raft.Actors.Remoting;
+
+/// <summary>TLS with the settings of Akka's own transport: a <see cref="DotNettySslSetup"/>, or else HOCON.</summary>
+internal static class AkkaTls
+{
+    private const string Section = "akka.remote.dot-netty.tcp.ssl";
+
+    /// <exception cref="ConfigurationException">The settings name no file with a certificate and its key.</exception>
+    public static PeerHandshake Handshake(ActorSystem system, Config ssl, ILoggingAdapter log)
+    {
+        X509Certificate2Collection? between = null;
+        var setup = system.Settings.Setup.Get<DotNettySslSetup>().GetOrElse(null!) ?? new DotNettySslSetup(
+            Load(ssl.GetConfig("certificate"), out between), ssl.GetBoolean("suppress-validation"),
+            ssl.GetBoolean("require-mutual-authentication", true), ssl.GetBoolean("validate-certificate-hostname"));
+        return new PeerHandshake(
+            () => (setup.Certificate, between), ProblemOf, Section, setup.RequireMutualAuthentication);
+
+        string? ProblemOf(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, Address remote)
+        {
+            if (certificate is null)
+                return "that is missing";
+            if (setup.CustomValidator is { } accepts)
+                return accepts(certificate, chain, $"{remote}", errors, log) ? null : "that the validator refuses";
+            if (setup.ValidateCertificateHostname && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+                return PeerHandshake.OtherHost;
+            var problems = chain?.ChainStatus.Select(one => one.Status) ?? [];
+            return !setup.SuppressValidation && errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
+                ? $"that this machine does not trust ({string.Join(", ", problems)})"
+                : null;
+        }
+    }
+
+    private static X509Certificate2 Load(Config certificate, out X509Certificate2Collection between)
+    {
+        var path = certificate.GetString("path", "");
+        if (!File.Exists(path) || certificate.GetBoolean("use-thumbprint-over-file")
+            || certificate.GetString("common-name", "").Length > 0)
+            throw new ConfigurationException(
+                $"{nameof(RaftTcpTransport)} needs a PKCS#12 file in {Section}.certificate.path. For a certificate "
+                + $"from a store or a folder, give the actor system a {nameof(DotNettySslSetup)}");
+        var flags = certificate.GetStringList("flags", []).Aggregate(
+            X509KeyStorageFlags.DefaultKeySet,
+            (all, one) => all | Enum.Parse<X509KeyStorageFlags>(one.Replace("-", ""), ignoreCase: true));
+        between = X509CertificateLoader.LoadPkcs12CollectionFromFile(path, certificate.GetString("password"), flags);
+        return between.FirstOrDefault(one => one.HasPrivateKey)
+            ?? throw new ConfigurationException($"{path} in {Section}.certificate.path has no private key");
+    }
+}
