@@ -84,7 +84,7 @@ internal static class EtcdError
 
     public static RpcException NoPermission => Invalid("permission not given");
 
-    /// <summary>A change after which nobody could administer the cluster, or of the role root.</summary>
+    /// <summary>A change that leaves no administrator, one of the role root, or an invalid permission.</summary>
     public static RpcException InvalidManagement => Invalid("invalid auth management");
 
     public static RpcException InvalidToken => Of(StatusCode.Unauthenticated, "invalid auth token");

@@ -35,6 +35,8 @@ internal sealed class EtcdSnapshot : IDisposable
                 yield return "the file has no hash, so damage in keys and values cannot be found";
             if (Keys.WithLostLease > 0)
                 yield return $"{Keys.WithLostLease} keys have a lease that does not exist: they will not expire";
+            foreach (var role in Users.WithEmptyKey)
+                yield return $"role '{role}' has a permission with an empty key, which allows nothing: it is left out";
             foreach (var name in Users.LockedOut)
                 yield return $"the password of user '{name}' has no hash of bcrypt with a cost up to "
                     + $"{Password.MaxBcryptCost}: set it again with etcdctl user passwd";

@@ -19,6 +19,7 @@ internal sealed class EtcdUsers
     private readonly SortedDictionary<string, UserRole> _roles = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, (User User, string? Bcrypt)> _users = new(StringComparer.Ordinal);
     private readonly List<string> _lockedOut = [];
+    private readonly SortedSet<string> _withEmptyKey = new(StringComparer.Ordinal);
     private long _permissionBytes;
 
     /// <summary>Reads and checks all records.</summary>
@@ -40,6 +41,9 @@ internal sealed class EtcdUsers
 
     /// <summary>The users whose password has a hash that a node does not check.</summary>
     public IReadOnlyList<string> LockedOut => _lockedOut;
+
+    /// <summary>The roles that had a permission for the empty key. In etcd it allows nothing.</summary>
+    public IReadOnlySet<string> WithEmptyKey => _withEmptyKey;
 
     /// <summary>Whether a user keeps a password.</summary>
     public bool HasPasswords => _users.Values.Any(one => one.Bcrypt is not null);
@@ -88,6 +92,12 @@ internal sealed class EtcdUsers
         {
             if (!Enum.IsDefined(one.PermType))
                 throw BoltFile.Damaged($"a permission of role '{role.Name}' is not valid");
+            if (one.Key.IsEmpty)
+            {
+                _withEmptyKey.Add(role.Name);
+                continue;
+            }
+
             var bytes = one.Key.Length + one.RangeEnd.Length;
             Limit(bytes, UserRole.MaxBytesOfOne, $"the keys of a permission of role '{role.Name}' have {bytes} bytes");
             Limit(_permissionBytes += bytes, UserRole.MaxBytes, "the keys of all permissions have too many bytes");

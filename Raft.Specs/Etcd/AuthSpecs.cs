@@ -17,6 +17,18 @@ public sealed class AuthSpecs : IAsyncLifetime
 
     public async Task DisposeAsync() => await _node.DisposeAsync();
 
+    [Theory]
+    [InlineData(2, "")]
+    [InlineData(3, "a")]
+    public async Task A_permission_with_an_empty_key_or_an_unknown_type_is_refused(int kind, string key)
+    {
+        await _node.Auth.RoleAddAsync(new AuthRoleAddRequest { Name = "shop" });
+
+        var refused = await Assert.ThrowsAsync<RpcException>(() => Permit((Kind)kind, key, "\0", []));
+
+        Assert.Equal("etcdserver: invalid auth management", refused.Status.Detail);
+    }
+
     [Fact]
     public async Task Clients_need_a_token_only_after_somebody_can_administer_the_cluster()
     {

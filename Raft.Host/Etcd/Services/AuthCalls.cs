@@ -201,6 +201,8 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     {
         calls.Admin(context);
         var wanted = request.Perm ?? throw EtcdError.NoPermission;
+        if (wanted.Key.IsEmpty || !Enum.IsDefined(wanted.PermType))
+            throw EtcdError.InvalidManagement;
         var permission = new KeyPermission(
             wanted.PermType != Kind.Write, wanted.PermType != Kind.Read, wanted.Key.ToByteArray(),
             EndOf(wanted.RangeEnd));

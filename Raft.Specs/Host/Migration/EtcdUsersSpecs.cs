@@ -56,6 +56,16 @@ public sealed class EtcdUsersSpecs
     }
 
     [Fact]
+    public void A_permission_with_an_empty_key_is_left_out_with_a_warning()
+    {
+        var model = new EtcdModel { Users = { User("ana", Hash, "r") }, Roles = { Role("r", (Kind.Read, "", "\0")) } };
+        using var snapshot = EtcdSnapshotSpecs.Open(model.Snapshot());
+
+        Assert.False(LogIn(UsersOf(model), "ana", "sésame")!.May(Right.Read, KeyRange.Of("secret")));
+        Assert.Contains("role 'r'", Assert.Single(snapshot.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Users_without_enabled_authentication_leave_the_cluster_open() =>
         Assert.False(UsersOf(new EtcdModel { Users = { User("ana", Hash) } }).NeedsTokens);
 
