@@ -25,7 +25,11 @@ public sealed class Backup : IDisposable
     {
         var header = record.Snapshot;
         var cluster = new NodeBootstrapped(record.Bootstrap.ClusterId, new NodeId("backup"), 0, header.Configuration);
-        (Snapshot, Image) = (new LedgerSnapshot(cluster, record.Term, VotedFor: null, header, [], default), image);
+        Image = image;
+        Snapshot = new LedgerSnapshot(cluster, record.Term, VotedFor: null, header, [], default)
+        {
+            History = record.History is { } history ? new JoinedHistory(history.Id, 0) : null,
+        };
     }
 
     /// <summary>The last index that the backup covers.</summary>
@@ -85,7 +89,7 @@ public sealed class Backup : IDisposable
     /// <summary>What a file covers, without a check of the whole file, which may be large.</summary>
     /// <param name="file">The file, from its start.</param>
     /// <exception cref="InvalidDataException">It does not begin like a backup.</exception>
-    internal static SnapshotHeader HeaderOf(Stream file) => Read(file, checksImage: false).Snapshot.Snapshot;
+    internal static LedgerSnapshot RecordOf(Stream file) => Read(file, checksImage: false).Snapshot;
 
     private static Backup Read(Stream file, bool checksImage)
     {

@@ -207,7 +207,8 @@ internal abstract record Decision
         public override bool IsFault => true;
 
         protected override string Text => $"Ignores {Member}: its data folder was replaced, so its votes and entries "
-            + $"are lost. Remove {Member} from the cluster and add it again";
+            + $"are lost. Remove {Member} from the cluster and add it again. If a majority is lost, keep this "
+            + "node's data, and continue from it with raft recover";
     }
 
     /// <summary>This node has a new disk, and the cluster knows it with an earlier one.</summary>

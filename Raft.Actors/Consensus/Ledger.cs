@@ -53,8 +53,14 @@ public sealed class Ledger
     /// <summary>The epoch of the configuration, or null if it has no members.</summary>
     public long? Epoch => Configuration.Members.IsEmpty ? null : Configuration.Epoch;
 
-    /// <summary>Whether a node's epoch is another one than this node's. A node without members has no epoch.</summary>
-    internal bool IsOtherEpoch(long? epoch) => epoch is { } theirs && Epoch is { } ours && theirs != ours;
+    /// <summary>
+    /// The epoch of this disk's data. An empty disk has none, also if it has the members of a configuration file.
+    /// </summary>
+    internal long? DataEpoch => Log.LastIndex == 0 && Epoch == 0 && History is not { Awaited: 0 }
+        && Configuration.Equals(Bootstrap!.Configuration) ? null : Epoch;
+
+    /// <summary>Whether a node's epoch is another one than that of this disk's data.</summary>
+    internal bool IsOtherEpoch(long? epoch) => epoch is { } theirs && DataEpoch is { } ours && theirs != ours;
 
     /// <summary>
     /// The index of the entry that began the current epoch, or 0 if the log has no members of an earlier epoch.

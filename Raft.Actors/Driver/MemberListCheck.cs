@@ -38,7 +38,8 @@ internal static class MemberListCheck
         if (moved is [{ Node: var node }, ..])
             yield return "Stored with another address: "
                 + $"{string.Join(", ", moved.Select(one => $"{one.Node} at {one.Address}"))}. To change an address, "
-                + $"run raft add {node} {listed[node].Address}, or raft move if all nodes move.";
+                + $"run raft add {node} {listed[node].Address}, or raft move if all nodes move. Do neither for a "
+                + "copy of a node that still runs.";
         var missing = stored.Members.Keys.Where(one => !listed.ContainsKey(one)).ToList();
         if (missing.Count > 0 && Bootstraps(settings))
             yield return $"Not in the setting: {Names(missing)}. Only raft add and raft remove change the members.";

@@ -37,7 +37,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     public PeerEnvelope Envelope(NodeId to, PeerMessage message) =>
         new(node.Settings.ClusterId, node.Settings.Node, Ledger.Bootstrap!.Incarnation, to, message)
         {
-            Epoch = Ledger.Epoch,
+            Epoch = Ledger.DataEpoch,
             Level = node.Applier.MachineLevel,
             History = Replica.History.ClaimFor(to),
         };

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
@@ -24,6 +25,10 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
 
     /// <summary>The senders that are not at their address in the configuration, or not in the configuration.</summary>
     private readonly Dictionary<NodeId, IActorRef> _senders = [];
+
+    /// <summary>The other address of a member that has sent from its own one afterwards.</summary>
+    private readonly Dictionary<NodeId, Address> _rivals = [];
+    private readonly LogThrottle _throttle = new(Timing.MachineClock.Of(system));
 
     public void UpdateMembers(ClusterConfiguration configuration)
     {
@@ -51,9 +56,17 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
     {
         if (_peers.TryGetValue(from, out var peer) && peer.Ref.Path.Address.Equals(at.Path.Address))
         {
-            _senders.Remove(from);
+            if (_senders.Remove(from, out var other))
+                _rivals[from] = other.Path.Address;
             return;
         }
+
+        // A member that has moved does not send from both addresses by turns.
+        if (_rivals.Remove(from, out var rival) && rival.Equals(at.Path.Address) && _throttle.Allows(from))
+            Logging.GetLogger(system, this).Error(
+                "Group {0}: two processes claim to be {1}: the member at {2}, and another one at {3}. Stop the other "
+                + "one. To make it a member, give it its own raft.node and an empty data folder",
+                group, from, peer.Member?.Address, $"{rival.Host}:{rival.Port}");
 
         if (_senders.Count >= MaxSenders && !_senders.ContainsKey(from))
             _senders.Clear();

@@ -180,4 +180,11 @@ public sealed record JournalBody(
     long FirstIndex,
     long LastIndex,
     long Records,
-    string? Damage);
+    string? Damage)
+{
+    /// <summary>The identity of the node's history, if it has one.</summary>
+    public string? History { get; init; }
+
+    /// <summary>Present if a majority has outvoted the node's state: the index of the difference.</summary>
+    public long? DivergedAt { get; init; }
+}

@@ -21,7 +21,11 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     /// <summary>
     /// The identity together with the epoch, as one number for clients and operators; 0 while either is unknown.
     /// </summary>
-    public long Name => Id != 0 && Ledger.Epoch is { } epoch ? (long)FieldHash.Empty.And(Id).And(epoch).Value : 0;
+    public long Name => NameOf(Id, Ledger);
+
+    /// <summary>The name of a stored identity as operators see it, or null.</summary>
+    public static string? TextOf(Ledger ledger) =>
+        NameOf(ledger.History?.Id ?? 0, ledger) is not 0 and var name ? $"{name:x16}" : null;
 
     /// <summary>
     /// Whether the log begins with a proposal that is not known to be committed. A leader appends no commands until
@@ -96,6 +100,9 @@ internal sealed class HistoryIdentity(Replica replica, long random)
         if (claim.ReceiverDisk != 0 && claim.ReceiverDisk != Ledger.Bootstrap!.Incarnation)
             turn.Note(new Decision.DiskReplaced(received.From));
     }
+
+    private static long NameOf(long id, Ledger ledger) =>
+        id != 0 && ledger.DataEpoch is { } epoch ? (long)FieldHash.Empty.And(id).And(epoch).Value : 0;
 
     private void Join(JoinedHistory history, Turn turn) =>
         turn.Record(new EntriesAppended(Ledger.Log.LastIndex, []) { History = history });

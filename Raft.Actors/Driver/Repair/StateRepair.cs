@@ -14,6 +14,8 @@ internal sealed class StateRepair(
     /// <summary>The longest log that is put aside with a state. It must fit into one record.</summary>
     private const long MostAsideBytes = 256 << 20;
 
+    private const string Overtaken = "its state differs from the majority, and it needs a snapshot of the leader";
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     private TimeSpan _tryAt = TimeSpan.MinValue;
@@ -81,9 +83,11 @@ internal sealed class StateRepair(
     /// </summary>
     public bool Holds(Signal signal)
     {
-        if (!IsPending || signal is not Received { Message: AppendEntries or InstallSnapshot } received
+        if (signal is not Received { Message: AppendEntries or InstallSnapshot } received
             || received.Message.Term < node.Ledger.Term)
             return false;
+        if (!IsPending)
+            return KeepsOutvotedState(received);
         if (StateComparison.IsFromOutvoted(received))
             AwaitSoundLeader(received.From);
         else if (!_isMoving && node.Now >= _tryAt)
@@ -104,6 +108,16 @@ internal sealed class StateRepair(
             _isUnderWay = false;
             thread.Warn("The repair is complete: this node has the state again", null);
         }
+    }
+
+    /// <summary>The majority can be wrong. So a snapshot replaces an outvoted state only as a reset does.</summary>
+    private bool KeepsOutvotedState(Received received)
+    {
+        if (received.Message is not InstallSnapshot chunk || node.Role.Replica is not { OutvotedAt: > 0 } replica
+            || chunk.Snapshot.Index <= replica.CommitIndex)
+            return false;
+        thread.DiscardState(Overtaken);
+        return true;
     }
 
     private void AwaitSoundLeader(NodeId leader)
@@ -144,7 +158,8 @@ internal sealed class StateRepair(
         }
 
         string? place = null;
-        thread.Background(() => place = images.SetAside(former, _reason == StateReset.Reason), Then(() =>
+        var isReset = _reason is StateReset.Reason or Overtaken;
+        thread.Background(() => place = images.SetAside(former, isReset), Then(() =>
         {
             _former = null;
             thread.Warn(

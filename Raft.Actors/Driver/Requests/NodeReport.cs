@@ -27,7 +27,7 @@ internal static class NodeReport
             AwaitsRepair = replica.Lost.LacksState,
             IsCutOff = node.Role.IsCutOff(node.Now),
             Divergence = node.Comparison.Divergence,
-            History = ledger is { History: not null, Epoch: not null } ? $"{replica.History.Name:x16}" : null,
+            History = HistoryIdentity.TextOf(ledger),
             OtherHistories = node.Gate.Strangers,
             Configuration = configuration,
             Peers = [.. configuration.Members.Values.Where(m => m.Node != node.Settings.Node).Select(Peer)],

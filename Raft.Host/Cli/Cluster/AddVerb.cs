@@ -66,6 +66,9 @@ internal sealed class AddVerb : MembershipVerb
         return leader?.Peers.FirstOrDefault(peer => peer.Node == node) switch
         {
             null => null,
+            _ when leader.OtherHistories?.Contains(node) == true =>
+                $"{node} has the data of another history, so {leader.Node} ignores it. Stop it, move its data folder "
+                + $"aside, and start it with --join. To undo the change: {CommandLine.ProgramName} remove {node}",
             { LastHeardMs: null } peer when before is not null =>
                 $"{node} has the address {peer.Address} now, but {leader.Node} cannot reach it there. "
                 + $"Start it there with its data. To undo the change: {CommandLine.ProgramName} add {node} "

@@ -24,18 +24,18 @@ internal sealed class BackupFolder(string path, int keep)
 
     /// <summary>
     /// Keeps the new backup and the latest of those before it, and deletes the earlier ones. Other files stay and do
-    /// not count: a backup that is ahead of the new one, and a file that is not a readable backup.
+    /// not count: a backup that is ahead of the new one or of another history, and a file that is no backup.
     /// </summary>
     /// <param name="newest">The file that was just written.</param>
     public void Trim(string newest)
     {
-        if (HeaderOf(newest) is not { } latest)
+        if (RecordOf(newest) is not { } latest)
             return;
         var earlier = Directory.EnumerateFiles(path, Pattern)
             .Where(file => Path.GetFileName(file) != Path.GetFileName(newest))
-            .Select(file => (File: file, Header: HeaderOf(file)))
-            .Where(backup => backup.Header is { } header && Follows(latest, header))
-            .OrderByDescending(backup => (backup.Header!.Term, backup.Header.Index))
+            .Select(file => (File: file, Record: RecordOf(file)))
+            .Where(backup => backup.Record is { } record && Follows(latest, record))
+            .OrderByDescending(backup => (backup.Record!.Snapshot.Term, backup.Record.Snapshot.Index))
             .ThenByDescending(backup => backup.File, StringComparer.Ordinal);
         foreach (var (file, _) in earlier.Skip(keep - 1).ToList())
             File.Delete(file);
@@ -43,23 +43,34 @@ internal sealed class BackupFolder(string path, int keep)
 
     /// <summary>
     /// A restore sets the index back, but takes its term from the time. So the term also orders two restores of one
-    /// backup, which have the same epoch. Without a restore or a recovery, a lower index in a later term is that of
-    /// nodes that started empty by mistake. Their backups must not replace those with the data.
+    /// backup, which have the same epoch. Without a restore or a recovery, another history is that of nodes that
+    /// started empty by mistake. Their backups must never replace those with the data.
     /// </summary>
-    private static bool Follows(SnapshotHeader next, SnapshotHeader before)
+    private static bool Follows(LedgerSnapshot next, LedgerSnapshot before)
     {
-        var epoch = next.Configuration.Epoch;
-        return next.Index >= before.Index
-            ? next.Term >= before.Term
-            : next.Term > before.Term && epoch != ClusterConfiguration.FirstEpoch(epoch);
+        var (late, early) = (next.Snapshot, before.Snapshot);
+        var isRestored = late.Configuration.Epoch != ClusterConfiguration.FirstEpoch(late.Configuration.Epoch);
+        return (isRestored && late.Term > early.Term)
+            || (late.Index >= early.Index && late.Term >= early.Term && HaveOneHistory(next, before));
     }
 
-    private static SnapshotHeader? HeaderOf(string file)
+    /// <summary>A backup of an earlier version has no identity, but the disks of its members tell the same.</summary>
+    private static bool HaveOneHistory(LedgerSnapshot next, LedgerSnapshot before)
+    {
+        if (next.History is not null && before.History is not null)
+            return next.History == before.History;
+        return !DisksOf(before).Any() || DisksOf(before).Intersect(DisksOf(next)).Any();
+
+        static IEnumerable<long> DisksOf(LedgerSnapshot backup) =>
+            backup.Snapshot.Configuration.Members.Values.Select(member => member.Incarnation).Where(disk => disk != 0);
+    }
+
+    private static LedgerSnapshot? RecordOf(string file)
     {
         try
         {
             using var backup = File.OpenRead(file);
-            return Backup.HeaderOf(backup);
+            return Backup.RecordOf(backup);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
             or InvalidDataException)

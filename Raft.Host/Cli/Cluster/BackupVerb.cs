@@ -116,6 +116,8 @@ internal sealed class BackupVerb : ClientVerb
                 using var backup = Backup.Open(output);
                 var body = new BackupBody(file, backup.Index, backup.Term, answer.From!.Status?.Node);
                 File.Move(part, file);
+                if (answer.From.Status is { OtherHistories: not null } torn)
+                    WriteError(line, $"the backup may be of the wrong cluster. {torn.Node}: {torn.Alarm}");
                 line.InvocationConfiguration.Output.WriteLine(WantsJson(line)
                     ? JsonSerializer.Serialize(body, ApiJson.Bodies.BackupBody)
                     : $"{file} holds everything up to {body.Index}, from {body.Node}");
@@ -138,7 +140,8 @@ internal sealed class BackupVerb : ClientVerb
     private int Refused(ParseResult line, HttpAnswer answer)
     {
         var code = Fail(line, answer);
-        if (!WantsJson(line) && answer.Problem is { Status: 503, Title: not HttpAnswer.NoNode })
+        if (!WantsJson(line) && answer.Problem is { Status: 503, Title: not HttpAnswer.NoNode }
+            && !_consistency.Query(line).Contains("stale", StringComparison.Ordinal))
             WriteError(line, "--consistency stale saves what one node has, which may be old");
         return code;
     }

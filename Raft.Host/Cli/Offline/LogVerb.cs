@@ -163,7 +163,16 @@ internal sealed class LogVerb : ClientVerb
         var (name, log) = (offline.Plan.Host.Node, report.Ledger.Log);
         var sum = new JournalBody(
             name, report.Ledger.Term, report.Ledger.VotedFor?.Value, log.BaseIndex + 1, log.LastIndex, records,
-            Damage(report));
+            Damage(report))
+        {
+            History = Actors.Consensus.HistoryIdentity.TextOf(report.Ledger),
+            DivergedAt = report is { Damage: null, Ledger.Bootstrap: not null }
+                && offline.Node.OutvotedAt(report.Ledger) is > 0 and var index ? index : null,
+        };
+        if (!WantsJson(line) && sum.History is not null)
+            output.WriteLine($"history {sum.History}");
+        if (sum.DivergedAt is not null)
+            WriteError(line, $"the state of {name} differs from the majority at index {sum.DivergedAt}");
         if (WantsJson(line))
             output.WriteLine(JsonSerializer.Serialize(sum, ApiJson.Bodies.JournalBody));
         else
@@ -180,7 +189,8 @@ internal sealed class LogVerb : ClientVerb
     /// <summary>What is wrong with a journal and where, or null.</summary>
     public static string? Damage(JournalReport report) =>
         report.Damage is { } damage
-            ? $"the data is damaged: {damage} (the last readable event is {report.LastSequenceNr})"
+            ? $"the data is damaged: {damage} (the last readable event is {report.LastSequenceNr}). "
+                + "A start of the node can repair a damaged or lost snapshot, so try that before you give up this data"
             : null;
 
     private static JournalRecordBody Wanted(JournalRecordBody body, long from, int? most)

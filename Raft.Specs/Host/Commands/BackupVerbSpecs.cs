@@ -102,6 +102,25 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         Assert.Equal([2, 3, 902, 903], Kept());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Another_history_deletes_no_backup_also_when_its_log_is_longer(bool firstHasIdentity)
+    {
+        HoldsUpTo(0);
+        LedgerSnapshot Cluster(long number) => Operations.Image! with
+        {
+            History = number > 1 || firstHasIdentity ? new JoinedHistory(number, 0) : null,
+            Snapshot = new SnapshotHeader(
+                0, 0, 0, ClusterConfiguration.Of(new Member(new NodeId("node-2"), "a:1", Incarnation: number)), 0, 0),
+        };
+
+        await SaveThree(Cluster(1), after: 10);
+        await SaveThree(Cluster(2), after: 900);
+
+        Assert.Equal([12, 13, 902, 903], Kept());
+    }
+
     [Fact]
     public async Task A_name_from_a_wrong_clock_does_not_make_a_backup_the_latest()
     {

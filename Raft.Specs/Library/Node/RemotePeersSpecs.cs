@@ -19,7 +19,7 @@ public sealed class RemotePeersSpecs : TestKit
 
     public RemotePeersSpecs()
         : base("""
-            akka { loglevel = OFF, actor.provider = remote }
+            akka { loglevel = ERROR, actor.provider = remote }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             """)
     {
@@ -77,6 +77,18 @@ public sealed class RemotePeersSpecs : TestKit
 
         Assert.Same(Vote, await member.Task.WaitAsync(Limit));
         Assert.IsType<ClientCall>(Assert.Single(second.Received));       // a client's request must not arrive twice
+    }
+
+    [Fact]
+    public void Two_processes_that_send_as_one_member_by_turns_are_reported_with_both_addresses()
+    {
+        SetMembers(("n1", 1));
+
+        EventFilter.Error(contains: "n1: the member at 127.0.0.1:1, and another one at 127.0.0.1:2").ExpectOne(() =>
+        {
+            foreach (var port in (int[])[3, 1, 2, 1, 2, 1, 2])
+                _peers.RecordSender(Moved, new Sender(_system, At(port)));
+        });
     }
 
     private sealed class Sender(ExtendedActorSystem system, Address address) : MinimalActorRef

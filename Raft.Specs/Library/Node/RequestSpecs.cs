@@ -69,12 +69,13 @@ public sealed class RequestSpecs : NodeSpecs
     {
         using var single = StartNode();
         var heartbeat = SingleNode.Append(term: 1, prev: 0, prevTerm: 0, commit: 0);
+        single.Receive(from: 3, heartbeat with { Entries = [new() { Index = 1, Term = 1, Kind = EntryKind.NoOp }] });
 
-        single.Receive(from: 2, heartbeat, epoch: 7);
-        Assert.Empty(single.Node.Peers.Senders);
+        single.Receive(from: 2, heartbeat with { Term = 2 }, epoch: 7);
+        Assert.DoesNotContain(new NodeId("n2"), single.Node.Peers.Senders);
 
-        single.Receive(from: 2, heartbeat, epoch: 0);
-        Assert.Equal([new NodeId("n2")], single.Node.Peers.Senders);
+        single.Receive(from: 2, heartbeat with { Term = 2 }, epoch: 0);
+        Assert.Contains(new NodeId("n2"), single.Node.Peers.Senders);
     }
 
     [Fact]

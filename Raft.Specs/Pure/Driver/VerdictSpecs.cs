@@ -124,6 +124,24 @@ public sealed class VerdictSpecs
         Assert.All(_cluster.All, node => Assert.Equal([_third.Id], node.Replica.Diverged));
     }
 
+    [Fact]
+    public void An_outvoted_state_is_put_aside_before_a_snapshot_replaces_it()
+    {
+        Spoil(_wrong);
+        _wrong.TakeImage();
+        Write();
+        _wrong.Crash();
+        Write();
+        _right.TakeImage();
+        _cluster.Run(Long);
+
+        _cluster.Restart(_wrong);
+
+        Assert.True(_cluster.RunUntil(() => _wrong.Disk.HasEmptySnapshot, Long));
+        Assert.True(_cluster.RunUntil(() => _wrong.AppliedIndex == _right.AppliedIndex, Long));
+        Assert.False(HasFlaw(_wrong));
+    }
+
     private static bool HasFlaw(SimulatedNode node) =>
         RegisterMachine.UserAnswer(node.Machine.Query(new byte[] { 0, 0 })).Span[0] != 0;
 

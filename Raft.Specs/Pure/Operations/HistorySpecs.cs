@@ -86,10 +86,20 @@ public sealed class HistorySpecs
         Assert.Equal(_site.Leader!.Ledger.Log[1], first.Ledger.Log[1]);
     }
 
-    [Fact]
-    public void Empty_nodes_start_no_cluster_if_one_has_heard_from_a_leader()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Empty_nodes_start_no_cluster_if_one_has_heard_from_a_leader(bool isRestored)
     {
         Start(Three);
+        if (isRestored)
+        {
+            var runbook = new Runbook(_site);
+            var (file, _) = runbook.TakeBackup(Three[0])!.Value;
+            Three.ForEach(server => runbook.Restore(server, file, Three, hasTime: false));
+            Start(Three);
+        }
+
         var (leader, others) = (_site.Leader!, Three.FindAll(server => server != _site.Leader));
         others[0].Wipe();
         Start(others[..1]);

@@ -35,6 +35,7 @@ internal static class HistoryMutants
             "replica.History.IsTooShort(request.LastLogIndex)", "request.Term < 0"),
         new("takes a command from another history", nameof(PeerGate), "own == call.History", "own != 0"),
         new("old data joins any history", nameof(PeerGate), "!HasNoCommonDisk(received, claim)", "true"),
+        new("an empty disk has the epoch of a first history", nameof(Ledger), "? null : Epoch;", "? 0 : Epoch;"),
         new("the other history is not told", nameof(PeerGate), "if (answers)", "if (now < TimeSpan.Zero)"),
     ];
 

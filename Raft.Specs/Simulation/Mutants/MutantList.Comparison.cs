@@ -22,6 +22,8 @@ internal static partial class MutantList
         new("a verdict ends with its witnesses", nameof(Differences),
             "IsAcquitted(node, configuration) ?", "IsAcquitted(node, configuration) || !_outvoted.ContainsKey(node) ?")
         { IsForOperator = true },
+        new("a snapshot destroys an outvoted state", nameof(StateRepair),
+            "return KeepsOutvotedState(received);", "return false;") { Spec = nameof(VerdictSpecs) },
         new("a copy is a witness", nameof(Standing), " && !IsCopy;", ";") { Spec = nameof(VerdictSpecs) },
         new("an outvoted leader sends the entries before its verdict", nameof(Replication),
             "progress.Next <= _replica.OutvotedAt", "_replica.OutvotedAt < 0") { Spec = nameof(VerdictSpecs) },
