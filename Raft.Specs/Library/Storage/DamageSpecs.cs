@@ -241,7 +241,10 @@ public sealed class DamageSpecs : IAsyncLifetime
         if (isLogDamaged)
             Assert.Contains($"{latest} is damaged: its checksum is wrong. No other voter", await _node.ReasonOfEnd());
         else
+        {
             Assert.Equal(Needle, await _node.Get("x"));
+            await _node.Snapshot();             // the node is writing one in the place of the damaged one
+        }
     }
 
     [Fact]

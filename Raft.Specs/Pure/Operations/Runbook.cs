@@ -63,7 +63,9 @@ internal sealed class Runbook(Site site)
     public void Add(Server server, bool votes)
     {
         site.Cluster.Say($"raft add {server.Id}");
-        if (server.IsStray)
+        // After a rollback of all members, a node that was removed before can have an earlier identity.
+        if (server.IsStray || (site.Has(Subject.MixedLevels) && server.Node.Disk.ReadLedger().History is { } own
+            && own.Id != site.Leader?.Ledger.History?.Id))
             server.Wipe();
         (server.File, server.IsStray) = (ClusterConfiguration.Empty, false);
         server.Start();

@@ -54,6 +54,6 @@ internal static partial class MutantList
             " || IsDamaged || ", " || ") { Spec = nameof(RecoveryOrderSpecs) },
         new("a backup keeps the record of a node's repair", nameof(Backup),
             "new LedgerSnapshot(cluster, record.Term, VotedFor: null, header, [], default)",
-            "record with { Bootstrap = cluster, VotedFor = null, Tail = [] }") { Spec = nameof(BackupSpecs) },
+            "record with { Bootstrap = cluster, VotedFor = null, Tail = [] } with") { Spec = nameof(BackupSpecs) },
     ];
 }

@@ -7,8 +7,7 @@ internal static class OldFormat
 {
     /// <summary>The events as the previous version stores them.</summary>
     public static IReadOnlyList<RaftEvent> Of(IReadOnlyList<RaftEvent> events) =>
-        [.. events.Select(WithoutHistory)
-            .Select(e => e is EntriesAppended appended ? appended with { AfterTerm = 0, Committed = 0 } : e)];
+        [.. events.Select(e => e is EntriesAppended appended ? appended with { AfterTerm = 0, Committed = 0 } : e)];
 
     /// <summary>A record as a version without identities stores it.</summary>
     public static T WithoutHistory<T>(T record)

@@ -154,7 +154,7 @@ internal sealed partial class SimulatedCluster
         var (received, disks) = (Received.Of(from.Envelope(to.Id, message), from), to.Disks);
         if (from.IsOld)
             received = received with { Epoch = null, Level = null };
-        if (from.IsOld || to.IsOld)
+        if (from.RunsOldVersion == true || to.RunsOldVersion == true)
             received = received with { History = null };
         if (from.IsOld)
             Count(FaultKinds.OldFormat);

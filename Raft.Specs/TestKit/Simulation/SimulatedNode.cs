@@ -52,7 +52,10 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// </summary>
     public bool IsOld => RunsOldVersion ?? (cluster.MixesVersions && ordinal % 2 == 1 && Crashes < 2);
 
-    /// <summary>An operator's choice of the version, or null.</summary>
+    /// <summary>
+    /// An operator's choice of the version, or null. Only this old version also loses the identity of its history,
+    /// because a removed node that still has it needs an operator.
+    /// </summary>
     public bool? RunsOldVersion { get; set; }
 
     /// <summary>Replaces the usual checks, which assume that all nodes have one history; or null.</summary>
@@ -189,6 +192,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     public void Write(IReadOnlyList<RaftEvent> events)
     {
         var stored = IsOld ? OldFormat.Of(events) : events;
+        if (RunsOldVersion == true)
+            stored = [.. stored.Select(OldFormat.WithoutHistory)];
         _writing = stored;
         AfterWriteTime(() =>
         {
@@ -205,7 +210,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             () =>
             {
                 if (failure is null)
-                    Disk.Save(IsOld ? OldFormat.WithoutHistory(snapshot) : snapshot, position);
+                    Disk.Save(RunsOldVersion == true ? OldFormat.WithoutHistory(snapshot) : snapshot, position);
             },
             _ => done(failure))));
     }
