@@ -68,7 +68,8 @@ internal sealed partial class Leader : Role
     /// and lose the election. The waiting commands are refused when this leader steps down.
     /// </summary>
     private TimeSpan BatchAt =>
-        Replica.History.IsFounding || _transfer.IsInProgress ? TimeSpan.MaxValue : _proposals.BatchAt;
+        Replica.History.IsFounding ? TimeSpan.MaxValue
+        : _transfer.IsInProgress ? TimeSpan.MaxValue : _proposals.BatchAt;
 
     /// <summary>The progress of each follower.</summary>
     public IReadOnlyDictionary<NodeId, Progress> Peers => _peers;

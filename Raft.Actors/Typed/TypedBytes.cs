@@ -120,6 +120,13 @@ internal sealed class TypedBytes
     public static ReadOnlyMemory<byte> Failure(string reason) =>
         new CompactWriter().Byte(FailureVersion).Text(reason).Written;
 
+    /// <summary>Marks a command that has succeeded on the leader. All versions ignore a byte after the JSON.</summary>
+    public static ReadOnlyMemory<byte> Succeeded(ReadOnlyMemory<byte> command) =>
+        Open(command) is { Id: JsonId } frame ? Frame(JsonId, frame.Manifest, [.. frame.Bytes.Span, 0]) : command;
+
+    /// <summary>Whether a command has that mark. JSON never ends with a zero byte.</summary>
+    public static bool HasSucceeded(ReadOnlyMemory<byte> command) => command.Span is [.., 0];
+
     /// <summary>The reason in a <see cref="Failure"/>, or null for other bytes.</summary>
     public static string? ReasonIn(ReadOnlyMemory<byte> written)
     {

@@ -20,7 +20,7 @@ internal sealed record MachineStep(object State, Agenda Agenda)
 /// Runs the handlers of a <see cref="RaftMachine{TState}"/>. An entry is a function from one immutable step to the
 /// next. So the leader can compute the steps before the commit, and only adopts them afterwards.
 /// </summary>
-internal sealed class MachineCore(Handlers handlers, object initial, Func<bool> hasOldEntries) : IRehearsal
+internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsal
 {
     /// <summary>The beginning of the reason if a timer or an effect stays although its command has failed.</summary>
     public const string NoRoom = "there is no room now: ";
@@ -61,6 +61,8 @@ internal sealed class MachineCore(Handlers handlers, object initial, Func<bool> 
         }
         else if (!isInLog && step.Failure is { } reason)
             entry = entry with { Command = TypedBytes.Failure(reason) };
+        else if (!isInLog && entry.Cause == EntryCause.Client)
+            entry = entry with { Command = TypedBytes.Succeeded(entry.Command) };
         _rehearsed.Enqueue((context, _ahead = step));
         var bug = thrown is CommandFailedException ? null : thrown;
         return new Rehearsed(entry.Write(), step.ReplyBytes, step.Failure, bug);
@@ -167,10 +169,11 @@ internal sealed class MachineCore(Handlers handlers, object initial, Func<bool> 
         }
         catch (CommandFailedException rejected)
         {
-            failure = hasOldEntries() ? rejected.Message : throw new InvalidDataException(
+            // The log of a TypedMachine also has the commands that it has rejected.
+            var isUndecided = entry.Cause == EntryCause.Client && !TypedBytes.HasSucceeded(command);
+            failure = isUndecided ? rejected.Message : throw new InvalidDataException(
                 $"this version rejects a command that has succeeded on its leader: {rejected.Message}. Start the "
-                + "version of that leader, and give a changed command a new Version. If a TypedMachine has written "
-                + "the entry, override WasTypedMachine");
+                + "version of that leader, and give a changed command a new Version");
         }
         catch (Exception broken) when (!isInLog)
         {

@@ -46,7 +46,7 @@ public abstract class RaftMachine : IObjectMachine
     {
         ArgumentNullException.ThrowIfNull(initial);
         Handlers.CheckFields(GetType());
-        Core = new MachineCore(new Handlers(TypedBytes.ForStorable(json), state), initial, () => WasTypedMachine);
+        Core = new MachineCore(new Handlers(TypedBytes.ForStorable(json), state), initial);
     }
 
     internal MachineCore Core { get; }
@@ -59,12 +59,6 @@ public abstract class RaftMachine : IObjectMachine
     /// <c>raft.max-state-size</c> has no effect. The node reads it often, so it must be fast.
     /// </summary>
     protected virtual long? EstimatedBytes => null;
-
-    /// <summary>
-    /// Whether the group has had a <c>TypedMachine</c>, whose log also has the commands that it has rejected. Otherwise
-    /// a node that rejects a command of the log stops, because it would lose an acknowledged write.
-    /// </summary>
-    protected virtual bool WasTypedMachine => false;
 
     private long? Size => _size = Core.Look(nameof(EstimatedBytes), this, static own => own.EstimatedBytes, _size);
 

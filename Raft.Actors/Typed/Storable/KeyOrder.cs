@@ -1,4 +1,6 @@
 using System.Collections;
+using System.Reflection;
+using System.Text.Json.Serialization;
 
 namespace Raft.Actors.Machines;
 
@@ -18,9 +20,8 @@ internal static class KeyOrder
     private static IComparer? Of(Type type, Type[] owners)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
-        // Only the name is stored, so a later version can have other numbers.
         if (type.IsEnum)
-            return Comparer<object>.Create((one, other) => string.CompareOrdinal(one.ToString(), other.ToString()));
+            return ByStoredName(type);
         if (StorableTypes.IsAtom(type))
             return type == typeof(string) ? StringComparer.Ordinal : Comparer.DefaultInvariant;
         if (!type.IsSealed || !StorableTypes.IsRecord(type) || owners.Contains(type))
@@ -37,6 +38,19 @@ internal static class KeyOrder
 
             return 0;
         });
+    }
+
+    /// <summary>A later version can have other numbers, and other names in its code.</summary>
+    private static Comparer<object> ByStoredName(Type type)
+    {
+        var stored = type.GetFields(BindingFlags.Public | BindingFlags.Static).ToDictionary(
+            value => value.Name,
+            value => value.GetCustomAttribute<JsonStringEnumMemberNameAttribute>()?.Name ?? value.Name);
+        return Comparer<object>.Create((one, other) => string.CompareOrdinal(NameOf($"{one}"), NameOf($"{other}")));
+
+        // Several flags are listed in the order of their numbers.
+        string NameOf(string text) => stored.GetValueOrDefault(text) ?? string.Join(
+            ", ", text.Split(", ").Select(flag => stored.GetValueOrDefault(flag, flag)).Order(StringComparer.Ordinal));
     }
 
     private static class Known<T>

@@ -195,7 +195,5 @@ public sealed class CommandSpecs
             });
             Command((Promise one) => StartTimer("pay", TimeSpan.FromSeconds(1), new Shop.Deposit(one.Account, 1)));
         }
-
-        protected override bool WasTypedMachine => true;
     }
 }

@@ -69,6 +69,10 @@ public sealed class StorableSpecs
         Assert.True(new Box<RaftList<int>>([2, 1, 2]) == RoundTrip(new Box<RaftList<int>>([2, 1, 2])));
 
     [Fact]
+    public void A_renamed_enum_value_keeps_its_place() =>
+        Assert.Equal([Plan.Standard, Plan.Gold], ((RaftSet<Plan>)[Plan.Gold, Plan.Standard]).ToList());
+
+    [Fact]
     public void Enums_are_sorted_by_their_stored_names() =>
         Assert.Equal(DayOfWeek.Friday, new RaftSet<DayOfWeek>([DayOfWeek.Monday, DayOfWeek.Friday]).First());
 
@@ -151,4 +155,6 @@ public sealed class StorableSpecs
     {
         public int Count { get; init; } = Count > 0 ? 2 * Count : throw new ArgumentException("not positive");
     }
+
+    private enum Plan { Gold, [JsonStringEnumMemberName("Basic")] Standard }
 }
