@@ -27,36 +27,34 @@ internal sealed class BackupFolder(string path, int keep)
     /// not count: a backup that is ahead of the new one or of another history, and a file that is no backup.
     /// </summary>
     /// <param name="newest">The file that was just written.</param>
-    public void Trim(string newest)
+    /// <returns>The number of backups of other histories.</returns>
+    public int Trim(string newest)
     {
         if (RecordOf(newest) is not { } latest)
-            return;
-        var earlier = Directory.EnumerateFiles(path, Pattern)
+            return 0;
+        var isOurs = Directory.EnumerateFiles(path, Pattern)
             .Where(file => Path.GetFileName(file) != Path.GetFileName(newest))
             .Select(file => (File: file, Record: RecordOf(file)))
-            .Where(backup => backup.Record is { } record && Follows(latest, record))
-            .OrderByDescending(backup => (backup.Record!.Snapshot.Term, backup.Record.Snapshot.Index))
+            .Where(backup => backup.Record is not null)
+            .ToLookup(backup => HaveOneHistory(latest, backup.Record!), b => (b.File, b.Record!.Snapshot));
+        var earlier = isOurs[true]
+            .Where(b => b.Snapshot.Index <= latest.Snapshot.Index && b.Snapshot.Term <= latest.Snapshot.Term)
+            .OrderByDescending(backup => (backup.Snapshot.Term, backup.Snapshot.Index))
             .ThenByDescending(backup => backup.File, StringComparer.Ordinal);
-        foreach (var (file, _) in earlier.Skip(keep - 1).ToList())
+        foreach (var (file, _) in earlier.Skip(keep - 1))
             File.Delete(file);
+        return isOurs[false].Count();
     }
 
     /// <summary>
-    /// A restore sets the index back, but takes its term from the time. So the term also orders two restores of one
-    /// backup, which have the same epoch. Without a restore or a recovery, another history is that of nodes that
-    /// started empty by mistake. Their backups must never replace those with the data.
+    /// A restore and a recovery begin a new history, and the earlier backups may have the only copy of the writes that
+    /// were given up. A backup of an earlier version has no identity, but the disks of its members tell the same.
     /// </summary>
-    private static bool Follows(LedgerSnapshot next, LedgerSnapshot before)
-    {
-        var (late, early) = (next.Snapshot, before.Snapshot);
-        var isRestored = late.Configuration.Epoch != ClusterConfiguration.FirstEpoch(late.Configuration.Epoch);
-        return (isRestored && late.Term > early.Term)
-            || (late.Index >= early.Index && late.Term >= early.Term && HaveOneHistory(next, before));
-    }
-
-    /// <summary>A backup of an earlier version has no identity, but the disks of its members tell the same.</summary>
     private static bool HaveOneHistory(LedgerSnapshot next, LedgerSnapshot before)
     {
+        if (next.Bootstrap.ClusterId != before.Bootstrap.ClusterId
+            || next.Snapshot.Configuration.Epoch != before.Snapshot.Configuration.Epoch)
+            return false;
         if (next.History is not null && before.History is not null)
             return next.History == before.History;
         return !DisksOf(before).Any() || DisksOf(before).Intersect(DisksOf(next)).Any();

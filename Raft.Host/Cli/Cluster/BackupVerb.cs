@@ -79,8 +79,9 @@ internal sealed class BackupVerb : ClientVerb
                 var file = folder.Next();
                 var code = await Save(line, file, stop);
                 // The old backups stay until there is a newer one.
-                if (code == ExitCode.Done)
-                    folder.Trim(file);
+                if (code == ExitCode.Done && folder.Trim(file) is > 0 and var others)
+                    WriteError(line, $"backups of another cluster, or from before a restore or a recovery: {others}. "
+                        + "They stay in the folder until you delete them");
                 hasSaved |= code == ExitCode.Done;
                 if (interval is null)
                     return code;

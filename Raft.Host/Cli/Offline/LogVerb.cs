@@ -171,6 +171,8 @@ internal sealed class LogVerb : ClientVerb
         };
         if (!WantsJson(line) && sum.History is not null)
             output.WriteLine($"history {sum.History}");
+        else if (!WantsJson(line) && report.Ledger.Bootstrap is { StartIndex: > 0 and var restored })
+            output.WriteLine($"history not named yet: restored from a backup up to {restored}");
         if (sum.DivergedAt is not null)
             WriteError(line, $"the state of {name} differs from the majority at index {sum.DivergedAt}");
         if (WantsJson(line))

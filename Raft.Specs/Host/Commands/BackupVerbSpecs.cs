@@ -74,11 +74,11 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task After_each_restore_of_one_backup_a_folder_has_the_latest(bool firstHasTime, bool secondHasTime)
+    public async Task After_restores_a_folder_has_the_latest_of_each_history(bool firstHasTime, bool secondHasTime)
     {
         HoldsUpTo(10);
         var (monday, time) = (Operations.Image!, new DateTimeOffset(2026, 2, 2, 23, 0, 0, TimeSpan.Zero));
-        await SaveThree(monday, after: 900);
+        var latest = (await SaveThree(monday, after: 900))[1..].ToList();
 
         foreach (var (hasTime, writes) in new[] { (firstHasTime, 500), (secondHasTime, 5) })
         {
@@ -86,8 +86,11 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
                 monday, "raft-demo", monday.Bootstrap.Node, 6, [.. Members.Members.Values], time = time.AddMinutes(40),
                 hasTime);
 
-            Assert.Equal((await SaveThree(restored, writes))[1..], Kept());
+            latest.AddRange((await SaveThree(restored with { History = new JoinedHistory(writes, 0) }, writes))[1..]);
+            Assert.Equal(latest.Order(), Kept());
         }
+
+        Assert.Contains("a recovery: 4.", (await Backup(_folder, "--keep", "2")).Error, StringComparison.Ordinal);
     }
 
     [Fact]
