@@ -34,8 +34,15 @@ public sealed class MachineCoreSpecs
         Assert.Throws<FormatException>(() => _leader.Apply(new(1, 1), Bytes(new Write("bad"))));
 
     [Fact]
-    public void A_stricter_version_stops_instead_of_losing_a_write() => Assert.Throws<InvalidDataException>(
-        () => new Diary(_ => throw new CommandFailedException("no")).Core.Apply(new(1, 1), Bytes(new Write("a"))));
+    public void A_stricter_version_stops_instead_of_losing_a_write()
+    {
+        var stricter = new Diary(_ => throw new CommandFailedException("no")).Core;
+        Commit(new Write("a"));
+
+        var (context, accepted) = _log[0];
+
+        Assert.Throws<InvalidDataException>(() => stricter.Apply(context, accepted));
+    }
 
     [Fact]
     public void An_infinite_delay_is_an_error() => Assert.IsType<ArgumentOutOfRangeException>(
