@@ -3,6 +3,7 @@ using Akka.Remote;
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Client;
 
@@ -81,6 +82,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     {
         Context.System.EventStream.Subscribe(Self, typeof(LeadershipChanged));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(BytesMoving));
         if (_setup.NodeStopped is not null)
             Context.Watch(_setup.Nodes[0]);
         if (_setup.Remote is not null)
@@ -134,6 +136,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
                 break;
             case LeadershipChanged: break;
             case DisassociatedEvent gone: ConnectionLost(gone.RemoteAddress, now); break;
+            case BytesMoving: _calls.LinkIsSlow(now); break;
             case Tick: _calls.Tick(now); break;
             case MembersDue: AskForMembers(now); break;
             case MembersTold told: Follow(told); break;
@@ -145,6 +148,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     void IClientEffects.Send(int node, ClientCall call)
     {
         var to = _setup.Remote?.Receiver(call.Request, _nodes[node], node) ?? _nodes[node];
+        if (_setup.Remote is { } remote && call.Request is not GetStatus)
+            call = call with { History = remote.History };
         if (to.IsRemote() && _transport.RefusalOf(call, Self, to) is { } tooLarge)
         {
             Self.Tell(new ClientReturn(call.Call, tooLarge), Self);

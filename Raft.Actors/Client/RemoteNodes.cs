@@ -1,4 +1,6 @@
+using System.Globalization;
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
@@ -7,7 +9,8 @@ namespace Raft.Actors.Client;
 
 /// <summary>
 /// The nodes of a group, for a client in another process. It begins with some seeds, and learns the members from the
-/// status of a node. While no member with a leader responds, it also tries the seeds again.
+/// status of a node. While no member with a leader responds, it also tries the seeds again. Another group may
+/// run there by now, so the client stays with the history that it knows.
 /// </summary>
 /// <param name="system">The client's actor system.</param>
 /// <param name="group">The group's name.</param>
@@ -20,6 +23,11 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
     private List<Address> _members = [];
     private List<Address> _rumours = [];
     private bool _isLost = true;
+    private string? _refused;
+    private long _epoch;
+
+    /// <summary>The name of the group's history, or 0. Nodes of another one refuse a request that has it.</summary>
+    public long History { get; private set; }
 
     /// <summary>The nodes to try. Without any, requests go nowhere, and are sent again later.</summary>
     public IReadOnlyList<IActorRef> Nodes =>
@@ -35,14 +43,30 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
         if (answer is not NodeStatus status)
             return false;
         var from = AddressOf(sender);
-        _rumours =
+        List<Address> members =
         [
             .. status.Configuration.Members.Values
                 .Select(member => member.Node == status.Node ? from : AddressOf(member, from)).OfType<Address>(),
         ];
-        if (status.Leader is not null && status.Configuration.IsMember(status.Node))
-            (_members, _isLost) = (_rumours, false);
-        return !_isLost;
+        var isNamed = long.TryParse(status.History, NumberStyles.HexNumber, null, out var history);
+        if (History != 0 && history != History
+            && !(_members.Contains(from) && (!isNamed || HasReplacedGroup(status, members))))
+        {
+            if (isNamed && _refused != status.History)
+                system.Log.Error(
+                    "The client of group {0} does not use {1}, which belongs to another history. If that one has "
+                    + "replaced the group, create a new client", group, from);
+            _refused = status.History ?? _refused;
+            return false;
+        }
+
+        _rumours = members;
+        if (status.Leader is null || !status.Configuration.IsMember(status.Node))
+            return false;
+        (_members, _isLost) = (members, false);
+        if (isNamed)
+            (History, _epoch) = (history, status.Configuration.Epoch);
+        return true;
     }
 
     /// <summary>
@@ -60,6 +84,14 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
         // A node in the client's own system may have started since, or started again.
         return node.IsRemote() || node.IsNobody() ? node : Resolve(AddressOf(node));
     }
+
+    /// <summary>
+    /// Whether another history on a member is the work of an operator: no node of the old one objects, and it comes
+    /// from a restore or a recovery, or has the addresses of all members.
+    /// </summary>
+    private bool HasReplacedGroup(NodeStatus status, List<Address> members) => status.OtherHistories is null
+        && (ClusterConfiguration.PositionOf(status.Configuration.Epoch, 0) > ClusterConfiguration.PositionOf(_epoch, 0)
+            || _members.TrueForAll(members.Contains));
 
     private IActorRefProvider Provider => ((ExtendedActorSystem)system).Provider;
 

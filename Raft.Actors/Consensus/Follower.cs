@@ -94,7 +94,8 @@ internal sealed class Follower : Role
     internal override bool HasOtherLeader(NodeId candidate, TimeSpan now)
     {
         return Replica.Leader is { } leader && leader != candidate
-            && (_movedAt > Replica.LeaderContactAt ? _movedAt : Replica.LeaderContactAt) is { } contact
+            && (_movedAt > Replica.LeaderContactAt ? _movedAt + Contact.LongestStall : Replica.LeaderContactAt)
+                is { } contact
             && now - contact < Settings.ElectionTimeoutMin + Replica.LeaderPause;
     }
 
@@ -188,7 +189,7 @@ internal sealed class Follower : Role
         if (Replica.Leader == peer && now - Replica.LeaderContactAt < Contact.LongestMessage + Replica.LeaderPause)
         {
             _movedAt = now;
-            RestartElectionTimer(now + Replica.LeaderPause);
+            RestartElectionTimer(now + Contact.LongestStall + Replica.LeaderPause);
         }
     }
 

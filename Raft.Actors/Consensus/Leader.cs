@@ -124,7 +124,9 @@ internal sealed partial class Leader : Role
             case StartTransfer transfer: _transfer.Begin(transfer, _peers, turn); break;
             case CampaignNow: StepDownAndCampaign(turn); break;
             case StepDownNow: StepDown(Ledger.Term, null, "an operator requested it", turn); break;
-            case PeerActive active: _peers.GetValueOrDefault(active.Peer)?.Contact.Moved(turn.Now); return;
+            case PeerActive active:
+                _peers.GetValueOrDefault(active.Peer)?.Contact.Moved(turn.Now, Contact.LongestStall);
+                return;
             default: return;                    // ElectionTimeout and PeerLost are for followers
         }
 

@@ -74,7 +74,7 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
     /// <summary>The largest message that the caller's transport receives, in bytes; 0 if it is not known.</summary>
     public int FrameBytes { get; init; }
 
-    /// <summary>The name of the history of the node that forwarded the request, or 0.</summary>
+    /// <summary>The name of the history that the client or the forwarding node expects, or 0.</summary>
     public long History { get; init; }
 }
 

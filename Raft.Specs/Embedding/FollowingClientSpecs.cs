@@ -37,6 +37,25 @@ public sealed class FollowingClientSpecs
     }
 
     [Fact]
+    public async Task A_client_does_not_move_to_another_group_while_its_own_is_down()
+    {
+        await using var own = new LoopbackGroup();
+        await using var other = new LoopbackGroup();
+        await Task.WhenAll(Write(own[0].Client), Write(other[0].Client));
+        using var system = ActorSystem.Create("client", Remoting("remote", 0));
+        using var client = RaftClient.Connect(system, "kv", own.AddressOf(0), other.AddressOf(0));
+        await Write(client);
+        // On a busy machine the second address can be the first that responds.
+        var history = (await client.Status(MaxWait)).History;
+        var chosen = history == (await own[0].Client.Status(MaxWait)).History ? own : other;
+
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(node => chosen[node].Stop()));
+
+        // Long enough to give up the members, and to try each of them and the other address.
+        Assert.IsType<ReadAnswer.Unavailable>(await client.Barrier(TimeSpan.FromSeconds(15)));
+    }
+
+    [Fact]
     public async Task A_client_finds_a_node_that_starts_later_by_its_address_or_its_role()
     {
         var (folder, port) = (Directory.CreateTempSubdirectory("raft-client-"), FreePort.Next());

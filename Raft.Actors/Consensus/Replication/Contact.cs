@@ -11,9 +11,12 @@ internal sealed class Contact
     /// </summary>
     public static readonly TimeSpan LongestMessage = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long a slow message may stand still: a full link drops packets, and TCP waits.</summary>
+    public static readonly TimeSpan LongestStall = TimeSpan.FromSeconds(3);
+
     private TimeSpan? _owedSince;
 
-    /// <summary>When the follower last took entries, a chunk, or bytes of them; null if it never has.</summary>
+    /// <summary>Until when entries, a chunk, or their bytes count as moving; null if they never have.</summary>
     public TimeSpan? MovedAt { get; private set; }
 
     /// <summary>The time without a round trip after which a node is not ready.</summary>
@@ -26,10 +29,10 @@ internal sealed class Contact
     public void Answered() => _owedSince = null;
 
     /// <summary>The follower takes entries, a chunk, or bytes of them.</summary>
-    public void Moved(TimeSpan now)
+    public void Moved(TimeSpan now, TimeSpan stall = default)
     {
         if (now - (_owedSince ?? now) < LongestMessage)
-            MovedAt = now;
+            MovedAt = now + stall;
     }
 
     /// <summary>Whether the follower has owed an answer for so long that it can serve no client.</summary>

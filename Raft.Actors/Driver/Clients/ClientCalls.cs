@@ -37,6 +37,7 @@ internal sealed partial class ClientCalls(
     private readonly SessionNumbers _session = new(settings.SequenceBase);
     private TimeSpan _wakeAt = Never;
     private TimeSpan _hurryUntil;
+    private TimeSpan _slowUntil;
     private int _node;
     private int _nodes = settings.Nodes;
 
@@ -178,6 +179,12 @@ internal sealed partial class ClientCalls(
     }
 
     /// <summary>
+    /// A large message is on a slow link. Meanwhile no large command is overdue: its copy would wait behind it, and the
+    /// leader would replicate both.
+    /// </summary>
+    public void LinkIsSlow(TimeSpan now) => _slowUntil = now + Consensus.Contact.LongestStall;
+
+    /// <summary>
     /// Handles all requests that are due. Call it at the time that <see cref="IClientEffects.WakeAt"/> got.
     /// </summary>
     public void Tick(TimeSpan now)
@@ -218,6 +225,8 @@ internal sealed partial class ClientCalls(
         else if (call is { IsNumberedHere: true, IsInDoubt: false, Request: ClientCommand { Session: not 0 } refused }
             && !_session.IsLatest(refused))
             NumberAgain(call, refused, now);
+        else if (now < _slowUntil && call is { Unanswered: > 0, IsLarge: true })
+            AwaitAnswer(call, now);
         else
         {
             if (call.Unanswered > 0)

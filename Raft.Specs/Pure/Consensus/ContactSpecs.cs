@@ -19,13 +19,14 @@ public sealed class ContactSpecs
         Done(follower.Receive(Other, Append(1, 0, 0), Start));
 
         Done(follower.On(new PeerActive(new NodeId(from)), now));
+        now += Ms(2500);                        // TCP waits after lost packets
 
         var vote = follower.Receive(Third, new RequestVote(2, 0, 0, PreVote: true), now).Sent<VoteReply>(Third);
         Assert.Equal((waits, waits), (follower.Wake.At > now, !vote.Granted));
     }
 
     [Theory]
-    [InlineData("n2", 59, 63)]
+    [InlineData("n2", 62, 66)]
     [InlineData("n9", 0, 2)]
     public void A_leader_stays_up_to_a_minute_while_a_majority_takes_its_bytes(string peer, int least, int most)
     {

@@ -20,6 +20,26 @@ public sealed class ClientCallsSpecs
         Assert.Equal(Busy, write.Answer);
     }
 
+    [Theory]
+    [InlineData(700_000, false)]
+    [InlineData(100, true)]
+    public void A_large_command_is_not_sent_again_while_a_slow_link_moves(int bytes, bool isSentAgain)
+    {
+        var client = new ClientCallsFixture().WithSession();
+        client.Submit(new ClientCommand(new byte[bytes]), 60);
+        var sent = client.Sent.Count;
+
+        for (var second = 0; second < 12; second++)
+        {
+            client.Calls.LinkIsSlow(client.Now);
+            client.Run(1);
+        }
+
+        Assert.Equal(isSentAgain, client.Sent.Count > sent);
+        client.Run(5);
+        Assert.True(client.Sent.Count > sent);
+    }
+
     [Fact]
     public void An_infinite_timeout_never_ends()
     {
