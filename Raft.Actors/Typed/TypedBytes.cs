@@ -127,6 +127,11 @@ internal sealed class TypedBytes
     /// <summary>Whether a command has that mark. JSON never ends with a zero byte.</summary>
     public static bool HasSucceeded(ReadOnlyMemory<byte> command) => command.Span is [.., 0];
 
+    /// <summary>Stops a node whose handler rejects a command that has succeeded.</summary>
+    public static InvalidDataException LostWrite(ReadOnlyMemory<byte> command, CommandFailedException rejected) => new(
+        $"this version rejects a command '{NameIn(command)}' that has succeeded on its leader: {rejected.Message}. "
+        + "Start the version of that leader, and give a changed command a new Version");
+
     /// <summary>The reason in a <see cref="Failure"/>, or null for other bytes.</summary>
     public static string? ReasonIn(ReadOnlyMemory<byte> written)
     {

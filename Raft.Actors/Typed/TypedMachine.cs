@@ -179,7 +179,14 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
             return read.IsUnknown ? throw read.UnreadableCommand() : TypedBytes.Refusal(read.Problem);
         _last = default;                        // the state may keep the command, and change it
         _capturesJson |= read.IsJson;           // the log has its level now, so all nodes read this format
-        return _bytes.WriteAnswer(Apply(context, known), typeof(TAnswer), read.IsJson);
+        try
+        {
+            return _bytes.WriteAnswer(Apply(context, known), typeof(TAnswer), read.IsJson);
+        }
+        catch (CommandFailedException rejected) when (read.IsJson && TypedBytes.HasSucceeded(command))
+        {
+            throw TypedBytes.LostWrite(command, rejected);
+        }
     }
 
     ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query)

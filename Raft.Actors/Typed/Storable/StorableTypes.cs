@@ -58,6 +58,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
     public void Check(Type type, string path)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
+        if (type.IsEnum && NewNameOfOldValue(type) is { } name)
+            throw Refusal(path, $"{type.Name}.{name} would rename a stored value. Make it a constant outside the enum");
         if (!_seen.Add(type) || IsAtom(type) || HasConverter(type))
             return;
         var (kind, items) = (type.IsGenericType ? type.GetGenericTypeDefinition() : type, type.GenericTypeArguments);
@@ -73,6 +75,23 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
 
     private static InvalidOperationException Refusal(string path, string problem) =>
         new($"{path} cannot be stored: {problem}");
+
+    private static string? NewNameOfOldValue(Type type)
+    {
+        var isFlags = type.IsDefined(typeof(FlagsAttribute));
+        var values = Array.ConvertAll(type.GetFields(BindingFlags.Public | BindingFlags.Static), field => (
+            field.Name, Since: field.GetCustomAttribute<SinceAttribute>()?.Version ?? 1,
+            Bits: (Int128)Convert.ToDecimal(field.GetRawConstantValue(), provider: null)));
+        foreach (var (name, since, bits) in values)
+        {
+            var parts = Array.FindAll(
+                values, old => old.Since < since && old.Bits == (isFlags ? old.Bits & bits : bits));
+            if (parts.Length > 0 && parts.Aggregate(Int128.Zero, (all, part) => all | part.Bits) == bits)
+                return name;
+        }
+
+        return null;
+    }
 
     private static string RemedyFor(Type type)
     {

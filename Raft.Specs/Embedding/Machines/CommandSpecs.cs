@@ -156,6 +156,16 @@ public sealed class CommandSpecs
         random => random.Next(3) == 0 ? new Promise("ana") : new Shop.Deposit($"{random.Next(5)}", random.Next(4)),
         seeds: 3);
 
+    [Fact]
+    public void A_TypedMachine_stops_instead_of_rejecting_what_a_RaftMachine_has_accepted()
+    {
+        IStateMachine old = new OldBank();
+        var command = new NewBank().Core.Handlers.WriteCommand(new Shop.Deposit("ana", -1));
+
+        Assert.Throws<CommandFailedException>(() => old.Apply(new(1, 1), command));
+        Assert.Throws<InvalidDataException>(() => old.Apply(new(2, 1), TypedBytes.Succeeded(command)));
+    }
+
     private static long Checked(long amount) => amount > 0 ? amount : throw new CommandFailedException("no amount");
 
     [RaftType("promise", Version = 2)]

@@ -42,6 +42,7 @@ public sealed class StorableSpecs
     [InlineData(typeof(object), "is no record", "JsonConverter")]
     [InlineData(typeof(Uri), "is no record", "JsonConverter")]
     [InlineData(typeof(PriorityQueue<int, int>), "is no record", "JsonConverter")]
+    [InlineData(typeof(Rights), "Rights.Both would rename", "constant")]
     public void Any_other_type_is_refused_with_its_path_and_the_remedy(Type type, string problem, string remedy)
     {
         var refused = Assert.Throws<InvalidOperationException>(
@@ -155,6 +156,9 @@ public sealed class StorableSpecs
     {
         public int Count { get; init; } = Count > 0 ? 2 * Count : throw new ArgumentException("not positive");
     }
+
+    [Flags]
+    private enum Rights { None, Read, Write, [Since(2)] Delete = 4, [Since(2)] All = 7, [Since(2)] Both = 3 }
 
     private enum Plan { Gold, [JsonStringEnumMemberName("Basic")] Standard }
 }
