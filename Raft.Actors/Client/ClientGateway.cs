@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Remote;
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
@@ -198,7 +199,17 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     /// <summary>Stays with a node that can serve, and otherwise goes on to the next one.</summary>
     private void Follow(MembersTold told)
     {
-        var serves = _setup.Remote!.Learn(told.Answer, told.By);
+        var history = _setup.Remote!.History;
+        var serves = _setup.Remote.Learn(told.Answer, told.By);
+        if (history != 0 && history != _setup.Remote.History)
+        {
+            // In the new history another client can have a session with the same id.
+            _calls.Close("the group was restored or recovered meanwhile");
+            Context.GetLogger().Warning(
+                "The group of {0} was restored or recovered, and the client follows it. Check for lost writes",
+                told.By.Path);
+        }
+
         var (present, nodes) = (_nodes[_calls.Node].Path.Address, _setup.Remote.Nodes.ToList());
         var place = nodes.FindIndex(node => node.Path.Address.Equals(present));
         var moves = place < 0 || (!serves && present.Equals(_asked));
@@ -219,7 +230,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     private sealed record MembersDue : INoSerializationVerificationNeeded;
 
     private sealed record MembersTold(ClientAnswer Answer, IActorRef By)
-        : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
+        : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record Tick
     {

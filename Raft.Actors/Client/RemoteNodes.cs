@@ -87,11 +87,11 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
 
     /// <summary>
     /// Whether another history on a member is the work of an operator: no node of the old one objects, and it comes
-    /// from a restore or a recovery, or has the addresses of all members.
+    /// from a restore or a recovery. A second restore of one backup has no later epoch, but the same members.
     /// </summary>
     private bool HasReplacedGroup(NodeStatus status, List<Address> members) => status.OtherHistories is null
-        && (ClusterConfiguration.PositionOf(status.Configuration.Epoch, 0) > ClusterConfiguration.PositionOf(_epoch, 0)
-            || _members.TrueForAll(members.Contains));
+        && ClusterConfiguration.PositionOf(status.Configuration.Epoch, 0) is > 0 and var start
+        && (start > ClusterConfiguration.PositionOf(_epoch, 0) || _members.TrueForAll(members.Contains));
 
     private IActorRefProvider Provider => ((ExtendedActorSystem)system).Provider;
 

@@ -204,12 +204,13 @@ internal sealed partial class ClientCalls(
             WakeAt(next);
     }
 
-    /// <summary>Answers all callers, because the client has stopped or failed.</summary>
+    /// <summary>Answers all callers and gives up the session: the client or its history has ended.</summary>
     /// <param name="reason">The reason, as a sentence.</param>
     public void Close(string reason)
     {
         while (_inOrder.First is { } first)
             Complete(first.Value, first.Value.FinalAnswer(reason));
+        _session.Lost(_session.Id);
     }
 
     private void HandleDue(PendingCall call, TimeSpan now)

@@ -46,28 +46,31 @@ internal sealed class ResetVerb : ClientVerb
             return Report(line, answer, output => output.WriteLine($"{name} has the state of {leader}"));
         }
 
-        WriteError(line, $"{name} has discarded its state, and does not respond or has no leader now. It continues by "
-            + "itself: look at its log");
+        WriteError(line, $"the reset of {name} is not confirmed: the node has restarted, does not respond or has no "
+            + "leader. Look at its log, and repeat the reset only if raft hash shows that it still differs");
         return ExitCode.Unavailable;
     }
 
     /// <summary>
     /// Returns the leader when the node has the state. A large state takes long, so the time limit is only for a node
-    /// without a leader or without a response.
+    /// without a leader or without a response. A node that restarts meanwhile can have its former state again.
     /// </summary>
     private static async Task<string?> WaitForState(
         ClusterClient cluster, Uri node, long index, TimeSpan timeout, CancellationToken cancel)
     {
+        var wasDown = false;
         for (var silence = Stopwatch.StartNew(); silence.Elapsed < timeout; await Task.Delay(StatusInterval, cancel))
         {
             var answer = await cluster.Ask(node, HttpMethod.Get, "/v1/status", cancel);
             var status = answer.Ok ? answer.Read(ApiJson.Bodies.StatusBody) : null;
             if (status is { Leader: { } leader } && status.AppliedIndex >= index)
-                return leader;
+                return wasDown && status.Alarm is not null ? null : leader;
             // Without its state a node has no users, and refuses their tokens.
             if (status?.Leader is not null || (answer.Status == HttpStatusCode.ServiceUnavailable
                 && (await cluster.Ask(node, HttpMethod.Get, "/health/live", cancel)).Ok))
                 silence.Restart();
+            else
+                wasDown |= status is null;
         }
 
         return null;

@@ -41,6 +41,20 @@ public sealed class ClientCallsSpecs
     }
 
     [Fact]
+    public void No_command_of_the_old_session_is_sent_after_its_history_has_ended()
+    {
+        var client = new ClientCallsFixture().WithSession();
+        var open = client.Submit(Write);
+
+        client.Calls.Close("restored");
+        client.Sent.Clear();
+        client.Submit(Write);
+
+        Assert.IsType<CommandAnswer.Unknown>(open.Answer);
+        Assert.IsType<OpenSession>(Assert.Single(client.Sent).Call.Request);
+    }
+
+    [Fact]
     public void An_infinite_timeout_never_ends()
     {
         var client = new ClientCallsFixture().WithSession();
