@@ -83,9 +83,6 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     /// <summary>Whether the leader runs each command before it appends it.</summary>
     public bool IsRehearsed => machine.Rehearsal is not null;
 
-    /// <inheritdoc cref="IRehearsal.NeedsSnapshot"/>
-    public bool NeedsSnapshot => machine.Rehearsal is { NeedsSnapshot: true };
-
     /// <summary>A copy that gives its commands to a function, and leaves the state machine as it is.</summary>
     public Applier Fork(Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer> rehearse)
     {

@@ -6,12 +6,6 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal interface IRehearsal
 {
-    /// <summary>
-    /// Whether the commands of a leader without rehearsal have ended, and no snapshot covers them. The log does not say
-    /// which of them have failed, so a later version must not apply them again.
-    /// </summary>
-    bool NeedsSnapshot { get; }
-
     /// <summary>Begins again from the applied state.</summary>
     void Begin();
 

@@ -39,7 +39,7 @@ internal sealed class SnapshotPace(INodeState node)
         _bytesSinceCapture += entry.SizeBytes;
         // A small entry can bring a large value from the disk into memory, where it stays until the next snapshot.
         if (_entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes
-            && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes && !node.Applier.NeedsSnapshot)
+            && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)
             return false;
         (_entries, _bytes) = (0, 0);
         return Allows(entry.Index, latest);

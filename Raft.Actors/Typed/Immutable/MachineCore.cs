@@ -31,7 +31,6 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     private readonly Queue<(CommandContext Context, MachineStep Step)> _rehearsed = new();
     private readonly MachineStep _empty = new(initial, Agenda.Empty);
     private MachineStep? _ahead;                // the last rehearsed step
-    private bool _hasUndecided;                 // since the last image
 
     public Handlers Handlers => handlers;
 
@@ -40,8 +39,6 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
 
     /// <summary>The step of the last applied entry.</summary>
     public MachineStep Last { get; private set; } = new(initial, Agenda.Empty);
-
-    public bool NeedsSnapshot { get; private set; }
 
     public void Begin()
     {
@@ -73,17 +70,13 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        var entry = MachineEntry.Read(command);
-        var isUndecided = IsUndecided(entry);
-        _hasUndecided |= isUndecided;
-        NeedsSnapshot = _hasUndecided && !isUndecided;
         // The same index and term mean the same log up to here (§5.3).
         if (_rehearsed.TryDequeue(out var known) && known.Context == context)
             Last = known.Step;
         else
         {
             Begin();
-            Last = Next(Last, context, entry, isInLog: true, out _);
+            Last = Next(Last, context, MachineEntry.Read(command), isInLog: true, out _);
         }
 
         return Last.Failure is { } reason ? throw new CommandFailedException(reason) : Last.ReplyBytes;
@@ -117,11 +110,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         }
     }
 
-    public IMachineImage Capture()
-    {
-        _hasUndecided = NeedsSnapshot = false;
-        return new Image(handlers, Last);
-    }
+    public IMachineImage Capture() => new Image(handlers, Last);
 
     public void Restore(Stream image)
     {
@@ -143,10 +132,6 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             new MachineEntry(EntryCause.Timer, Timer: first.Name),
         _ => new MachineEntry(EntryCause.Tick),
     };
-
-    /// <summary>The log of a TypedMachine also has the commands that it has rejected.</summary>
-    private static bool IsUndecided(MachineEntry entry) => entry.Cause == EntryCause.Client
-        && !TypedBytes.HasSucceeded(entry.Command) && TypedBytes.ReasonIn(entry.Command) is null;
 
     private static bool IsTemporary(Exception? thrown) =>
         thrown?.GetBaseException() is OutOfMemoryException or CommandFailedException { IsTemporary: true };
@@ -184,7 +169,9 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         }
         catch (CommandFailedException rejected)
         {
-            failure = IsUndecided(entry) ? rejected.Message : throw TypedBytes.LostWrite(command, rejected);
+            // The log of a TypedMachine also has the commands that it has rejected.
+            var isUndecided = entry.Cause == EntryCause.Client && !TypedBytes.HasSucceeded(command);
+            failure = isUndecided ? rejected.Message : throw TypedBytes.LostWrite(command, rejected);
         }
         catch (Exception broken) when (!isInLog)
         {

@@ -58,8 +58,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
     public void Check(Type type, string path)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
-        if (type.IsEnum && NewNameOfOldValue(type) is { } name)
-            throw Refusal(path, $"{type.Name}.{name} would rename a stored value. Make it a constant outside the enum");
+        if (type.IsEnum && ChangeOfOldValue(type) is { } change)
+            throw Refusal(path, $"{type.Name}.{change}. Use a constant outside the enum for that");
         if (!_seen.Add(type) || IsAtom(type) || HasConverter(type))
             return;
         var (kind, items) = (type.IsGenericType ? type.GetGenericTypeDefinition() : type, type.GenericTypeArguments);
@@ -76,7 +76,7 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
     private static InvalidOperationException Refusal(string path, string problem) =>
         new($"{path} cannot be stored: {problem}");
 
-    private static string? NewNameOfOldValue(Type type)
+    private static string? ChangeOfOldValue(Type type)
     {
         var isFlags = type.IsDefined(typeof(FlagsAttribute));
         var values = Array.ConvertAll(type.GetFields(BindingFlags.Public | BindingFlags.Static), field => (
@@ -86,8 +86,13 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
         {
             var parts = Array.FindAll(
                 values, old => old.Since < since && old.Bits == (isFlags ? old.Bits & bits : bits));
-            if (parts.Length > 0 && parts.Aggregate(Int128.Zero, (all, part) => all | part.Bits) == bits)
-                return name;
+            if (values.Any(old => old.Since < since)
+                && parts.Aggregate(Int128.Zero, (all, part) => all | part.Bits) == bits)
+                return $"{name} would rename a stored value";
+            // A value with all bits has had the new flag before.
+            if (isFlags && bits > 0 && values.Any(flag =>
+                flag.Since > since && Int128.IsPow2(flag.Bits) && flag.Bits != bits && (flag.Bits & bits) != 0))
+                return $"{name} would add a new flag to stored values";
         }
 
         return null;

@@ -43,6 +43,8 @@ public sealed class StorableSpecs
     [InlineData(typeof(Uri), "is no record", "JsonConverter")]
     [InlineData(typeof(PriorityQueue<int, int>), "is no record", "JsonConverter")]
     [InlineData(typeof(Rights), "Rights.Both would rename", "constant")]
+    [InlineData(typeof(LateZero), "LateZero.None would rename", "constant")]
+    [InlineData(typeof(Widened), "Widened.All would add a new flag", "constant")]
     public void Any_other_type_is_refused_with_its_path_and_the_remedy(Type type, string problem, string remedy)
     {
         var refused = Assert.Throws<InvalidOperationException>(
@@ -159,6 +161,12 @@ public sealed class StorableSpecs
 
     [Flags]
     private enum Rights { None, Read, Write, [Since(2)] Delete = 4, [Since(2)] All = 7, [Since(2)] Both = 3 }
+
+    [Flags]
+    private enum LateZero { Read = 1, [Since(2)] None = 0 }
+
+    [Flags]
+    private enum Widened { None, Read, [Since(2)] Write, All }
 
     private enum Plan { Gold, [JsonStringEnumMemberName("Basic")] Standard }
 }

@@ -45,22 +45,6 @@ public sealed class MachineCoreSpecs
     }
 
     [Fact]
-    public void One_snapshot_is_due_after_the_last_command_of_a_TypedMachine()
-    {
-        Commit(new Write("new"));
-        Assert.False(_leader.NeedsSnapshot);
-        _leader.Apply(new(2, 2), Bytes(new Write("old")));
-        Assert.False(_leader.NeedsSnapshot);
-
-        Commit(new Write("new"));
-        Assert.True(_leader.NeedsSnapshot);
-
-        _leader.Capture();
-        Commit(new Write("new"));
-        Assert.False(_leader.NeedsSnapshot);
-    }
-
-    [Fact]
     public void An_infinite_delay_is_an_error() => Assert.IsType<ArgumentOutOfRangeException>(
         _leader.Rehearse(new(1, 1), Bytes(new Later("a", -0.001)), isInLog: false).Bug);
 

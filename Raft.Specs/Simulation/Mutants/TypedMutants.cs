@@ -12,7 +12,7 @@ internal static class TypedMutants
         new("appends a command that has failed", nameof(MachineCore),
             "Command = TypedBytes.Failure(reason)", "Command = entry.Command"),
         new("fails a command that its leader has applied", nameof(MachineCore),
-            "context, entry, isInLog: true", "context, entry, isInLog: false"),
+            "MachineEntry.Read(command), isInLog: true", "MachineEntry.Read(command), isInLog: false"),
         new("adopts the rehearsal of a replaced entry", nameof(MachineCore),
             "known.Context == context", "known.Context.Index == context.Index"),
         new("fires a timer early", nameof(MachineCore), "first.DueMs <= clockMs", "first.DueMs <= clockMs + 1"),

@@ -18,8 +18,6 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
 
     IRehearsal? IStateMachine.Rehearsal => _machine.Rehearsal is null ? null : this;
 
-    public bool NeedsSnapshot => _machine.Rehearsal!.NeedsSnapshot;
-
     public int Level => _machine.Level;
 
     public int LevelOf(ReadOnlyMemory<byte> command) => Try("LevelOf", command, () => _machine.LevelOf(command));

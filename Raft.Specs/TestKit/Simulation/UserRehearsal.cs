@@ -5,8 +5,6 @@ namespace Raft.Testing.Simulation;
 /// <summary>Rehearses the part of each <see cref="RegisterCommand"/> that the machine under test gets.</summary>
 internal sealed class UserRehearsal(IRehearsal user) : IRehearsal
 {
-    public bool NeedsSnapshot => user.NeedsSnapshot;
-
     public void Begin() => user.Begin();
 
     public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
