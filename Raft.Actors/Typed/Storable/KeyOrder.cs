@@ -43,9 +43,13 @@ internal static class KeyOrder
     /// <summary>A later version can have other numbers, and other names in its code.</summary>
     private static Comparer<object> ByStoredName(Type type)
     {
-        var stored = type.GetFields(BindingFlags.Public | BindingFlags.Static).ToDictionary(
-            value => value.Name,
+        var values = type.GetFields(BindingFlags.Public | BindingFlags.Static);
+        var aliases = values.ToLookup(
+            value => value.GetRawConstantValue(),
             value => value.GetCustomAttribute<JsonStringEnumMemberNameAttribute>()?.Name ?? value.Name);
+        // Which name of a number .NET prints depends on the size of the enum.
+        var stored = values.ToDictionary(
+            value => value.Name, value => aliases[value.GetRawConstantValue()].Min(StringComparer.Ordinal)!);
         return Comparer<object>.Create((one, other) => string.CompareOrdinal(NameOf($"{one}"), NameOf($"{other}")));
 
         // Several flags are listed in the order of their numbers.

@@ -59,7 +59,7 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type.IsEnum && ChangeOfOldValue(type) is { } change)
-            throw Refusal(path, $"{type.Name}.{change}. Use a constant outside the enum for that");
+            throw Refusal(path, $"{type.Name}.{change}");
         if (!_seen.Add(type) || IsAtom(type) || HasConverter(type))
             return;
         var (kind, items) = (type.IsGenericType ? type.GetGenericTypeDefinition() : type, type.GenericTypeArguments);
@@ -84,18 +84,21 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
             Bits: (Int128)Convert.ToDecimal(field.GetRawConstantValue(), provider: null)));
         foreach (var (name, since, bits) in values)
         {
+            var others = Array.FindAll(values, other => other.Bits != bits && (other.Bits & bits) == other.Bits);
             var parts = Array.FindAll(
                 values, old => old.Since < since && old.Bits == (isFlags ? old.Bits & bits : bits));
-            if (values.Any(old => old.Since < since)
-                && parts.Aggregate(Int128.Zero, (all, part) => all | part.Bits) == bits)
-                return $"{name} would rename a stored value";
-            // A value with all bits has had the new flag before.
-            if (isFlags && bits > 0 && values.Any(flag =>
-                flag.Since > since && Int128.IsPow2(flag.Bits) && flag.Bits != bits && (flag.Bits & bits) != 0))
-                return $"{name} would add a new flag to stored values";
+            if (values.Any(old => old.Since < since) && Union(parts) == bits)
+                return $"{name} would rename a stored value. Use a constant outside the enum for that";
+            // A mask with unnamed bits, such as ~0 or 0xFF, has had the new flag before.
+            if (isFlags && Union(others) == bits && Union(others.Where(other => other.Since <= since)) != bits)
+                return $"{name} would add a new flag to stored values. Keep its old flags, and give the wider "
+                    + "combination a new name with [Since]";
         }
 
         return null;
+
+        static Int128 Union(IEnumerable<(string Name, int Since, Int128 Bits)> flags) =>
+            flags.Aggregate(Int128.Zero, (all, flag) => all | flag.Bits);
     }
 
     private static string RemedyFor(Type type)

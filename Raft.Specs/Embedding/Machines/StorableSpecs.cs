@@ -44,7 +44,7 @@ public sealed class StorableSpecs
     [InlineData(typeof(PriorityQueue<int, int>), "is no record", "JsonConverter")]
     [InlineData(typeof(Rights), "Rights.Both would rename", "constant")]
     [InlineData(typeof(LateZero), "LateZero.None would rename", "constant")]
-    [InlineData(typeof(Widened), "Widened.All would add a new flag", "constant")]
+    [InlineData(typeof(Widened), "Widened.All would add a new flag", "Keep its old flags")]
     public void Any_other_type_is_refused_with_its_path_and_the_remedy(Type type, string problem, string remedy)
     {
         var refused = Assert.Throws<InvalidOperationException>(
@@ -74,6 +74,14 @@ public sealed class StorableSpecs
     [Fact]
     public void A_renamed_enum_value_keeps_its_place() =>
         Assert.Equal([Plan.Standard, Plan.Gold], ((RaftSet<Plan>)[Plan.Gold, Plan.Standard]).ToList());
+
+    [Fact]
+    public void A_value_with_two_names_is_sorted_by_the_first_in_the_alphabet() => Assert.Equal(
+        [Aliased.A, Aliased.B, Aliased.M], ((RaftSet<Aliased>)[Aliased.M, Aliased.Y, Aliased.Z]).ToList());
+
+    [Fact]
+    public void A_mask_of_all_bits_allows_a_new_flag() =>
+        Assert.Equal(Masked.All, RoundTrip(new Box<Masked>(Masked.All)).Value);
 
     [Fact]
     public void Enums_are_sorted_by_their_stored_names() =>
@@ -167,6 +175,11 @@ public sealed class StorableSpecs
 
     [Flags]
     private enum Widened { None, Read, [Since(2)] Write, All }
+
+    [Flags]
+    private enum Masked { None, Read, [Since(2)] Write, All = int.MaxValue }
+
+    private enum Aliased { Z, B, M, A = Z, Y = B }
 
     private enum Plan { Gold, [JsonStringEnumMemberName("Basic")] Standard }
 }
