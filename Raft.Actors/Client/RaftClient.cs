@@ -211,7 +211,10 @@ public sealed class RaftClient : IDisposable
     public Task<StateHash> Hash(long index, TimeSpan timeout, CancellationToken cancel = default) =>
         Submit(new GetStateHash(index), timeout, cancel);
 
-    /// <summary>A backup of the state that this process's node has applied. Dispose of it after use.</summary>
+    /// <summary>
+    /// A backup of the state that this process's node has applied. It has all committed writes only after a
+    /// <see cref="Barrier"/> that has succeeded. Dispose of it after use.
+    /// </summary>
     /// <exception cref="TimeoutException">The node did not answer in time.</exception>
     public async Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel = default)
     {

@@ -18,7 +18,9 @@ public static class Maintenance
 
     public static async Task Save(RaftGroup group, string path)
     {
-        await group.Client.Barrier(Wait);
+        // A backup has what this node has applied, which is old if the node is cut off.
+        if (await group.Client.Barrier(Wait) is not ReadAnswer.Value and var refused)
+            throw new TimeoutException($"the node may lack committed writes: {refused}");
         using var backup = await group.Client.Backup(Wait);
         await using var file = File.Create(path);
         await backup.WriteTo(file);
