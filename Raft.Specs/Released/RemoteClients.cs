@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
+using Raft.Actors.Node;
 
 namespace Raft.Specs.Released;
 
@@ -20,7 +21,13 @@ internal sealed class RemoteClients : IAsyncDisposable
     public RemoteClients(string group, IEnumerable<Address> nodes)
     {
         var addresses = nodes.ToList();
-        _ofEach = [.. addresses.Select(node => RaftClient.Connect(_system, group, node))];
+        var provider = ((ExtendedActorSystem)_system).Provider;
+        // A client of Connect would learn the other members, which may run another version.
+        _ofEach =
+        [
+            .. addresses.Select(node =>
+                RaftClient.Through(_system, [provider.ResolveActorRef(node + RemotePeers.LocalPath(group))])),
+        ];
         OfAll = RaftClient.Connect(_system, group, addresses);
     }
 

@@ -153,6 +153,10 @@ internal sealed class Runbook(Site site)
         return false;
     });
 
+    /// <summary>Until its last write is durable, raft recover would refuse the data of a node in repair.</summary>
+    private static bool IsRepaired(SimulatedNode node) => !node.Replica.LacksEntries
+        && (node.Replica.Lost.State is null || EntryLog.Covers(node.Disk.ReadLedger().Log.End, node.Replica.LostEnd));
+
     private bool IsInOrder()
     {
         if (site.Leader is not { Ledger.Configuration: { IsJoint: false, Target: null } members } leader)
@@ -162,7 +166,7 @@ internal sealed class Runbook(Site site)
         var needsIdentity = members.Members.Keys.All(node => !site[node].Node.IsOld);
         return members.Members.Values.All(member => site[member.Node] is { IsRunning: true } server
             && member.Incarnation == server.Ledger.Bootstrap!.Incarnation
-            && server.Ledger.Term == leader.Ledger.Term && !server.Node.Replica.LacksEntries
+            && server.Ledger.Term == leader.Ledger.Term && IsRepaired(server.Node)
             && server.Ledger.Committed >= leader.Ledger.ConfigurationIndex
             && server.Node.AppliedIndex >= leader.Ledger.ConfigurationIndex
             && (!needsIdentity || server.Ledger.History is not null));

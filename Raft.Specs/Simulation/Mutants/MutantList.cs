@@ -239,7 +239,7 @@ internal static partial class MutantList
             "(_ticket, _isAsked) = (0, false);", "hashicorp#696"),
         new("appends while an image takes the log's place", nameof(SnapshotReceiver),
             "        IsInstalling = true;\n",
-            "", "openraft#2116"),
+            "", "openraft#2116") { IsForSpecs = true, Spec = nameof(Pure.Consensus.SnapshotSpecs) },
         new("reads by a lease without having one", nameof(Leader),
             "now - _leases.MajorityAt < Settings.ElectionTimeoutMin * (1 - Settings.MaxClockDrift);",
             "now > TimeSpan.Zero;") { Seed = 28 },
