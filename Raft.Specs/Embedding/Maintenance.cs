@@ -22,8 +22,13 @@ public static class Maintenance
         if (await group.Client.Barrier(Wait) is not ReadAnswer.Value and var refused)
             throw new TimeoutException($"the node may lack committed writes: {refused}");
         using var backup = await group.Client.Backup(Wait);
-        await using var file = File.Create(path);
-        await backup.WriteTo(file);
+        await using (var file = File.Create(path + ".part"))
+        {
+            await backup.WriteTo(file);
+            file.Flush(flushToDisk: true);
+        }
+
+        File.Move(path + ".part", path, overwrite: true);       // a failure leaves the last backup as it is
     }
 
     // The configuration has raft.node, raft.members and the connection strings of an empty data folder.
