@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Shop.Seats;
 
 namespace Raft.Specs.Processes;
@@ -34,6 +35,9 @@ internal static class MachineMember
     private static async Task<object> Respond(RaftGroup group, string[] words)
     {
         var client = group.Client.For<RaftMachine>(Limit);
+        // A node that is far behind lets the leader answer a query, and the specs ask about this node.
+        if (words is ["seats" or "count"] && await group.Client.Barrier(Limit) is ReadAnswer.Unavailable behind)
+            return behind;
         return words switch
         {
             ["hold", var seat] => await client.Send(new Hold(seat, seat, 12.50m)),
