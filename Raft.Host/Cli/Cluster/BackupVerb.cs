@@ -79,7 +79,7 @@ internal sealed class BackupVerb : ClientVerb
                 var file = folder.Next();
                 var code = await Save(line, file, stop);
                 // The old backups stay until there is a newer one.
-                if (code == ExitCode.Done && folder.Trim(file) is > 0 and var others)
+                if (code == ExitCode.Done && folder.Trim(file) is > 0 and var others && !WantsJson(line))
                     WriteError(line, $"backups of another cluster, or from before a restore or a recovery: {others}. "
                         + "They stay in the folder until you delete them");
                 hasSaved |= code == ExitCode.Done;

@@ -91,6 +91,7 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         }
 
         Assert.Contains("a recovery: 4.", (await Backup(_folder, "--keep", "2")).Error, StringComparison.Ordinal);
+        Assert.Empty((await Backup(_folder, "--keep", "2", "--json")).Error);
     }
 
     [Fact]
