@@ -1,3 +1,4 @@
+using Raft.Actors.Storage.State;
 using Raft.Actors.Store;
 using Raft.Actors.Store.Disk;
 
@@ -11,7 +12,7 @@ public sealed partial class KeyValueMachine
 {
     private StoreFolder? _folder;
     private long _memoryBytes = long.MaxValue;
-    private IStoreDisk? _found;                 // what is on the disk, until the node restores the state
+    private StateOpener<IStoreDisk>? _opener;
     private bool _fittedAtStart;
     private bool _isReplacing;
 
@@ -31,8 +32,8 @@ public sealed partial class KeyValueMachine
     public long Open(string folder, long memoryBytes)
     {
         (_folder, _memoryBytes) = (new StoreFolder(folder, memoryBytes), memoryBytes);
-        _found = _folder.Open();
-        return _found?.Head!.Position ?? 0;
+        _opener = new StateOpener<IStoreDisk>(_folder);
+        return _opener.Position;
     }
 
     /// <inheritdoc/>
@@ -53,37 +54,16 @@ public sealed partial class KeyValueMachine
     /// <exception cref="InvalidDataException">The changes or a file of the state are damaged.</exception>
     public void Resume(Stream changes, long index)
     {
-        var disk = TakeFound();
-        try
-        {
-            if (disk?.Head!.Position != index)
-                KeyValueImage.Read(changes, reader =>
-                {
-                    var read = StoreChanges.Read(reader);
-                    if (read.Since == 0)
-                    {
-                        disk?.Dispose();
-                        disk = _folder!.Create();
-                    }
-                    else if (disk?.Head!.Position != read.Since)
-                    {
-                        throw new InvalidDataException(
-                            $"The changes belong to position {read.Since}, but the disk has another state.");
-                    }
-
-                    disk.Commit(read);
-                    return true;
-                });
-            Replace(VersionedStore.Open(_local, disk!));
-        }
-        catch
-        {
-            disk?.Dispose();
-            throw;
-        }
-
+        _opener!.Resume(
+            index,
+            fileAt => KeyValueImage.Read(changes, reader =>
+            {
+                var read = StoreChanges.Read(reader);
+                fileAt(read.Since).Commit(read);
+                return true;
+            }),
+            disk => Replace(VersionedStore.Open(_local, disk)));
         _fittedAtStart = _store.Bytes <= _memoryBytes;
-        _folder!.DeleteOthers();
         ReportRestore(index);
     }
 
@@ -109,21 +89,15 @@ public sealed partial class KeyValueMachine
     /// <inheritdoc/>
     public void Dispose()
     {
-        TakeFound()?.Dispose();
+        _opener?.Dispose();
         _store.Dispose();
     }
 
     /// <summary>Reads a whole image. After a restart the disk may already have its state.</summary>
     private VersionedStore Load(Stream image, long index, long revision)
     {
-        var found = TakeFound();
-        if (found?.Head is { } head && head.Position == index && head.Counts.MemoryBytes > _memoryBytes)
-        {
-            _folder!.DeleteOthers();
+        if (_opener?.TakeAt(index, disk => disk.Head!.Counts.MemoryBytes > _memoryBytes) is { } found)
             return VersionedStore.Open(_local, found);
-        }
-
-        found?.Dispose();
         using var loader = new ItemLoader(_memoryBytes, ReplaceFile);
         var store = KeyValueImage.Read(image, bytes => new KeyValueImageReader(bytes, loader).Read(_local, revision));
         if (store.IsOnDisk)
@@ -158,13 +132,6 @@ public sealed partial class KeyValueMachine
         lock (_gate)
             (old, _store, _fittedAtStart, _isReplacing) = (_store, store, false, false);
         old.Dispose();
-    }
-
-    private IStoreDisk? TakeFound()
-    {
-        var found = _found;
-        _found = null;
-        return found;
     }
 
     private sealed class Changes(KeyValueMachine machine, VersionedStore store, StoreChanges changes) : IStateChanges

@@ -26,7 +26,12 @@ public sealed class FolderSpecs
         var uses = FolderGraph.Of("Raft.Actors").Uses.Where(use => layers[use.From].Name == "applications").ToList();
 
         Assert.Contains(uses, use => use.To == "Client");
-        Assert.DoesNotContain(uses, use => layers[use.To].Name is "pure core" or "actors" && use.To != "Client");
+        Assert.DoesNotContain(
+            uses, use => layers[use.To].Name is "pure core" or "actors" && use.To is not ("Client" or "Storage"));
+        // Of Storage they use only State/, the checked files for their own state.
+        Assert.DoesNotContain(
+            uses.Select(use => use.From).Distinct().SelectMany(from => Repository.Files($"Raft.Actors/{from}", ".cs")),
+            file => file.Lines.Contains("using Raft.Actors.Storage;"));
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using Raft.Actors.Storage.State;
+
 namespace Raft.Actors.Store;
 
 /// <summary>The state of a store on the disk, as it was at one commit.</summary>
@@ -16,7 +18,7 @@ internal interface IStoreView : IItems, IDisposable
 /// <summary>
 /// The state of a store on the disk. One thread reads the last commit while another one writes the next.
 /// </summary>
-internal interface IStoreDisk : IStoreView
+internal interface IStoreDisk : IStoreView, IStateFile
 {
     /// <summary>Writes items of a state that is not whole yet.</summary>
     /// <param name="items">The items.</param>

@@ -1,5 +1,4 @@
-using System.Text;
-using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Store.Disk;
 
@@ -12,19 +11,15 @@ internal class SqliteView : IStoreView
 
     private const string Select =
         "SELECT key, value, position, term, created, version, lease, checksum FROM item WHERE ";
-    private const long ViewCacheBytes = 4 << 20;
 
-    private readonly string _file;
     private readonly Database _database;
     private readonly Statement _find;
     private readonly Stack<Statement> _from = [], _below = [], _fromLast = [], _leased = [];
 
-    /// <param name="file">The path of the file, which has its tables.</param>
-    /// <param name="cacheBytes">The memory for pages of the file.</param>
-    /// <param name="checksums">Those of the pages.</param>
-    protected SqliteView(string file, long cacheBytes, DatabaseChecksums checksums)
+    /// <param name="database">A connection to the file, which has its tables. The view owns it.</param>
+    protected SqliteView(Database database)
     {
-        (_file, _database) = (file, new Database(file, cacheBytes, checksums));
+        _database = database;
         try
         {
             _find = _database.Prepare(SelectByKey);
@@ -36,14 +31,7 @@ internal class SqliteView : IStoreView
         }
     }
 
-    public StoreHead? Head
-    {
-        get
-        {
-            using var statement = _database.Prepare("SELECT head, checksum FROM state");
-            return statement.Step() ? StoreHead.Read(ReaderOf(Checked(statement), new MemoryStream())) : null;
-        }
-    }
+    public StoreHead? Head => _database.ReadHead() is { } head ? StoreHead.Read(new ItemReader(head)) : null;
 
     public IEnumerable<ItemChange> History
     {
@@ -51,10 +39,10 @@ internal class SqliteView : IStoreView
         {
             using var statement = _database.Prepare("SELECT change, checksum FROM history ORDER BY id");
             var bytes = new MemoryStream();
-            var reader = ReaderOf([], bytes);
+            var reader = new ItemReader(new BinaryReader(bytes));
             while (statement.Step())
             {
-                Fill(bytes, Checked(statement));
+                Fill(bytes, _database.RecordIn(statement));
                 yield return ItemChange.Read(reader);
             }
         }
@@ -71,27 +59,12 @@ internal class SqliteView : IStoreView
 
     public IEnumerable<StoredItem> WithLease(long lease) => Rows(_leased, "lease = ?", null, lease);
 
-    public IStoreView OpenView()
-    {
-        var view = new SqliteView(_file, ViewCacheBytes, _database.Checksums);
-        view._database.Run("BEGIN; SELECT id FROM state");          // the first read takes the view
-        return view;
-    }
+    public IStoreView OpenView() => new SqliteView(_database.OpenView());
 
-    /// <summary>
-    /// Checks what the checksums of the items cannot show: that a search finds each item. It compares the indexes with
-    /// the rows, and the number of rows with that of the state. This reads the whole file, so afterwards each page has
-    /// its checksum.
-    /// </summary>
-    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    /// <inheritdoc cref="IStateFile.Verify"/>
     public void Verify()
     {
-        using (var check = _database.Prepare("PRAGMA integrity_check(1)"))
-        {
-            if ((check.Step() ? Encoding.UTF8.GetString(check.Blob(0)) : "no result") is not "ok" and var problem)
-                throw _database.DamageOf(problem.Split('\n')[^1]);
-        }
-
+        _database.VerifyPages();
         var (found, written) = (_database.Number("SELECT count(*) FROM item"), Head!.Counts.Keys);
         if (found != written)
             throw _database.DamageOf($"it has {found} keys instead of {written}");
@@ -142,21 +115,6 @@ internal class SqliteView : IStoreView
         return item.Checksum() == row.Number(7)
             ? item
             : throw _database.DamageOf("an item has a wrong checksum");
-    }
-
-    private ReadOnlySpan<byte> Checked(Statement row)
-    {
-        var bytes = row.Blob(0);
-        // Damage can make both columns null, and the checksum of no bytes is 0.
-        return !bytes.IsEmpty && Crc32C.Of(bytes) == row.Number(1)
-            ? bytes
-            : throw _database.DamageOf("a record has a wrong checksum");
-    }
-
-    private static ItemReader ReaderOf(ReadOnlySpan<byte> bytes, MemoryStream stream)
-    {
-        Fill(stream, bytes);
-        return new ItemReader(new BinaryReader(stream));
     }
 
     private static void Fill(MemoryStream stream, ReadOnlySpan<byte> bytes)

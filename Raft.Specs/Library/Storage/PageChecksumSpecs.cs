@@ -1,6 +1,7 @@
 using System.Runtime.Loader;
 using System.Text;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
 using Raft.Actors.Store;
 using Raft.Actors.Store.Disk;
 

@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Actors.Store.Disk;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Specs.Pure.KeyValue;
 

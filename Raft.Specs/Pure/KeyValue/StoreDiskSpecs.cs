@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
 using Raft.Actors.Store;
 using Raft.Actors.Store.Disk;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using SQLitePCL;
 
-namespace Raft.Actors.Store.Disk;
+namespace Raft.Actors.Storage.State;
 
 /// <summary>
 /// A layer between SQLite and its files (https://www.sqlite.org/vfs.html) that compares each page with its

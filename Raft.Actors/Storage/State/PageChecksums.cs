@@ -1,4 +1,4 @@
-namespace Raft.Actors.Store.Disk;
+namespace Raft.Actors.Storage.State;
 
 /// <summary>
 /// The checksums of the pages of one file, in memory: of what was written last, or else of what was read first. A start

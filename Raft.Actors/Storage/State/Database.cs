@@ -2,7 +2,7 @@ using System.Globalization;
 using Raft.Actors.Protocol;
 using SQLitePCL;
 
-namespace Raft.Actors.Store.Disk;
+namespace Raft.Actors.Storage.State;
 
 /// <summary>
 /// A connection to a SQLite file. Only one thread at a time may use it. It calls SQLite directly, because ADO.NET takes
@@ -46,6 +46,9 @@ internal sealed class Database : IDisposable
 
     /// <summary>Whether a transaction has begun.</summary>
     public bool IsInTransaction => raw.sqlite3_get_autocommit(_handle) == 0;
+
+    /// <summary>Opens another connection to the file. Any thread may call this.</summary>
+    public Database Another(long cacheBytes) => new(_file, cacheBytes, Checksums);
 
     /// <summary>Executes statements without results.</summary>
     public void Run(string sql) => Check(raw.sqlite3_exec(_handle, sql));

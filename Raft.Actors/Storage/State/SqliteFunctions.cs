@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using SQLitePCL;
 
-namespace Raft.Actors.Store.Disk;
+namespace Raft.Actors.Storage.State;
 
 /// <summary>The functions of SQLite that <see cref="CheckedFiles"/> needs, and SQLitePCL does not have.</summary>
 internal sealed record SqliteFunctions(

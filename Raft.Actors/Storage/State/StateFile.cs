@@ -1,0 +1,138 @@
+using Raft.Actors.Consensus;
+
+namespace Raft.Actors.Storage.State;
+
+/// <summary>The file of a state machine, as a <see cref="StateFolder{TFile}"/> sees it.</summary>
+internal interface IStateFile : IDisposable
+{
+    /// <summary>The position of the last commit, or 0 if the file has no whole state.</summary>
+    long Position { get; }
+
+    /// <summary>
+    /// Checks what the checksums of the rows cannot show: that a search finds each row. This reads the whole file, so
+    /// afterwards each page has its checksum.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    void Verify();
+}
+
+/// <summary>
+/// Writes the state of a machine into a SQLite file. The machine gives the tables and writes their rows. Each commit
+/// also replaces the head: one record that begins with the position of the state. One thread at a time writes, while
+/// others read the last commit with connections of their own.
+/// </summary>
+internal sealed class StateFile : IDisposable
+{
+    // WAL: a reader sees the last commit while the next one is written. FULL: a commit waits until it is on the disk.
+    // Commit empties the log itself. fullfsync: macOS writes the cache of its disk only with this setting.
+    private const string Settings = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA wal_autocheckpoint = 0;";
+
+    // SQLite stores an item of more than a quarter of a page outside of its page, and uses a whole page for the rest.
+    private const string Format =
+        "PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;";
+
+    private const string HeadTable =
+        "CREATE TABLE IF NOT EXISTS state (id INTEGER PRIMARY KEY, head BLOB NOT NULL, checksum INTEGER NOT NULL);";
+
+    private const long WriterCacheBytes = 16 << 20;
+    private const long LeastUnusedPages = 512;
+
+    private StateFile(Database writer) =>
+        (Writer, Position) = (writer, writer.ReadHead()?.Read7BitEncodedInt64() ?? 0);
+
+    /// <summary>The connection that writes. Readers get theirs from <see cref="Database.Another"/>.</summary>
+    public Database Writer { get; }
+
+    /// <inheritdoc cref="IStateFile.Position"/>
+    public long Position { get; private set; }
+
+    /// <summary>Opens a file, and creates it if it does not exist.</summary>
+    /// <param name="path">The path.</param>
+    /// <param name="tables">Creates the machine's tables and indexes if they do not exist.</param>
+    /// <param name="isNew">Whether the file is empty.</param>
+    /// <param name="owner">Creates what owns the file. If it throws, the file is closed.</param>
+    public static T Open<T>(string path, string tables, bool isNew, Func<StateFile, T> owner)
+    {
+        var writer = new Database(path, WriterCacheBytes, new DatabaseChecksums());
+        try
+        {
+            // The node's thread waits for a new file, which has no state before its first commit.
+            if (isNew)
+                writer.Run("PRAGMA synchronous = OFF");
+            writer.Run(Format);
+            writer.Run(tables);
+            writer.Run(HeadTable);
+            writer.Run(Settings);
+            writer.Checksums.Begin((int)writer.Number("PRAGMA page_size"));
+            return owner(new StateFile(writer));
+        }
+        catch
+        {
+            writer.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Writes rows of a state that is not whole yet.</summary>
+    public void Load(Action writeRows)
+    {
+        InTransaction(writeRows);
+        Writer.Checkpoint();
+    }
+
+    /// <summary>Writes changes atomically and durably. After a failure the same call can be repeated.</summary>
+    /// <param name="since">The position of the commit to which the changes belong.</param>
+    /// <param name="position">The position of the state with the changes.</param>
+    /// <param name="writeRows">Writes them with <see cref="Writer"/>.</param>
+    /// <param name="writeHead">Writes the position as a 7-bit encoded number, and then the rest of the head.</param>
+    public void Commit(long since, long position, Action writeRows, Action<BinaryWriter> writeHead)
+    {
+        // The last call can have failed after its transaction.
+        if (Position != position)
+        {
+            InvariantViolation.Unless(
+                since == Position,
+                $"the disk has the state at {Position}, and the changes since {since} do not lead from it");
+            InTransaction(() =>
+            {
+                writeRows();
+                Writer.WriteHead(writeHead);
+            });
+        }
+
+        Position = position;
+        if (IsMostlyUnused())
+            Shrink();
+        else
+            Writer.Checkpoint();
+    }
+
+    /// <summary>Returns all unused space to the file system.</summary>
+    public void Shrink()
+    {
+        Writer.Run("PRAGMA incremental_vacuum");
+        Writer.Checkpoint();
+    }
+
+    public void Dispose() => Writer.Dispose();
+
+    private void InTransaction(Action write)
+    {
+        Writer.Run("BEGIN IMMEDIATE");
+        try
+        {
+            write();
+            Writer.Run("COMMIT");
+        }
+        catch
+        {
+            if (Writer.IsInTransaction)
+                Writer.Run("ROLLBACK");
+            throw;
+        }
+    }
+
+    /// <summary>Whether the file has more unused pages than used ones. New data soon needs fewer of them.</summary>
+    private bool IsMostlyUnused() => Writer.Number("PRAGMA freelist_count") is > LeastUnusedPages and var unused
+        && unused > Writer.Number("PRAGMA page_count") / 2;
+}
