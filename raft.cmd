@@ -23,11 +23,12 @@ if /i "%VERB%"=="publish" (
 if /i "%VERB%"=="format" goto format_verb
 if /i "%VERB%"=="help" goto help_verb
 set "PROJECT=Raft.Host"
-for %%v in (test simulate chaos fuzz check-history measure trace) do if /i "%VERB%"=="%%v" set "PROJECT=Raft.Specs"
+for %%v in (test trace) do if /i "%VERB%"=="%%v" set "PROJECT=Raft.Specs"
+for %%v in (simulate chaos fuzz check-history measure) do if /i "%VERB%"=="%%v" set "PROJECT=Raft.Specs\Tools"
 rem Each seed creates many objects. With a larger generation 0 there are only a tenth of the collections.
 if /i "%VERB%"=="simulate" if "%DOTNET_GCgen0size%"=="" set "DOTNET_GCgen0size=0x4000000"
 call :build %PROJECT% || exit /b 3
-dotnet "%HERE%%PROJECT%\bin\Release\net10.0\%PROJECT%.dll" %*
+dotnet "%HERE%%PROJECT%\bin\Release\net10.0\%PROJECT:\=.%.dll" %*
 exit /b %ERRORLEVEL%
 
 :own_help

@@ -1,35 +1,20 @@
-using Raft.Specs.Chaos;
-using Raft.Specs.Chaos.Fuzz;
-using Raft.Specs.Measure;
 using Raft.Specs.Processes;
 using Raft.Specs.Processes.Shipped;
-using Raft.Specs.Released;
-using Raft.Specs.Simulation.Linearizability;
 using Raft.Specs.Verbs;
 
 namespace Raft.Specs;
 
 /// <summary>
-/// This assembly has the specs, and it is also the program behind <c>./raft test</c>, <c>./raft simulate</c> and
-/// others.
+/// This assembly has the specs, and it is also the program behind <c>./raft test</c>.
 /// </summary>
 internal static class Program
 {
     /// <summary>The verbs with their arguments. Each returns the exit code.</summary>
     private static readonly Dictionary<string, (string Usage, Func<string[], int> Run)> Verbs = new()
     {
-        ["chaos"] = (ChaosPlan.Usage + ": run real processes with faults and check their answers", ChaosVerb.Run),
-        ["check-history"] = (CheckHistory.Usage, args => CheckHistory.Run(args, Console.Out, Console.Error)),
-        [ContainerNode.Verb] = ("FILE: a node of a group with containers", args => ContainerNode.Run(args[0]).Result),
-        ["fuzz"] = (FuzzPlan.Usage + ": throw nonsense at real processes, and see whether they bear it", FuzzVerb.Run),
-        [GroupsMember.Verb] = ("FILE: one of the processes of measure groups", GroupsMember.Run),
         [MachineMember.Verb] = ("FILE: a node of a group with a RaftMachine", MachineMember.Run),
-        ["measure"] = (MeasureVerb.Usage, MeasureVerb.Run),
-        [SplitMember.Verb] = ("FILE: one of the processes of chaos --splits", SplitMember.Run),
         [SocketFilter.Verb] = ("FAMILIES PROGRAM…: run a program with few kinds of sockets", SocketFilter.Run),
-        ["simulate"] = (SimulateOptions.Usage + ": simulate clusters, each from its seed", SimulateVerb.Run),
         ["test"] = (TestVerb.Usage + ": run the specs", TestVerb.Run),
-        [UserProgram.Verb] = ("PROGRAM FILE: run the samples of a release", UserProgram.Run),
         ["trace"] = ("<scenario> <seed>: run a scenario in virtual time and print its trace's hash", TraceVerb.Run),
     };
 

@@ -88,7 +88,8 @@ public sealed class MachineProcessSpecs : IAsyncLifetime
                 """);
             Dictionary<string, string> variables =
                 new() { ["LC_ALL"] = $"{Cultures[node]}.UTF-8", ["DOTNET_GCHeapHardLimit"] = "0x30000000" };
-            _started.Add(_nodes[node] = HostProcess.StartSpecs(variables, MachineMember.Verb, file));
+            _started.Add(_nodes[node] = HostProcess.StartVersion(
+                typeof(MachineMember).Assembly.Location, variables, MachineMember.Verb, file));
         }
     }
 

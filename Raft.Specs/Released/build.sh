@@ -2,9 +2,9 @@
 # build.sh REPOSITORY VERSION FOLDER: builds Raft.Host of a release from the history, with today's packages.
 set -eu
 repository=$1 version=$2 folder=$3
-commit=$(sed -n "s/.*new(\"$version\", [0-9]*, \"\([0-9a-f]*\)\").*/\1/p" "$repository/Raft.Specs/Released/Release.cs")
+commit=$(sed -n "s/.*new(\"$version\", [0-9]*, \"\([0-9a-f]*\)\").*/\1/p" "$repository/Raft.Specs/Tools/Released/Release.cs")
 [ -n "$commit" ] || {
-    echo "Raft.Specs/Released/Release.cs has no commit of $version" >&2
+    echo "Raft.Specs/Tools/Released/Release.cs has no commit of $version" >&2
     exit 3
 }
 git -C "$repository" cat-file -e "$commit^{commit}" 2>/dev/null || {

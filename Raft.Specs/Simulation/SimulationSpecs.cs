@@ -54,7 +54,7 @@ public class SimulationSpecs
     private static byte[] TraceOfAnotherProcess(int seed)
     {
         var start = new ProcessStartInfo(
-            "dotnet", [typeof(SimulationSpecs).Assembly.Location, "simulate", "--seed", $"{seed}", "--trace"])
+            "dotnet", [typeof(Tools.Program).Assembly.Location, "simulate", "--seed", $"{seed}", "--trace"])
         {
             RedirectStandardOutput = true,
         };

@@ -34,13 +34,13 @@ public sealed partial class CoverageSpecs
     }
 
     internal static IEnumerable<string> Specs() =>
-        from type in typeof(CoverageSpecs).Assembly.GetTypes()
+        from type in typeof(CoverageSpecs).Assembly.GetTypes().Concat(typeof(SpecRun).Assembly.GetTypes())
         from method in type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
         where method.IsDefined(typeof(FactAttribute), inherit: true)
         select $"{type.Name}.{method.Name}";
 
     private static IEnumerable<string> ScenarioFiles() =>
-        Directory.GetFiles(Path.Combine(Repository.Root, "Raft.Specs", "Simulation", "ScriptedScenarios"), "*.scenario")
+        Directory.GetFiles(Path.Combine(Repository.Root, "Raft.Specs/Pure/Simulation/ScriptedScenarios"), "*.scenario")
             .Select(file => Path.GetFileName(file));
 
     private static string Proofs(string row) => row.TrimEnd('|', ' ').Split('|')[^1];

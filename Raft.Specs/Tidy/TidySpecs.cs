@@ -26,7 +26,7 @@ public sealed partial class TidySpecs
     private static readonly string[] RealTime =
     [
         "Raft.Specs/Processes/", "Raft.Specs/Chaos/", "Raft.Specs/Docs/", "Raft.Specs/Released/", "Raft.Specs/Measure/",
-        "Raft.Specs/Library/AkkaFacts/Peer.cs", "Raft.Specs/Library/Autopilot/AutopilotGroupSpecs.cs",
+        "Raft.Specs/Tools/", "Raft.Specs/Library/Autopilot/AutopilotGroupSpecs.cs",
         "Raft.Specs/Host/FakeOperations.cs", "Raft.Specs/Library/Storage/DiskGroup.cs", "Raft.Specs/Verbs/LongRun",
     ];
 

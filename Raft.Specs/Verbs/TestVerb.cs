@@ -64,7 +64,7 @@ internal static class TestVerb
     {
         var start = new ProcessStartInfo("dotnet",
         [
-            "test", typeof(TestVerb).Assembly.Location, .. selection, "--nologo",
+            "test", typeof(SpecRun).Assembly.Location, typeof(TestVerb).Assembly.Location, .. selection, "--nologo",
             "--logger", "console;verbosity=minimal",
             "--logger", "trx;LogFileName=specs.trx", "--results-directory", results,
         ])

@@ -10,8 +10,8 @@ internal sealed record ForgedMessage(string Manifest, byte[] Bytes)
     /// <summary>The configuration of an actor system that can send them.</summary>
     public const string Config = """
         akka.actor {
-          serializers.forged = "Raft.Specs.Chaos.Fuzz.ForgedSerializer, Raft.Specs"
-          serialization-bindings { "Raft.Specs.Chaos.Fuzz.ForgedMessage, Raft.Specs" = forged }
+          serializers.forged = "Raft.Specs.Chaos.Fuzz.ForgedSerializer, Raft.Specs.Tools"
+          serialization-bindings { "Raft.Specs.Chaos.Fuzz.ForgedMessage, Raft.Specs.Tools" = forged }
         }
         """;
 }

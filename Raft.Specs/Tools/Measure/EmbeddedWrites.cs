@@ -59,7 +59,7 @@ internal static class EmbeddedWrites
 
     private static async Task<string> BuildOthers()
     {
-        var folder = Path.Combine(Repository.Root, "Raft.Specs", "Measure", "OtherLibraries");
+        var folder = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure", "OtherLibraries");
         await PackedBuild.Dotnet(folder, "build", "--configuration", "Release");
         return Path.Combine(folder, "bin", "Release", "net10.0", "OtherLibraries.dll");
     }

@@ -76,7 +76,7 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         var folder = Path.GetDirectoryName(host)!;
         var program = Path.Combine(folder, $"{nameof(ContainerNode)}.dll");
         var sources = ((string[])[nameof(ContainerNode), nameof(ContainerLoad)]).Select(name =>
-            System.IO.File.ReadAllText(Path.Combine(Repository.Root, "Raft.Specs", "Released", $"{name}.cs")));
+            System.IO.File.ReadAllText(Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Released", $"{name}.cs")));
         var start = $"return await Raft.Specs.Released.{nameof(ContainerNode)}.Run(args[0]);";
         using (var file = System.IO.File.Create(program + ".new"))
         {

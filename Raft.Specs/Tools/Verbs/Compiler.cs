@@ -24,7 +24,8 @@ internal static class Compiler
 
     /// <summary>Compiles sources with the global usings of a project of specs.</summary>
     public static CSharpCompilation Compile(string name, params string[] sources) => Compile(
-        name, OutputKind.DynamicallyLinkedLibrary, Known.Where(file => file != Own),
+        name, OutputKind.DynamicallyLinkedLibrary,
+        Known.Where(file => !Path.GetFileName(file).StartsWith("Raft.Specs.", StringComparison.Ordinal)),
         sources.Prepend("global using Xunit;"));
 
     /// <summary>Compiles a program with .NET and the assemblies of another folder.</summary>

@@ -25,7 +25,7 @@ internal sealed class HostProcess : IAsyncDisposable
 
     public static HostProcess Start(params string[] arguments) => StartWith([], arguments);
 
-    /// <summary>Starts a verb of the program of the specs instead.</summary>
+    /// <summary>Starts a command of Raft.Specs.Tools instead.</summary>
     public static HostProcess StartSpecs(params string[] arguments) => StartSpecs([], arguments);
 
     /// <summary>The same with more environment variables.</summary>
