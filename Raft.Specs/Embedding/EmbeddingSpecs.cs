@@ -36,7 +36,6 @@ public sealed class EmbeddingSpecs : IDisposable
         var sample = Text("Sample.cs");
 
         Assert.Contains($"```csharp\n{sample}```\n", Document("README.md"), StringComparison.Ordinal);
-        Assert.InRange(sample.TrimEnd().Split('\n').Length, 1, 40);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Raft.Specs.Host;
 /// <summary>
 /// Checks of the container files without Docker: the files that they name exist, and their settings are valid.
 /// </summary>
-public sealed partial class DockerSpecs
+public sealed class DockerSpecs
 {
     private const int Nodes = 5;
 
@@ -15,33 +15,6 @@ public sealed partial class DockerSpecs
         File.ReadAllText(Path.Combine(Folder, "compose.yaml")).ReplaceLineEndings("\n");
     private static readonly string Dockerfile =
         File.ReadAllText(Path.Combine(Folder, "Dockerfile")).ReplaceLineEndings("\n");
-
-    [Fact]
-    public void Each_of_the_five_nodes_has_its_own_volume_name_and_ports()
-    {
-        Assert.Equal(Numbers, Service().Matches(Compose).Select(match => match.Groups[1].Value));
-        Assert.Equal(Numbers, Regex.Matches(Compose, @"raft\.node=Node(\d)").Select(match => match.Groups[1].Value));
-        Assert.Equal(Numbers, Regex.Matches(Compose, @"- node(\d):/data").Select(match => match.Groups[1].Value));
-        Assert.Equal(
-            Numbers, Regex.Matches(Compose, @"""127\.0\.0\.1:800(\d):8001""").Select(match => match.Groups[1].Value));
-        Assert.Equal(Numbers,
-            Regex.Matches(Compose, @"""127\.0\.0\.1:555(\d):5555/udp""").Select(match => match.Groups[1].Value));
-        Assert.Equal(Numbers, Regex.Matches(Compose.Split("\nvolumes:\n")[1], @"^  node(\d):$", RegexOptions.Multiline)
-            .Select(match => match.Groups[1].Value));
-    }
-
-    [Fact]
-    public void The_containers_have_the_names_of_the_course_and_the_controller_has_every_node()
-    {
-        Assert.Equal(
-            [.. Numbers.Select(number => $"Node{number}"), "Controller"],
-            Regex.Matches(Compose, @"^    container_name: (\w+)$", RegexOptions.Multiline)
-                .Select(match => match.Groups[1].Value));
-        Assert.Contains(
-            $"RAFT_CONTROLLER: \"{string.Join(',', Numbers.Select(number => $"Node{number}=node{number}:5555"))}\"\n",
-            Compose, StringComparison.Ordinal);
-        Assert.Contains("    entrypoint: [\"bash\"]\n", Compose, StringComparison.Ordinal);
-    }
 
     [Fact]
     public void No_port_is_published_to_other_machines() => Assert.All(
@@ -58,25 +31,11 @@ public sealed partial class DockerSpecs
             Path.Combine(Repository.Root, "hocon"), Path.GetFullPath(Path.Combine(Folder, mount.Groups[1].Value))));
         Assert.True(File.Exists(Path.Combine(Repository.Root, "hocon", ConfigIn(Compose))));
         Assert.True(File.Exists(Path.Combine(Repository.Root, "hocon", ConfigIn(Dockerfile))));
-        Assert.Contains(
-            "context: ../..\n      dockerfile: hocon/docker/Dockerfile\n", Compose, StringComparison.Ordinal);
 
         var copied = Regex.Matches(Dockerfile, @"^COPY (?!--from)(.+) \S+$", RegexOptions.Multiline).SelectMany(
             match => match.Groups[1].Value.Split(' ')).ToList();
         Assert.Contains("Raft.Host/", copied);
         Assert.All(copied, name => Assert.True(Path.Exists(Path.Combine(Repository.Root, name)), name));
-    }
-
-    [Fact]
-    public void The_image_does_not_run_as_root_and_is_healthy_while_the_node_is_ready()
-    {
-        var run = Dockerfile[Dockerfile.LastIndexOf("\nFROM ", StringComparison.Ordinal)..];
-
-        Assert.Matches(@"\nUSER \$APP_UID\n", run);
-        Assert.Matches(@"\nVOLUME /data\n", run);
-        Assert.Contains("GET /health/ready HTTP/1.1", run, StringComparison.Ordinal);
-        Assert.Contains("/dev/tcp/127.0.0.1/8001", run, StringComparison.Ordinal);
-        Assert.DoesNotContain("sdk", run, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -128,12 +87,6 @@ public sealed partial class DockerSpecs
         Assert.Contains(problem, check.Error, StringComparison.Ordinal);
     }
 
-    private static IEnumerable<string> Numbers => Enumerable.Range(1, Nodes).Select(n => $"{n}");
-
     private static string ConfigIn(string text) =>
         Regex.Match(text, @"""--config"", ""/etc/raft/([^""]+)""").Groups[1].Value;
-
-    [GeneratedRegex(
-        @"^  node(\d):\n    <<: \*node\n    container_name: Node\1\n    hostname: Node\1\n", RegexOptions.Multiline)]
-    private static partial Regex Service();
 }

@@ -51,11 +51,4 @@ internal sealed record Source(string Path, string[] Lines)
         from text in texts
         where line.Code.Contains(text)
         select $"{Path}:{line.Number}: {text}";
-
-    /// <summary>The lines with one of these texts, including comments.</summary>
-    public IEnumerable<string> Says(params string[] texts) =>
-        from line in Lines.Select((text, i) => (Text: text, Number: i + 1))
-        from text in texts
-        where line.Text.Contains(text)
-        select $"{Path}:{line.Number}: {text}";
 }
