@@ -234,6 +234,8 @@ public sealed class RaftGroupsExtension : IExtension
         var (time, create) = (SystemTime.Of(_system), setup.Machine);
         var link = new NodeLink(time);
         setup = setup with { Link = link, Machine = () => link.Created(Announce(setup.Group, settings, create())) };
+        var plan = MemoryPlans.Of(_system).For(settings.MemoryBytes);
+        setup = setup with { Settings = setup.Settings with { Plan = plan } };
         var guardian = _system.ActorOf(RaftGuardian.Props(setup, stopped), name);
         var client = new GatewaySetup
         {

@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;
 
@@ -21,6 +22,9 @@ public sealed record RaftSettings : NodeSettings
 
     /// <summary>The time limit for a command or a query that is sent to the group as an actor.</summary>
     public TimeSpan AskTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The memory that all groups of the process share, in bytes.</summary>
+    internal long MemoryBytes { get; init; } = MemoryPlans.HeapBytes;
 
     /// <summary>Settings in an old form, a sentence each. The node logs them when it starts.</summary>
     internal IReadOnlyList<string> Warnings { get; init; } = [];
@@ -64,7 +68,8 @@ public sealed record RaftSettings : NodeSettings
             SnapshotDeadline = read.Span("snapshot.deadline", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
             ScrubInterval = read.Span("scrub-interval", TimeSpan.Zero, TimeSpan.FromDays(30)),
             MaxStateBytes = read.Size("max-state-size", 1, 64L << 40),
-            StateMemoryBytes = read.Size("state-memory", 1, 64L << 40),
+            FixedStateMemoryBytes = read.SizeOrAuto("state-memory", 1, 64L << 40),
+            MemoryBytes = MemoryPlans.AmountOf(read),
             CompareInterval = read.Span("compare-interval", TimeSpan.Zero, TimeSpan.FromSeconds(3)),
             OnDivergence = read.OneOf<DivergenceAction>("on-divergence"),
             SnapshotEveryEntries = read.Count("snapshot.every-entries", 1, int.MaxValue),

@@ -54,6 +54,10 @@ internal sealed class SettingsReader(Config config, string prefix = "")
         key, text => double.Parse(text, CultureInfo.InvariantCulture), value => value >= least && value <= most,
         $"must be a number from {Show(least)} to {Show(most)}");
 
+    /// <summary>A size in bytes within bounds, or null for <c>auto</c>.</summary>
+    public long? SizeOrAuto(string key, long least, long most) =>
+        config.GetString(key, "auto") == "auto" ? null : Size(key, least, most);
+
     /// <summary>A size in bytes within bounds.</summary>
     public long Size(string key, long least, long most) => Read(
         key, _ => config.GetByteSize(key) ?? throw new FormatException(), value => value >= least && value <= most,

@@ -10,7 +10,11 @@ namespace Raft.Actors.Consensus;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EntryLog
 {
+    /// <summary>The memory of an entry's objects, beyond its <see cref="LogEntry.SizeBytes"/>.</summary>
+    private const int ObjectBytes = 96;
+
     private readonly List<LogEntry> _entries = [];
+    private readonly List<long> _sums = [0];    // the memory of all entries before each one, and after the last
     private readonly List<(long Term, long First)> _terms = [];
     private int _dropped;                       // entries at the start of the list that are compacted
 
@@ -121,6 +125,17 @@ public sealed class EntryLog
         return start;
     }
 
+    /// <summary>The memory of the entries up to an index, in bytes.</summary>
+    internal long MemoryUpTo(long index) =>
+        _sums[(int)(Math.Clamp(index, BaseIndex, LastIndex) - BaseIndex) + _dropped] - _sums[_dropped];
+
+    /// <summary>The index after which the entries up to <paramref name="upTo"/> fit into some memory.</summary>
+    internal long StartWithin(long upTo, long bytes)
+    {
+        var at = _sums.BinarySearch(_sums[_dropped] + Math.Max(0, MemoryUpTo(upTo) - bytes));
+        return BaseIndex + (at < 0 ? ~at : at) - _dropped;
+    }
+
     /// <summary>Deletes all entries after <paramref name="after"/>, and appends the given entries there.</summary>
     internal void Replace(long after, IReadOnlyList<LogEntry> entries)
     {
@@ -147,6 +162,7 @@ public sealed class EntryLog
         if (_dropped * 2 > _entries.Count)
         {
             _entries.RemoveRange(0, _dropped);
+            _sums.RemoveRange(0, _dropped);
             _dropped = 0;
         }
 
@@ -157,6 +173,7 @@ public sealed class EntryLog
     internal void Reset(long index, long term)
     {
         _entries.Clear();
+        _sums.RemoveRange(1, _sums.Count - 1);
         _terms.Clear();
         _dropped = 0;
         (BaseIndex, BaseTerm) = (index, term);
@@ -170,11 +187,13 @@ public sealed class EntryLog
         if (_terms.Count == 0 || _terms[^1].Term != entry.Term)
             _terms.Add((entry.Term, entry.Index));
         _entries.Add(entry);
+        _sums.Add(_sums[^1] + entry.SizeBytes + ObjectBytes);
     }
 
     private void Truncate(long after)
     {
         var keep = checked((int)(after - BaseIndex)) + _dropped;
+        _sums.RemoveRange(keep + 1, _entries.Count - keep);
         _entries.RemoveRange(keep, _entries.Count - keep);
         while (_terms.Count > 0 && _terms[^1].First > after)
             _terms.RemoveAt(_terms.Count - 1);

@@ -46,6 +46,9 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     /// <summary>The approximate size of the state in bytes, or 0 if the state machine does not report it.</summary>
     public long StateBytes => _beforeRestore?.StateBytes ?? machine.StateBytes;
 
+    /// <summary>The memory of the sessions and their answers, in bytes.</summary>
+    public long SessionBytes => _sessions.Bytes;
+
     /// <summary>The disk of a state machine whose state can rest there.</summary>
     public StateOnDisk Disk { get; } = new(machine);
 

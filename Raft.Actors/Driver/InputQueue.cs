@@ -13,7 +13,12 @@ internal sealed class InputQueue
 
     private readonly Queue<(NodeInput Input, long Bytes)> _inputs = new();
     private long _peerBytes;
-    private long _clientBytes;
+
+    /// <summary>The bytes of commands and queries.</summary>
+    public long ClientBytes { get; private set; }
+
+    /// <summary>The bytes of all inputs.</summary>
+    public long Bytes => ClientBytes + _peerBytes;
 
     /// <summary>Whether a signal fits. A peer sends a refused message again.</summary>
     /// <param name="signal">The signal.</param>
@@ -29,8 +34,8 @@ internal sealed class InputQueue
     {
         if (_inputs.Count >= MaxCount)
             return $"{MaxCount} messages wait for this node's disk";
-        return _clientBytes + others >= maxBytes && call.PayloadBytes() > 0
-            ? $"{_clientBytes + others} bytes wait for this node's disk"
+        return ClientBytes + others >= maxBytes && call.PayloadBytes() > 0
+            ? $"{ClientBytes + others} bytes wait for this node's disk (raft.pending.max-size)"
             : null;
     }
 
@@ -57,7 +62,7 @@ internal sealed class InputQueue
         if (input.Call is null)
             _peerBytes += bytes;
         else
-            _clientBytes += bytes;
+            ClientBytes += bytes;
     }
 
     private static long BytesOf(Signal? signal)

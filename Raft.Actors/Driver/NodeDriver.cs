@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -47,8 +48,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         Comparison = new StateComparison(this, this, _observer);
         Gate = new PeerGate(this, effects, _observer);
         _restorer = new MachineRestorer(this, this, effects, images);
-        _requests = new Requests(settings, _observer);
+        _requests = new Requests(this, _observer);
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
+        Memory = new NodeMemory(this, () => _snapshots.StateBytes);
         _mark = new JournalLossDetector(this, this, images);
         _repair = new StateRepair(this, this, images, _snapshots, _restorer);
         _scrubber = new Scrubber(this, this, images, () => _snapshots.Latest);
@@ -66,6 +68,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public StateComparison Comparison { get; }
 
     public PeerGate Gate { get; }
+
+    public NodeMemory Memory { get; }
 
     public Machines.IStateMachine Machine { get; }
 
@@ -86,7 +90,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     /// <summary>Handles a peer's message, or a signal of this process.</summary>
     public void Receive(Signal signal)
     {
-        if (_inputs.HasRoom(signal, Settings.Consensus.MaxPendingBytes))
+        if (_inputs.HasRoom(signal, Memory.PendingBytes))
             Take(NodeInput.Of(signal));
     }
 
@@ -99,6 +103,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         var others = IsWriting && call.Request is ClientCommand && Role is Leader leader ? leader.PendingBytes : 0;
         if (_inputs.ReasonToRefuse(call, others, Settings.Consensus.MaxPendingBytes) is { } reason)
             _requests.Answer(caller, PendingCall.Busy(call.Request, reason));
+        else if (call.Request is ClientCommand && _server.Admission.Delay(_inputs.ClientBytes) is { } later)
+            _requests.Answer(caller, later);
         else
             Take(NodeInput.Of(call, caller));
     }
@@ -220,6 +226,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
                 TakeTurn(signal);
         }
 
+        Memory.Account[MemoryShare.Pending] = _requests.Bytes + _inputs.Bytes;
         _isWorking = false;
     }
 
@@ -276,7 +283,10 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         if (!Apply(turn.Committed))
             return;
         Answer(turn);
+        Memory.Measure();
         _snapshots.HandleTurn(turn);
+        if (_server.Admission.FreeMemory() is { } freeing)
+            _inputs.Add(NodeInput.Of(freeing));
         if (Comparison.Conclude() is { } compared)
             _inputs.Add(NodeInput.Of(compared));
         if (Role.Replica.Leader is not null && _requests.ParkedCount > 0)

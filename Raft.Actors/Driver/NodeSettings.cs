@@ -52,8 +52,19 @@ public record NodeSettings
 
     /// <summary>
     /// The most memory for the state in bytes. A larger state rests on the disk, if the state machine can do that.
+    /// Unless you set it, it is smaller in a process with little memory or many groups.
     /// </summary>
-    public long StateMemoryBytes { get; init; } = 256L << 20;
+    public long StateMemoryBytes
+    {
+        get => FixedStateMemoryBytes ?? 256L << 20;
+        init => FixedStateMemoryBytes = value;
+    }
+
+    /// <summary>The same, or null if the memory plan decides.</summary>
+    internal long? FixedStateMemoryBytes { get; init; }
+
+    /// <summary>The memory plan of the process, or null for no limit.</summary>
+    internal Memory.MemoryPlan? Plan { get; init; }
 
     /// <summary>The interval at which the members compare their hashes; zero for no comparison.</summary>
     public TimeSpan CompareInterval { get; init; } = TimeSpan.FromSeconds(2);

@@ -1,3 +1,4 @@
+using Raft.Actors.Memory;
 using Raft.Actors.Store;
 
 namespace Raft.Actors.Machines;
@@ -11,7 +12,7 @@ namespace Raft.Actors.Machines;
 /// The state machine limits what one command costs: see <see cref="StoreProblem"/>. It does not check the size of a key
 /// or a value, because the size of a command has a limit.
 /// </remarks>
-public sealed partial class KeyValueMachine : IDurableStateMachine
+public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMachine
 {
     /// <summary>The most bytes of keys and values in a page, or one larger item.</summary>
     public const int MaxListBytes = 1024 * 1024;
@@ -105,6 +106,24 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         Replace(Load(image, index, VersionedStore.RevisionOf(index, lastChange)));
         ReportRestore(index);
     }
+
+    MachineMemory IMeasuredMachine.Measure(long movableBytes)
+    {
+        var memory = new MachineMemory(
+            _store.HeldBytes, History: _store.HistoryBytes, Leases: (long)LeaseCount * LeaseTable.BytesOfLease);
+        if (_folder is null)
+            return memory;
+        _memoryBytes = movableBytes;
+        var staying = _store.HasCommitted && !IsLeavingDisk ? 0 : Math.Min(memory.Fixed, movableBytes);
+        return memory with { Fixed = 0, Movable = staying, Changes = memory.Fixed - staying };
+    }
+
+    CommandCost IMeasuredMachine.CostOf(ReadOnlyMemory<byte> command) => StoreCosts.Of(command);
+
+    ReadOnlyMemory<byte> IMeasuredMachine.ShortenHistory(long bytes) =>
+        _store.RevisionWithin(bytes) is var revision && revision > _store.Compacted
+            ? KeyValueCodec.Encode(new KeyValueCommand.Compact(revision))
+            : default;
 
     /// <summary>
     /// Gets the revision after each command, and after each restore with true. It is called like an

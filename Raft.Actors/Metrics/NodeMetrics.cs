@@ -2,14 +2,15 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Metrics;
 
 /// <summary>
 /// The metrics of a node, with the meter <see cref="MeterName"/>, for OpenTelemetry, <c>dotnet-counters</c> or the
-/// host's <c>/metrics</c>. All instruments have the tags <c>group</c> and <c>node</c>. Without a listener they cost
-/// almost no time.
+/// host's <c>/metrics</c>. All instruments have the tags <c>group</c> and <c>node</c>, except those for the memory of
+/// the whole process. Without a listener they cost almost no time.
 /// </summary>
 public sealed class NodeMetrics
 {
@@ -65,6 +66,7 @@ public sealed class NodeMetrics
     private readonly KeyValuePair<string, object?> _group;
     private readonly KeyValuePair<string, object?> _node;
     private readonly long[] _now = new long[Gauges.Length];
+    private MemoryPlan? _plan;
 
     /// <summary>The gauges' names, units and descriptions.</summary>
     private static readonly (string Name, string Unit, string Description)[] Gauges =
@@ -81,7 +83,7 @@ public sealed class NodeMetrics
         ("raft.apply_lag", "{entry}", "Committed entries that this node has not applied yet"),
         ("raft.proposals.waiting", "{proposal}", "On the leader, commands that wait for the next batch"),
         ("raft.state.size", "By", "Size of the state, as the state machine reports it"),
-        ("raft.state.full", "{alarm}", "1 while the state is over raft.max-state-size and writes are refused"),
+        ("raft.state.full", "{alarm}", "1 while raft.max-state-size or raft.memory makes the leader refuse writes"),
         ("raft.state.diverged", "{alarm}", "1 while members differ, 2 if this node is one of those that differ"),
         ("raft.history.conflicts", "{node}", "Nodes that this node ignores because they belong to another history"),
     ];
@@ -94,6 +96,13 @@ public sealed class NodeMetrics
             var (name, unit, description) = Gauges[i];
             Meter.CreateObservableGauge(name, () => Active.Keys.Select(node => node.Measure(at)), unit, description);
         }
+
+        Meter.CreateObservableGauge(
+            "raft.memory.used", () => MeasureShares((plan, share) => plan.Used(share)), "By",
+            "Memory that the groups of this process hold, by share");
+        Meter.CreateObservableGauge(
+            "raft.memory.limit", () => MeasureShares((plan, share) => plan.LimitOf(share)), "By",
+            "The shares of raft.memory");
     }
 
     /// <summary>Creates the metrics of a node.</summary>
@@ -109,6 +118,7 @@ public sealed class NodeMetrics
     {
         var (role, replica, last) = (driver.Role, driver.Role.Replica, driver.Ledger.Log.LastIndex);
         var applied = driver.Applier.AppliedIndex;
+        _plan = driver.Settings.Plan;
         ReadOnlySpan<long> now =
         [
             (long)role.Kind,
@@ -123,7 +133,7 @@ public sealed class NodeMetrics
             Math.Max(replica.CommitIndex, replica.AnnouncedCommit) - applied,
             (role as Leader)?.PendingCount ?? 0,
             driver.Applier.StateBytes,
-            driver.Applier.StateBytes >= driver.Settings.MaxStateBytes ? 1 : 0,
+            driver.Applier.StateBytes >= driver.Settings.MaxStateBytes || driver.Memory.IsFull ? 1 : 0,
             driver.Comparison.Divergence is not { } found ? 0 : found.Nodes.Contains(replica.Self) ? 2 : 1,
             driver.Gate.Strangers?.Count ?? 0,
         ];
@@ -177,6 +187,14 @@ public sealed class NodeMetrics
     internal void AppliedIn(TimeSpan took) => Applications.Record(took.TotalSeconds, _group, _node);
 
     internal void SavedSnapshot(long bytes) => SnapshotBytes.Record(bytes, _group, _node);
+
+    private static IEnumerable<Measurement<long>> MeasureShares(Func<MemoryPlan, MemoryShare, long> bytes)
+    {
+        var plans = Active.Keys.Select(node => node._plan).OfType<MemoryPlan>().Distinct().ToList();
+        return MemoryShares.All.Select(share => new Measurement<long>(
+            plans.Sum(plan => bytes(plan, share)),
+            new KeyValuePair<string, object?>("share", share.ToString().ToLowerInvariant())));
+    }
 
     private Measurement<long> Measure(int gauge)
     {

@@ -81,6 +81,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _forwarded.Send();
         _shortTimer.Dispose();
         _telemetry.End();
+        _driver.Memory.Account.Leave();
         _driver.Applier.Disk.Dispose();
     }
 

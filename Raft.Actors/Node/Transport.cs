@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Configuration;
+using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
@@ -18,8 +20,11 @@ internal sealed class Transport : IExtension
         var config = system.Settings.Config;
         var bytes = config.HasPath(frame) ? config.GetByteSize(frame) : null;
         FrameBytes = (int)Math.Clamp(bytes ?? 0, AnswerParts.SmallestFrame, int.MaxValue);
-        var budget = AnswerMemory.BudgetOf(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        var amount = MemoryPlans.AmountOf(new SettingsReader(config.GetConfig("raft") ?? Config.Empty, "raft"));
+        var budget = AnswerMemory.BudgetOf(amount);
         (Outgoing, Incoming, _address) = (new(budget), new(budget), system.Provider.DefaultAddress);
+        var counted = MemoryPlans.Of(system).For(amount).Observe(() => Outgoing.Used + Incoming.Used);
+        system.WhenTerminated.ContinueWith(_ => counted.Dispose(), TaskScheduler.Default);
     }
 
     /// <summary>The size of the largest message. Akka.Remote drops a larger one.</summary>

@@ -4,6 +4,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
+using Raft.Actors.Memory;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;
@@ -66,7 +67,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         if (snapshot is { Snapshot.Index: > 0 })
         {
             if (applier.Disk.IsPossible && _images.StateFolder is { } state)
-                applier.Disk.Open(CopyOf(state, snapshot.ChangesSince > 0), settings.StateMemoryBytes);
+                applier.Disk.Open(
+                    CopyOf(state, snapshot.ChangesSince > 0),
+                    Math.Min(settings.StateMemoryBytes, MemoryShare.Movable.Of(settings.MemoryBytes)));
             using var image = _images.Open(snapshot);
             applier.Restore(image, snapshot.Snapshot.Configuration, snapshot.ChangesSince);
         }

@@ -62,6 +62,9 @@ public sealed record NodeStatus : ClientAnswer
     /// </summary>
     public long? MaxStateBytes { get; init; }
 
+    /// <summary>Whether the state has used up its share of <c>raft.memory</c>.</summary>
+    internal bool IsMemoryFull { get; init; }
+
     /// <summary>The members whose states differ, as far as this node knows; otherwise null.</summary>
     public Divergence? Divergence { get; init; }
 
@@ -106,6 +109,7 @@ public sealed record NodeStatus : ClientAnswer
         ? string.Create(
             System.Globalization.CultureInfo.InvariantCulture,
             $"The state takes {StateBytes} bytes, and raft.max-state-size is {MaxStateBytes}: writes are refused.")
+        : IsMemoryFull ? "The state has filled its share of raft.memory: writes are refused."
         : null;
 
     /// <summary>The current configuration.</summary>

@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Actors.Store;
@@ -13,7 +14,7 @@ namespace Raft.Host.Store;
 /// </summary>
 /// <param name="keys">The keys and their values.</param>
 /// <param name="view">Gets the users for requests.</param>
-internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine, IHashedState
+internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine, IHashedState, IMeasuredMachine
 {
     /// <summary>The highest feature level that the keys, the users and the locks know.</summary>
     public const int KnownLevel = StoreLimits.SinceLevel;
@@ -91,6 +92,18 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
     }
 
     public long StateBytes => keys.StateBytes;
+
+    /// <summary>Users and quotas have limits that keep them small, so they are not counted.</summary>
+    public MachineMemory Measure(long movableBytes)
+    {
+        var memory = ((IMeasuredMachine)keys).Measure(movableBytes);
+        return memory with { Fixed = memory.Fixed + ((IStateMachine)_locks).StateBytes };
+    }
+
+    public CommandCost CostOf(ReadOnlyMemory<byte> command) =>
+        IsForUsers(command) || ContainerFrame.IsForLock(command) ? default : StoreCosts.Of(command);
+
+    public ReadOnlyMemory<byte> ShortenHistory(long bytes) => ((IMeasuredMachine)keys).ShortenHistory(bytes);
 
     public ulong StateHash =>
         new FieldHash(keys.StateHash).And(_users.StateHash).And(_quotasHash).And(_locks.StateHash).Value;

@@ -21,7 +21,8 @@ internal sealed class FollowerReads(Replica replica)
         else if (replica.Leader is not { } leader)
             turn.Answer(read.Ticket, new ReadAnswer.Unavailable("no leader is known"));
         else if (_waiting.Count >= replica.Settings.MaxPendingReads)
-            turn.Answer(read.Ticket, new ReadAnswer.Busy($"{_waiting.Count} reads are waiting already"));
+            turn.Answer(read.Ticket, new ReadAnswer.Busy(
+                $"{_waiting.Count} reads are waiting already (raft.pending.max-reads)"));
         else
         {
             var number = replica.NextRead();

@@ -38,7 +38,8 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
 
     private bool IsFull => _waiting.Count + _early.Count >= replica.Settings.MaxPendingReads;
 
-    private ReadAnswer.Busy Busy => new($"{_waiting.Count + _early.Count} reads are waiting already");
+    private ReadAnswer.Busy Busy =>
+        new($"{_waiting.Count + _early.Count} reads are waiting already (raft.pending.max-reads)");
 
     /// <summary>Answers a read of this node's clients, or keeps it until it is confirmed.</summary>
     public void Add(Read read, bool holdsLease, Turn turn)

@@ -48,14 +48,16 @@ internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distan
         if (proposal.Payload.Length > settings.MaxCommandBytes)
         {
             turn.Answer(proposal.Ticket, new CommandAnswer.Refused(
-                $"the command has {proposal.Payload.Length} bytes, and the limit is {settings.MaxCommandBytes}"));
+                $"the command has {proposal.Payload.Length} bytes, and the limit is {settings.MaxCommandBytes} "
+                + "(raft.max-command-size)"));
         }
         else if (isTransferring)
             turn.Answer(proposal.Ticket, new CommandAnswer.NotCommitted("a leadership transfer is in progress"));
         else if (_pending.Count >= settings.MaxPendingProposals || Bytes >= settings.MaxPendingBytes)
         {
-            turn.Answer(proposal.Ticket,
-                new CommandAnswer.Busy($"{_pending.Count} commands of {Bytes} bytes are waiting already"));
+            turn.Answer(proposal.Ticket, new CommandAnswer.Busy(
+                $"{_pending.Count} commands of {Bytes} bytes are waiting already "
+                + "(raft.pending.max-commands and raft.pending.max-size)"));
         }
         else
         {

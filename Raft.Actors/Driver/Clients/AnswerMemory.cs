@@ -1,3 +1,5 @@
+using Raft.Actors.Memory;
+
 namespace Raft.Actors.Driver;
 
 /// <summary>
@@ -16,8 +18,8 @@ internal sealed class AnswerMemory(long budget)
     /// <summary>The bytes in use.</summary>
     public long Used => Interlocked.Read(ref _used);
 
-    /// <summary>The budget of a process: 1/16 of its memory, and at most 256 MiB.</summary>
-    public static long BudgetOf(long processBytes) => Math.Min(256L << 20, processBytes / 16);
+    /// <summary>The budget of a process: a quarter of the share of clients, and at most 256 MiB.</summary>
+    public static long BudgetOf(long processBytes) => Math.Min(256L << 20, MemoryShare.Clients.Of(processBytes) / 4);
 
     /// <summary>
     /// Takes memory if the sum stays within a limit. An answer of any size gets it if there is no other, because a

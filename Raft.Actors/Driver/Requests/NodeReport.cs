@@ -24,6 +24,7 @@ internal static class NodeReport
             AnnouncedCommit = Math.Max(replica.CommitIndex, replica.AnnouncedCommit),
             StateBytes = node.Applier.StateBytes is > 0 and var bytes ? bytes : null,
             MaxStateBytes = node.Settings.MaxStateBytes,
+            IsMemoryFull = node.Memory.IsFull,
             AwaitsRepair = replica.Lost.LacksState,
             IsCutOff = node.Role.IsCutOff(node.Now),
             Divergence = node.Comparison.Divergence,

@@ -12,6 +12,8 @@ internal sealed class RequestServer(
 {
     private readonly BackgroundQueries _slow = new(node, thread, effects, requests);
 
+    public Admission Admission { get; } = new(node, thread, requests, snapshots);
+
     private Replica Replica => node.Role.Replica;
 
     private bool IsRemoved => node.Ledger.Configuration is { Members.IsEmpty: false } members
@@ -86,20 +88,7 @@ internal sealed class RequestServer(
     {
         switch (call.Request)
         {
-            case ClientCommand command when IsTooMuch(command):
-                requests.Answer(caller, new CommandAnswer.StateFull(
-                    $"the state has {node.Applier.StateBytes} bytes; the limit is {node.Settings.MaxStateBytes}"));
-                break;
-            case ClientCommand when snapshots.BytesAheadOfTheDisk is > 0 and var waiting:
-                snapshots.Take();
-                requests.Answer(caller, new CommandAnswer.NotCommitted(
-                    $"{waiting} bytes of changes wait for the disk of {Replica.Self}"));
-                break;
-            case ClientCommand command:
-                var (needed, wanted) = LevelsOf(command);
-                return new Propose(
-                    Admit(call, caller), EntryKind.Command, command.Command, command.Session, command.Sequence,
-                    command.Acknowledged, needed, wanted);
+            case ClientCommand command: return Propose(command, call, caller);
             case OpenSession:
                 var opening = Sessions.OpeningPayload(node.Settings.SessionIdleLimit);
                 return new Propose(Admit(call, caller), EntryKind.OpenSession, opening);
@@ -125,12 +114,20 @@ internal sealed class RequestServer(
         return null;
     }
 
-    /// <summary>
-    /// Whether the state is too large for a command. The leader checks this before it appends the command, because
-    /// every node must apply all entries of the log, whatever its settings are.
-    /// </summary>
-    private bool IsTooMuch(ClientCommand command) =>
-        node.Applier.StateBytes >= node.Settings.MaxStateBytes && node.Applier.MayGrow(command.Command);
+    private Propose? Propose(ClientCommand command, ClientCall call, ICaller caller)
+    {
+        var cost = Admission.CostOf(command.Command);
+        if (Admission.Refuse(command.Command, cost) is { } refusal)
+        {
+            requests.Answer(caller, refusal);
+            return null;
+        }
+
+        var (needed, wanted) = LevelsOf(command);
+        return new Propose(
+            requests.Admit(call, caller, node.Now, cost), EntryKind.Command, command.Command, command.Session,
+            command.Sequence, command.Acknowledged, needed, wanted);
+    }
 
     private (int Needed, int Wanted) LevelsOf(IClientRequest request) =>
         request is ClientCommand command ? node.Applier.LevelsOf(command.Command, Replica.Levels.OfLog) : default;

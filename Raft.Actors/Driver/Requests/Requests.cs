@@ -1,3 +1,4 @@
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -6,7 +7,7 @@ namespace Raft.Actors.Driver;
 /// The unanswered requests of a node's clients: those that a role handles, by ticket, and the parked ones, which wait
 /// until a leader is known. Each request gets exactly one answer.
 /// </summary>
-internal sealed class Requests(NodeSettings settings, TurnObserver observer)
+internal sealed class Requests(INodeState node, TurnObserver observer)
 {
     /// <summary>The reason of a node that is no member.</summary>
     public const string Removed = "the node was removed from the group: use another node";
@@ -19,6 +20,14 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
     /// <summary>The number of requests that a role handles.</summary>
     public int WaitingCount => _waiting.Count;
 
+    /// <summary>The memory that these requests may need.</summary>
+    public CommandCost Cost { get; private set; }
+
+    /// <summary>The memory of all requests, in bytes.</summary>
+    public long Bytes => Cost.Items + _parkedBytes;
+
+    public LimitWarnings Limits { get; } = new(node, observer);
+
     /// <summary>The number of parked requests.</summary>
     public int ParkedCount => _parked.Count;
 
@@ -28,10 +37,11 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
     public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
 
     /// <summary>Gives a request a ticket. The role answers with this ticket.</summary>
-    public long Admit(ClientCall call, ICaller caller, TimeSpan now)
+    public long Admit(ClientCall call, ICaller caller, TimeSpan now, CommandCost cost = default)
     {
         var query = call.Request is ClientRead read ? read.Query : default;
-        _waiting[++_lastTicket] = new Waiter(caller, query, now, call.Request is ClientRead);
+        _waiting[++_lastTicket] = new Waiter(caller, query, now, call.Request is ClientRead, cost);
+        Cost += cost;
         observer.Admitted(_lastTicket, call);
         return _lastTicket;
     }
@@ -44,6 +54,7 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
     public void Answer(ICaller caller, ClientAnswer answer)
     {
         observer.Answered(0, answer, TimeSpan.Zero);
+        Limits.Answered(answer);
         caller.Answer(answer);
     }
 
@@ -52,6 +63,8 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
     {
         if (!_waiting.Remove(ticket, out var waiter))
             return;
+        Cost -= waiter.Cost;
+        Limits.Answered(answer);
         observer.Answered(ticket, answer, now - waiter.At);
         waiter.Caller.Answer(answer);
     }
@@ -62,8 +75,8 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
     /// </summary>
     public void Park(ClientCall call, ICaller caller, TimeSpan now)
     {
-        if (_parked.Count >= settings.Consensus.MaxPendingProposals
-            || _parkedBytes >= settings.Consensus.MaxPendingBytes || call.IsForwarded)
+        if (_parked.Count >= node.Settings.Consensus.MaxPendingProposals
+            || _parkedBytes >= node.Memory.PendingBytes || call.IsForwarded)
         {
             Answer(caller, Refusal(call, "no leader is known"));
             return;
@@ -71,7 +84,7 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
 
         var wait = call.TimeoutMs > 0
             ? TimeSpan.FromMilliseconds(call.TimeoutMs)
-            : settings.Consensus.ElectionTimeoutMax;
+            : node.Settings.Consensus.ElectionTimeoutMax;
         _parked.AddLast(new Parked(call, caller, now + wait));
         _parkedBytes += call.PayloadBytes();
         if (now + wait < DueAt)
@@ -130,7 +143,8 @@ internal sealed class Requests(NodeSettings settings, TurnObserver observer)
         _ => new NoAnswer(reason),
     };
 
-    private readonly record struct Waiter(ICaller Caller, ReadOnlyMemory<byte> Query, TimeSpan At, bool IsRead);
+    private readonly record struct Waiter(
+        ICaller Caller, ReadOnlyMemory<byte> Query, TimeSpan At, bool IsRead, CommandCost Cost);
 
     private sealed record Parked(ClientCall Call, ICaller Caller, TimeSpan Until);
 }

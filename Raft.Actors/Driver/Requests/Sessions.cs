@@ -26,6 +26,8 @@ internal sealed class Sessions
     /// <summary>The size of an answer without its result, in bytes: approximately its memory.</summary>
     public const int AnswerOverhead = 128;
 
+    private const int SessionOverhead = 384;
+
     private readonly Dictionary<long, Session> _sessions = [];
     private readonly LinkedList<Session> _byUse = new();            // longest idle time first
     private readonly LinkedList<StoredAnswer> _byAge = new();       // the oldest answer first
@@ -33,6 +35,9 @@ internal sealed class Sessions
 
     /// <summary>The number of open sessions.</summary>
     public int Count => _sessions.Count;
+
+    /// <summary>The approximate memory of all sessions.</summary>
+    public long Bytes => _answerBytes + (Count * SessionOverhead);
 
     /// <summary>Opens a session.</summary>
     /// <param name="entry">

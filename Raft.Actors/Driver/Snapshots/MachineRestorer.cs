@@ -129,7 +129,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     private static bool IsExplained(Exception failure) =>
         failure is TooOldException or StateMismatchException or { InnerException: DamagedFileException };
 
-    private void Open() => node.Applier.Disk.Open(images.StateFolder, node.Settings.StateMemoryBytes, images.LockState);
+    private void Open() => node.Applier.Disk.Open(images.StateFolder, node.Memory.MovableBytes, images.LockState);
 
     private void CannotOpen(Exception failure) => thread.Stop(
         IsExplained(failure) ? failure.Message : $"the snapshot store cannot be read: {failure.Message}",

@@ -63,8 +63,19 @@ internal sealed class SnapshotManager
     /// <summary>The entries before the latest snapshot, for followers.</summary>
     public LogArchive Archive { get; }
 
-    /// <summary>See <see cref="SnapshotPace.BytesAheadOfTheDisk"/>.</summary>
-    public long BytesAheadOfTheDisk => _restorer.IsBusy ? 0 : _pace.BytesAheadOfTheDisk(_changes.IsBusy);
+    /// <summary>
+    /// See <see cref="SnapshotPace.BytesAheadOfTheDisk"/>. The memory plan holds entries back only during a snapshot,
+    /// so the wait always ends.
+    /// </summary>
+    public long BytesAheadOfTheDisk => _restorer.IsBusy ? 0
+        : _stage != SnapshotStage.Idle && _node.Memory.IsLogFull ? _pace.HeldBytes
+        : _pace.BytesAheadOfTheDisk(_changes.IsBusy);
+
+    /// <summary>Whether the last snapshot was not saved.</summary>
+    public bool HasFailed => _retryAt != TimeSpan.MinValue;
+
+    /// <summary>See <see cref="SnapshotPace.StateBytes"/>.</summary>
+    public long StateBytes => _pace.StateBytes(Latest);
 
     /// <summary>The latest durable snapshot, or null if there is none with a state.</summary>
     public LedgerSnapshot? Latest => Kept.Latest;
@@ -97,7 +108,12 @@ internal sealed class SnapshotManager
         | (Kept.IsDamaged ? SnapshotReasons.Damage : 0)
         | (Kept.IsEmpty && !Replica.Lost.LacksState ? SnapshotReasons.Repair : 0)
         | (Ledger.EpochStart > Kept.Index && AppliedIndex >= Ledger.EpochStart ? SnapshotReasons.Epoch : 0)
+        | (_pace.IsOverPlan ? SnapshotReasons.Plan : 0)
         | (_space.NeedsSnapshot ? SnapshotReasons.Space : 0);
+
+    /// <summary>Whether an idle node keeps entries for followers in memory that other groups need now.</summary>
+    private bool RetainsTooMuch => _pace.IsOverPlan && CanBegin && _install is null && Latest is not null
+        && AppliedIndex == Kept.Index && _pace.RetainFrom(Kept.Index, Whole.Kept) > Ledger.Log.BaseIndex;
 
     private long AppliedIndex => _node.Applier.AppliedIndex;
 
@@ -189,6 +205,8 @@ internal sealed class SnapshotManager
         if (turn.WantsImage)
             Whole.Want();
         Advance();
+        if (RetainsTooMuch)
+            _thread.Then(_ => RetainsTooMuch ? Retain(Latest!.Snapshot) : null)(null);
     }
 
     /// <summary>Tries again what has failed, and stops the node if the snapshot store does not answer.</summary>
@@ -234,6 +252,7 @@ internal sealed class SnapshotManager
     private void Rest()
     {
         _stage = SnapshotStage.Idle;
+        _node.Memory.Measure();
         Whole.Begin();
         Advance();
         _thread.Arm();
@@ -258,7 +277,7 @@ internal sealed class SnapshotManager
         };
         var (image, written) = (_changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
         var taken = Kept.Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);
-        var archive = Archive.Extend(index, _pace.StateBytes(Latest), _pace.Needed(Whole.Kept));
+        var archive = Archive.Extend(index, StateBytes, _pace.Needed(Whole.Kept));
         _thread.Background(
             () =>
             {
@@ -337,12 +356,11 @@ internal sealed class SnapshotManager
         Announce(saved);
         _stage = saved.ChangesSince is null ? SnapshotStage.Idle : SnapshotStage.Committing;
         _changes.Commit();
-        var header = saved.Snapshot;
-        return new SnapshotSaved(header, _pace.RetainFrom(header.Index, Whole.Kept))
-        {
-            Image = Whole.Latest?.Snapshot,
-        };
+        return Retain(saved.Snapshot);
     }
+
+    private SnapshotSaved Retain(SnapshotHeader latest) =>
+        new(latest, _pace.RetainFrom(latest.Index, Whole.Kept)) { Image = Whole.Latest?.Snapshot };
 
     /// <summary>A failure is no reason to stop: the journal has everything, and the next try can succeed.</summary>
     private Signal? NotSaved(LedgerSnapshot snapshot, Exception failure)

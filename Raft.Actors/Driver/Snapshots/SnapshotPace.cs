@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -16,6 +17,12 @@ internal sealed class SnapshotPace(INodeState node)
     private EntryLog Log => node.Ledger.Log;
 
     private NodeSettings Settings => node.Settings;
+
+    /// <summary>The memory that a snapshot would free, with the entries that stay for followers.</summary>
+    public long HeldBytes => node.Memory.Account[MemoryShare.Log];
+
+    /// <summary>Whether that is more than the memory plan allows. Other groups can cause this too.</summary>
+    public bool IsOverPlan => HeldBytes > node.Memory.LogBytes;
 
     /// <summary>Counts from here to the next snapshot.</summary>
     public void Begin() => (_entries, _bytes, _bytesSinceCapture) = (0, 0, 0);
@@ -56,7 +63,9 @@ internal sealed class SnapshotPace(INodeState node)
     /// <param name="next">The snapshot whose image is written for a follower, or null.</param>
     public long RetainFrom(long index, SnapshotHeader? next)
     {
-        var from = Log.StartOfTail(index, Settings.RetainEntries, Settings.RetainBytes);
+        var from = Math.Max(
+            Log.StartOfTail(index, Settings.RetainEntries, Settings.RetainBytes),
+            Math.Min(index, Log.StartWithin(index, node.Memory.LogBytes / 4)));
         foreach (var sent in next is null ? node.Role.SentSnapshots : [.. node.Role.SentSnapshots, next])
         {
             if (sent.Index < from && FitsTransfer(sent.Index))
@@ -108,5 +117,6 @@ internal sealed class SnapshotPace(INodeState node)
         follower.AnsweredAt >= node.Now - (Settings.Consensus.ElectionTimeoutMax * 4);
 
     private bool FitsTransfer(long from) =>
-        Log.StartOfTail(Log.LastIndex, int.MaxValue, Settings.TransferLogBytes) <= from;
+        Log.StartWithin(Log.LastIndex, node.Memory.LogBytes / 2) <= from
+        && Log.StartOfTail(Log.LastIndex, int.MaxValue, Settings.TransferLogBytes) <= from;
 }

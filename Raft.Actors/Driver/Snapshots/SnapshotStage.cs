@@ -58,6 +58,9 @@ internal enum SnapshotReasons
     /// <summary>Disk space is to be returned.</summary>
     Space = 64,
 
+    /// <summary>The log and the changes exceed their part of the memory plan.</summary>
+    Plan = 128,
+
     /// <summary>The reasons that a failure ends too. The others last, and wait for a pause after it.</summary>
     Urgent = Pace | Memory | Caller,
 }

@@ -39,6 +39,9 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
     /// <summary>Whether the machine could have a state on the disk.</summary>
     public bool IsPossible => machine is IDurableStateMachine;
 
+    /// <summary>Whether it has a folder for it.</summary>
+    public bool IsOpen => _durable is not null;
+
     /// <summary>Captures the changes since the last snapshot, or returns null if the state is in memory.</summary>
     /// <param name="position">The position of the last applied entry.</param>
     public IStateChanges? Capture(long position) => _durable?.CaptureChanges(position);

@@ -12,6 +12,9 @@ internal sealed class LeaseTable
     /// <summary>After a change of leader each lease has this time left, or its whole TTL if that is less.</summary>
     public const long GraceMs = 5_000;
 
+    /// <summary>The memory of a lease, with its copies while a snapshot is written or installed.</summary>
+    public const int BytesOfLease = 512;
+
     // An entry has room for this many leases with ids of its own.
     private const int IdsPerEntry = 128;
 

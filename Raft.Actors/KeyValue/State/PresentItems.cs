@@ -32,6 +32,9 @@ internal sealed class PresentItems : IItems, IDisposable
     /// <summary>The memory of the changes that wait for the next commit, in bytes.</summary>
     public long UncommittedBytes => _counts is null ? 0 : _layers.Changed.Bytes;
 
+    /// <summary>The memory of all items that are in memory, in bytes.</summary>
+    public long HeldBytes => _layers.Changed.Bytes + (_layers.Committing?.Bytes ?? 0);
+
     /// <summary>The disk, or null if all items are in memory.</summary>
     public IStoreDisk? Disk => (IStoreDisk?)_layers.Disk;
 

@@ -64,6 +64,15 @@ internal sealed partial class VersionedStore
     /// <summary>The memory of the changes that wait for the next commit, in bytes.</summary>
     public long UncommittedBytes => _items.UncommittedBytes;
 
+    /// <summary>The memory of the items that are in memory, in bytes.</summary>
+    public long HeldBytes => _items.HeldBytes;
+
+    /// <summary>Whether the disk has a commit, so that the items in memory are only changes.</summary>
+    public bool HasCommitted => _committed > 0;
+
+    /// <summary>The memory of the replicated history, in bytes.</summary>
+    public long HistoryBytes => _replicatedBytes.Old + _replicatedBytes.New;
+
     /// <summary>Whether the history is part of the replicated state.</summary>
     public bool HasHistory { get; private set; }
 
@@ -185,6 +194,15 @@ internal sealed partial class VersionedStore
             _completeAfter = Math.Max(_completeAfter, _changes.RemoveOldest().At.Index);
             Oldest = Math.Max(Oldest, _completeAfter + 1);
         }
+    }
+
+    /// <summary>The first revision of a history that fits into some memory, or the last revision.</summary>
+    public long RevisionWithin(long bytes)
+    {
+        var (kept, held) = (_replicated, HistoryBytes);
+        for (; kept > 0 && held > bytes && _changes[^kept].At.Index != _revision; kept--)
+            held -= _changes[^kept].OldBytes + _changes[^kept].NewBytes;
+        return kept == _replicated ? Compacted : _changes[^(kept + 1)].At.Index + 1;
     }
 
     /// <summary>Captures the state. The copy does not change, and must be disposed.</summary>

@@ -30,6 +30,7 @@ internal static class StatusCodec
             to.Node(17, other);
         HashCodec.Write(to, status.Divergence);
         to.Number(30, status.IsCutOff ? 1 : 0);
+        to.Number(31, status.IsMemoryFull ? 1 : 0);
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -39,7 +40,7 @@ internal static class StatusCodec
         long term = 0, commitIndex = 0, appliedIndex = 0, lastIndex = 0, snapshotIndex = 0;
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
-        bool awaitsRepair = false, isCutOff = false;
+        bool awaitsRepair = false, isCutOff = false, isMemoryFull = false;
         string? history = null;
         List<NodeId>? otherHistories = null;
         List<PeerStatus> peers = [];
@@ -67,6 +68,7 @@ internal static class StatusCodec
                 case 17: (otherHistories ??= []).Add(from.Node()); break;
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
                 case 30: isCutOff = from.Flag(); break;
+                case 31: isMemoryFull = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -88,6 +90,7 @@ internal static class StatusCodec
             Divergence = divergence,
             AwaitsRepair = awaitsRepair,
             IsCutOff = isCutOff,
+            IsMemoryFull = isMemoryFull,
             History = history,
             OtherHistories = otherHistories,
             Configuration = configuration,

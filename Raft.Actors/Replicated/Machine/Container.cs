@@ -10,6 +10,12 @@ internal abstract record Container(long WrittenAt)
     /// <summary>The end of an entry without a time to live.</summary>
     public const long Never = long.MaxValue;
 
+    /// <summary>The approximate memory of an item besides its bytes: its arrays, and its nodes in the trees.</summary>
+    public const int ItemOverhead = 256, ListItemOverhead = 80;
+
+    /// <summary>The approximate memory of the items.</summary>
+    public abstract long Bytes { get; }
+
     /// <summary>The name of the kind, for refusals.</summary>
     public abstract string Kind { get; }
 
@@ -35,6 +41,8 @@ internal sealed record ValueContainer(long WrittenAt, ReadOnlyMemory<byte> Value
 {
     public override string Kind => "a value";
 
+    public override long Bytes => Value.Length;
+
     public override bool IsEmpty => false;
 
     public override ulong Hash => FieldHash.Empty.And(WrittenAt).And(Value.Span).And(UntilMs).Value;
@@ -56,6 +64,8 @@ internal sealed record LockContainer(
     long WrittenAt, string Owner, long Token, long UntilMs, ImmutableList<LockWaiter> Queue) : Container(WrittenAt)
 {
     public override string Kind => "a lock";
+
+    public override long Bytes => (1L + Queue.Count) * ItemOverhead;
 
     public override bool IsEmpty => false;
 

@@ -74,6 +74,12 @@ internal sealed record ContainerFrame(
     public static bool IsForLock(ReadOnlyMemory<byte> bytes) => bytes.Span is [Version, var op, ..]
         && (ContainerOp)op is >= ContainerOp.Acquire and <= ContainerOp.ReleaseOrLeave or ContainerOp.Holder;
 
+    /// <summary>Whether a command stores values or items. Locks and counters work in a full state too.</summary>
+    public static bool AddsData(ReadOnlyMemory<byte> command) => command.Span is [Version, var op, ..]
+        && (ContainerOp)op is ContainerOp.SetValue or ContainerOp.SetValueIf or ContainerOp.SetValueFor
+            or ContainerOp.SetKeys or ContainerOp.AddKey or ContainerOp.SetKeysFor or ContainerOp.AddKeyFor
+            or ContainerOp.Append or ContainerOp.Replace;
+
     /// <summary>
     /// The feature level that a command needs. A command of a later version needs more than any level.
     /// </summary>

@@ -132,7 +132,7 @@ internal sealed class ContainerImage(ImmutableSortedDictionary<string, Container
 
         return new DictionaryContainer(
             writtenAt, byKey.ToImmutable(), byPlace.ToImmutable(), nextPlace, byExpiry.ToImmutable(),
-            Protocol.FieldHash.Sum(byPlace, static item => item.Hash));
+            Protocol.FieldHash.Sum(byPlace, static item => item.Hash), byPlace.Sum(static item => item.Bytes));
     }
 
     private static ListContainer ReadList(BinaryReader reader, long writtenAt)

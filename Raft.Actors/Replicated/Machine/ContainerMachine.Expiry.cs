@@ -32,6 +32,7 @@ public sealed partial class ContainerMachine
     {
         var old = _containers.GetValueOrDefault(name);
         StateHash += HashOf(name, container) - HashOf(name, old);
+        _bytes += BytesOf(container) - BytesOf(old);
         if (old is not null)
             _expiring.Remove((old.FirstExpiryMs, name));
         if (container is not null)

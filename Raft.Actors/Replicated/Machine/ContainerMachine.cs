@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Raft.Actors.Machines;
+using Raft.Actors.Memory;
 using static Raft.Actors.Replicated.ContainerCommand;
 
 namespace Raft.Actors.Replicated;
@@ -13,12 +14,13 @@ namespace Raft.Actors.Replicated;
 /// Keys and values are bytes. The first write creates a container, and an empty container is removed. A container keeps
 /// its kind: for example, a write to a list is refused if the name is a dictionary.
 /// </remarks>
-public sealed partial class ContainerMachine : IStateMachine, IHashedState
+public sealed partial class ContainerMachine : IStateMachine, IHashedState, IMeasuredMachine
 {
     private ImmutableSortedDictionary<string, Container> _containers =
         ImmutableSortedDictionary.Create<string, Container>(StringComparer.Ordinal);
 
     private long _clockMs;
+    private long _bytes;
 
     /// <summary>The number of containers.</summary>
     public int Count => _containers.Count;
@@ -27,6 +29,21 @@ public sealed partial class ContainerMachine : IStateMachine, IHashedState
     public ulong StateHash { get; private set; }
 
     bool IHashedState.IsBuiltIn => true;
+
+    long IStateMachine.StateBytes => _bytes;
+
+    bool IStateMachine.MayGrow(ReadOnlyMemory<byte> command) => ContainerFrame.AddsData(command);
+
+    MachineMemory IMeasuredMachine.Measure(long movableBytes) => new(_bytes);
+
+    CommandCost IMeasuredMachine.CostOf(ReadOnlyMemory<byte> command) =>
+        new((ContainerFrame.Read(command, out _)?.Blobs.Count ?? 0) * (Container.ItemOverhead / 2L), 0);
+
+    // Only a command removes expired entries, and a full state may get none.
+    ReadOnlyMemory<byte> IMeasuredMachine.RemoveExpired(long clockMs) =>
+        _expiring.Count > 0 && _expiring.Min is var (endMs, name) && endMs <= clockMs
+            ? new Tick(name).ToBytes()
+            : default;
 
     /// <inheritdoc/>
     public int LevelOf(ReadOnlyMemory<byte> command) => ContainerFrame.LevelOf(command);
@@ -66,11 +83,14 @@ public sealed partial class ContainerMachine : IStateMachine, IHashedState
     {
         (_containers, _clockMs) = ContainerImage.Read(image);
         StateHash = Protocol.FieldHash.Sum(_containers, named => HashOf(named.Key, named.Value));
+        _bytes = _containers.Values.Sum(BytesOf);
         _expiring.Clear();
         foreach (var (name, container) in _containers)
             AddExpiry(name, container);
         Changes?.Restored(index);
     }
+
+    private static long BytesOf(Container? container) => container?.Bytes + Container.ItemOverhead ?? 0;
 
     private static ulong HashOf(string name, Container? container) =>
         container is null ? 0 : Protocol.FieldHash.Empty.And(name).And(container.Kind).And(container.Hash).Value;

@@ -10,6 +10,8 @@ internal sealed record DictionaryItem(
     long Place, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, long WrittenAt, long UntilMs = Container.Never)
 {
     public ulong Hash => FieldHash.Empty.And(Place).And(Key.Span).And(Value.Span).And(WrittenAt).And(UntilMs).Value;
+
+    public long Bytes => Key.Length + Value.Length + Container.ItemOverhead;
 }
 
 /// <summary>
@@ -22,7 +24,8 @@ internal sealed record DictionaryContainer(
     ImmutableSortedSet<DictionaryItem> ByPlace,
     long NextPlace,
     ImmutableSortedSet<DictionaryItem> ByExpiry,
-    ulong ItemsHash) : Container(WrittenAt)
+    ulong ItemsHash,
+    long ItemBytes) : Container(WrittenAt)
 {
     public static readonly DictionaryContainer Empty = new(
         0,
@@ -30,9 +33,12 @@ internal sealed record DictionaryContainer(
         ImmutableSortedSet.Create<DictionaryItem>(PlaceOrder.Instance),
         0,
         ImmutableSortedSet.Create<DictionaryItem>(ExpiryOrder.Instance),
+        0,
         0);
 
     public override string Kind => "a dictionary";
+
+    public override long Bytes => ItemBytes;
 
     public override bool IsEmpty => ByKey.IsEmpty;
 
@@ -77,7 +83,8 @@ internal sealed record DictionaryContainer(
             byPlace.Add(item),
             old is null ? NextPlace + 1 : NextPlace,
             untilMs == Never ? byExpiry : byExpiry.Add(item),
-            ItemsHash - (old?.Hash ?? 0) + item.Hash);
+            ItemsHash - (old?.Hash ?? 0) + item.Hash,
+            ItemBytes - (old?.Bytes ?? 0) + item.Bytes);
     }
 
     public DictionaryContainer Without(DictionaryItem item, long index) => this with
@@ -87,6 +94,7 @@ internal sealed record DictionaryContainer(
         ByPlace = ByPlace.Remove(item),
         ByExpiry = ByExpiry.Remove(item),
         ItemsHash = ItemsHash - item.Hash,
+        ItemBytes = ItemBytes - item.Bytes,
     };
 
     // The number of expired items is the position at which an item that expires just after them would be.

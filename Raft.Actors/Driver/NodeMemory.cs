@@ -1,0 +1,89 @@
+using Raft.Actors.Memory;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// A node's part in the memory plan of its process: it measures what the node holds, and derives the node's limits.
+/// <see cref="SnapshotPace"/> keeps the log within them, and <see cref="Admission"/> the commands and the state.
+/// </summary>
+/// <param name="node">The node.</param>
+/// <param name="imageBytes">The size of the latest whole image, for a state machine that reports no size.</param>
+internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
+{
+    /// <summary>The index and the page checksums of a state on the disk need about this fraction of its size.</summary>
+    private const int IndexShare = 512;
+
+    private MachineMemory _machine;
+
+    public MemoryPlan.Account Account { get; } =
+        (node.Settings.Plan ?? new MemoryPlan(long.MaxValue / 16)).Join(node.Applier.Disk.IsPossible);
+
+    /// <summary>
+    /// The size of the log at which a snapshot is due. It is half of the share, because more entries arrive while the
+    /// snapshot is written.
+    /// </summary>
+    public long LogBytes => Account.Allowance(MemoryShare.Log, divisor: 2);
+
+    /// <summary>Whether the log has used up its whole share.</summary>
+    public bool IsLogFull => Account[MemoryShare.Log] > Account.Allowance(MemoryShare.Log);
+
+    /// <summary>The most bytes of commands or entries in one of the node's queues.</summary>
+    public long PendingBytes =>
+        Math.Min(node.Settings.Consensus.MaxPendingBytes, Account.Allowance(MemoryShare.Pending));
+
+    /// <summary>
+    /// The size above which the state moves to the disk. A size that the operator has set holds as long as the other
+    /// state leaves room for it.
+    /// </summary>
+    public long MovableBytes
+    {
+        get
+        {
+            var (plan, settings) = (Account.Plan, node.Settings);
+            var usual = plan.LimitOf(MemoryShare.Movable);
+            var others = plan.Used(MemoryShare.State) - plan.Used(MemoryShare.Movable);
+            var room = settings.FixedStateMemoryBytes is null ? 0 : plan.LimitOf(MemoryShare.State) - usual - others;
+            return Math.Min(settings.StateMemoryBytes, Math.Max(usual, room) / Account.Disks);
+        }
+    }
+
+    /// <summary>How much the state may still grow in memory.</summary>
+    public long Room => Account.Room(MemoryShare.State, Lasting);
+
+    /// <summary>
+    /// Whether the state must not grow. A state machine that reports no size does not tell which commands shrink it
+    /// either, so a refusal could never end.
+    /// </summary>
+    public bool IsFull => Room <= 0 && node.Applier.StateBytes > 0;
+
+    private long Lasting => _machine.Fixed + node.Applier.SessionBytes;
+
+    /// <summary>Describes a share that is used up, for clients and for the log output.</summary>
+    public string Describe(string what, MemoryShare share) =>
+        $"{what} on {node.Settings.Node}: {Account.Plan.Used(share)} bytes, of a share of "
+        + $"{Account.Plan.LimitOf(share)} in raft.memory";
+
+    /// <summary>Reports what the node holds now.</summary>
+    public void Measure()
+    {
+        var applier = node.Applier;
+        if (applier.IsRestoring)
+            return;
+        _machine = MeasureMachine();
+        Account[MemoryShare.Log] = node.Ledger.Log.MemoryUpTo(applier.AppliedIndex) + _machine.Changes;
+        Account[MemoryShare.Movable] = _machine.Movable;
+        Account[MemoryShare.History] = _machine.History;
+        Account[MemoryShare.Leases] = _machine.Leases;
+        Account[MemoryShare.State] = Lasting + _machine.Movable + _machine.History + _machine.Leases;
+    }
+
+    private MachineMemory MeasureMachine()
+    {
+        var (applier, size) = (node.Applier, node.Applier.StateBytes);
+        var measured = (node.Machine as IMeasuredMachine)?.Measure(MovableBytes);
+        if (!applier.Disk.IsOpen)
+            return measured ?? new MachineMemory(size > 0 ? size : imageBytes());
+        var memory = measured ?? new MachineMemory(0, Math.Min(size, MovableBytes), applier.UncommittedBytes);
+        return memory with { Fixed = memory.Fixed + (size / IndexShare) };
+    }
+}

@@ -1,0 +1,111 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Memory;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Decides whether a leader has room for a command. It decides before it appends the command, because every node must
+/// apply all entries of the log, whatever its settings and its memory are.
+/// </summary>
+internal sealed class Admission(INodeState node, INodeThread thread, Requests requests, SnapshotManager snapshots)
+    : ICaller
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1), WarningInterval = TimeSpan.FromMinutes(10);
+
+    private TimeSpan _freeAt = TimeSpan.MinValue;
+    private TimeSpan _warnAt = TimeSpan.MinValue;
+
+    private NodeMemory Memory => node.Memory;
+
+    private MemoryPlan.Account Account => Memory.Account;
+
+    /// <summary>The most memory that a command needs until it is applied, and afterwards.</summary>
+    public CommandCost CostOf(ReadOnlyMemory<byte> command) =>
+        new CommandCost(command.Length, 0) + ((node.Machine as IMeasuredMachine)?.CostOf(command) ?? default);
+
+    /// <summary>The answer to a command for which there is no room, or null. Clients repeat NotCommitted.</summary>
+    public CommandAnswer? Refuse(ReadOnlyMemory<byte> command, CommandCost cost)
+    {
+        if (command.Length > node.Settings.Consensus.MaxCommandBytes)
+            requests.Limits.TooLarge(command.Length);       // the role refuses it
+        if (IsFull && node.Applier.MayGrow(command))
+            return new CommandAnswer.StateFull(WhyFull());
+        var room = Account.Room(MemoryShare.Leases, Account[MemoryShare.Leases]);
+        if (cost.Leases > 0 && cost.Leases + requests.Cost.Leases > room)
+            return new CommandAnswer.StateFull(
+                $"{Memory.Describe("the leases have filled their memory", MemoryShare.Leases)}. Each key with a TTL "
+                + "has a lease. Let keys share leases, or give all nodes more memory");
+        if (snapshots.BytesAheadOfTheDisk is > 0 and var waiting)
+        {
+            snapshots.Take();
+            return Wait(
+                $"{waiting} bytes of changes wait for the disk of {node.Settings.Node}, which is the limit that "
+                + "raft.snapshot.every-size and raft.memory set");
+        }
+
+        return Delay(0);
+    }
+
+    /// <summary>The answer to a command if too many are pending, or null.</summary>
+    /// <param name="queuedBytes">The commands that wait for the end of a write.</param>
+    public CommandAnswer? Delay(long queuedBytes) =>
+        requests.Cost.Items + queuedBytes > Account.Allowance(MemoryShare.Pending)
+            ? Wait(Memory.Describe("too many commands are pending", MemoryShare.Pending))
+            : null;
+
+    /// <summary>
+    /// A command of the leader itself that frees memory on all nodes, or null. One is in progress at a time.
+    /// </summary>
+    public Propose? FreeMemory()
+    {
+        WarnOfUnreportedSize();
+        var history = Account.Allowance(MemoryShare.History);
+        var isTooLong = Account[MemoryShare.History] > history;
+        if (node.Role is not Leader leader || node.Machine is not IMeasuredMachine machine || !(isTooLong || IsFull)
+            || node.Now < _freeAt)
+            return null;
+        var command = isTooLong
+            ? machine.ShortenHistory(history * 3 / 4)
+            : machine.RemoveExpired(leader.ClockMs(node.Now));
+        if (command.IsEmpty)
+            return null;
+        _freeAt = TimeSpan.MaxValue;
+        var ticket = requests.Admit(new ClientCall(0, new ClientCommand(command), 0), this, node.Now);
+        return new Propose(ticket, EntryKind.Command, command, Level: node.Applier.LevelOf(command));
+    }
+
+    void ICaller.Answer(ClientAnswer answer) =>
+        _freeAt = answer is CommandAnswer.Committed ? node.Now : node.Now + RetryDelay;
+
+    private bool IsAtSizeLimit => node.Applier.StateBytes >= node.Settings.MaxStateBytes;
+
+    private bool IsFull => IsAtSizeLimit || Memory.IsFull || (snapshots.HasFailed && Memory.IsLogFull);
+
+    private string WhyFull() =>
+        IsAtSizeLimit
+            ? $"the state has {node.Applier.StateBytes} bytes; the limit is {node.Settings.MaxStateBytes} "
+                + "(raft.max-state-size)"
+        : Memory.IsFull
+            ? $"{Memory.Describe("the state has filled its memory", MemoryShare.State)}. Delete data, or give all "
+                + "nodes more memory"
+        : $"{Memory.Describe("snapshots fail, so the Raft log has filled its memory", MemoryShare.Log)}. The log "
+            + "output of that node names the cause";
+
+    private CommandAnswer.NotCommitted Wait(string reason)
+    {
+        requests.Limits.Delayed(reason);
+        return new CommandAnswer.NotCommitted(reason);
+    }
+
+    private void WarnOfUnreportedSize()
+    {
+        if (Memory.Room > 0 || Memory.IsFull || node.Now < _warnAt)
+            return;
+        _warnAt = node.Now + WarningInterval;
+        thread.Warn(
+            $"{Memory.Describe("The state has outgrown its memory", MemoryShare.State)}. The leader cannot refuse "
+            + "growth, because the state machine reports no size. Give all nodes more memory, and override MayGrow "
+            + "and EstimatedBytes (StateBytes in an IStateMachine)", null);
+    }
+}

@@ -1,0 +1,42 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>Logs the requests that a limit has stopped: one line a minute for each kind, with their number.</summary>
+internal sealed class LimitWarnings(INodeState node, TurnObserver observer)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, (TimeSpan NextAt, long Skipped)> _kinds = [];
+
+    /// <summary>Logs an answer if it is the refusal of a limit.</summary>
+    public void Answered(ClientAnswer answer)
+    {
+        switch (answer)
+        {
+            case CommandAnswer.StateFull full: Warn("Refused a command that adds data", full.Reason); break;
+            case CommandAnswer.Busy busy: Warn("Refused a command for now", busy.Reason); break;
+            case ReadAnswer.Busy busy: Warn("Refused a read for now", busy.Reason); break;
+            default: break;
+        }
+    }
+
+    /// <summary>A command must wait, and its client sends it again.</summary>
+    public void Delayed(string reason) => Warn("Delayed a command", reason);
+
+    /// <summary>A command is larger than the limit.</summary>
+    public void TooLarge(int bytes) => Warn("Refused a large command", $"{bytes} bytes exceed raft.max-command-size");
+
+    private void Warn(string what, string reason)
+    {
+        if (_kinds.TryGetValue(what, out var last) && node.Now < last.NextAt)
+        {
+            _kinds[what] = (last.NextAt, last.Skipped + 1);
+            return;
+        }
+
+        _kinds[what] = (node.Now + Interval, 0);
+        var others = last.Skipped > 0 ? $", and {last.Skipped} more since the last such line" : "";
+        observer.Warns($"{what}{others}: {reason}", null);
+    }
+}

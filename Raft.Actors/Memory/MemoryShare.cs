@@ -1,0 +1,45 @@
+namespace Raft.Actors.Memory;
+
+/// <summary>A use of memory. All groups of a process draw on the same share for it.</summary>
+internal enum MemoryShare
+{
+    /// <summary>Applied entries, and changes that wait for the disk. A snapshot frees them.</summary>
+    Log,
+
+    /// <summary>Commands that are not applied yet, with what they will add to the state.</summary>
+    Pending,
+
+    /// <summary>All replicated state in memory, with the sessions. It includes the next three shares.</summary>
+    State,
+
+    /// <summary>State that moves to the disk when it outgrows this share.</summary>
+    Movable,
+
+    /// <summary>The history of key-value stores. The leader compacts it when it outgrows this share.</summary>
+    History,
+
+    /// <summary>The leases of key-value stores.</summary>
+    Leases,
+
+    /// <summary>Requests, responses and watches of clients.</summary>
+    Clients,
+}
+
+/// <summary>The sizes of the shares. The last sixteenth of the memory is left for the runtime.</summary>
+internal static class MemoryShares
+{
+    public static IReadOnlyList<MemoryShare> All { get; } = Enum.GetValues<MemoryShare>();
+
+    /// <summary>The bytes of a share, out of an amount.</summary>
+    public static long Of(this MemoryShare share, long amount) => amount / 16 * share switch
+    {
+        MemoryShare.Log => 3,
+        MemoryShare.Pending => 1,
+        MemoryShare.State => 7,
+        MemoryShare.Movable => 1,
+        MemoryShare.History => 2,
+        MemoryShare.Leases => 3,
+        MemoryShare.Clients => 4,
+        _ => throw new ArgumentOutOfRangeException(nameof(share)),
+    };
+}

@@ -1,0 +1,37 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Memory;
+
+namespace Raft.Actors.Node;
+
+/// <summary>
+/// Finds the memory plan of a node. By default all actor systems of a process share one for its heap. A system with a
+/// <c>raft.memory</c> of its own has its own plan, and so has one in a test, which stands for a process.
+/// </summary>
+internal sealed class MemoryPlans(bool isSimulated) : IExtension
+{
+    private static readonly MemoryPlan OfProcess = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
+    private readonly ConcurrentDictionary<long, MemoryPlan> _own = new();
+
+    /// <summary>The limit of the heap. Without one it is the memory of the machine.</summary>
+    public static long HeapBytes => OfProcess.Amount;
+
+    public static MemoryPlans Of(ActorSystem system) => Provider.Instance.Apply(system);
+
+    /// <summary>Reads <c>raft.memory</c>.</summary>
+    /// <param name="raft">The settings below <c>raft</c>.</param>
+    public static long AmountOf(SettingsReader raft) => raft.SizeOrAuto("memory", 1 << 20, 64L << 40) ?? HeapBytes;
+
+    public MemoryPlan For(long amount) =>
+        amount == HeapBytes && !isSimulated ? OfProcess : _own.GetOrAdd(amount, static bytes => new MemoryPlan(bytes));
+
+    private sealed class Provider : ExtensionIdProvider<MemoryPlans>
+    {
+        public static readonly Provider Instance = new();
+
+        public override MemoryPlans CreateExtension(ExtendedActorSystem system) =>
+            new(system.Settings.Setup.Get<NodeSurroundings>().HasValue);
+    }
+}
