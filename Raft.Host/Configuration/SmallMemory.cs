@@ -15,11 +15,6 @@ internal static class SmallMemory
     [
         "raft.host.http.max-body-memory",
         "raft.host.watch.history-size",
-        "raft.pending.max-size",
-        "raft.snapshot.every-size",
-        "raft.snapshot.retain-size",
-        "raft.snapshot.transfer-log-size",
-        "raft.state-memory",
     ];
 
     /// <summary>

@@ -13,11 +13,6 @@ public sealed class SmallMemorySpecs
 
     [Theory]
     [InlineData("raft.host.http.max-body-memory")]
-    [InlineData("raft.pending.max-size")]
-    [InlineData("raft.snapshot.every-size")]
-    [InlineData("raft.snapshot.retain-size")]
-    [InlineData("raft.snapshot.transfer-log-size")]
-    [InlineData("raft.state-memory")]
     public void A_buffer_takes_at_most_a_sixteenth_of_a_small_memory(string key)
     {
         var defaults = SmallMemory.Defaults(Reference, 256 * MiB).WithFallback(Reference);

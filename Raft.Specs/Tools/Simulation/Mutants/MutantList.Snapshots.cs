@@ -18,6 +18,15 @@ internal static partial class MutantList
             "index >= part.After && index < part.Last", "index < 0"),
         new("accepts any log while the disk lacks the last changes", nameof(SnapshotPace),
             "isCommitting ? _bytesSinceCapture : 0", "isCommitting ? 0 : 0"),
+        new("takes no snapshot for the memory plan", nameof(SnapshotManager),
+            "_pace.IsOverPlan ? SnapshotReasons.Plan", "false ? SnapshotReasons.Plan")
+        { Spec = nameof(MemoryPlanSpecs) },
+        new("keeps the entries of an idle group", nameof(SnapshotManager), "if (RetainsTooMuch)", "if (IsDue(0))")
+        { Spec = nameof(MemoryPlanSpecs) },
+        new("accepts entries above the log's share", nameof(NodeMemory),
+            "> Account.Allowance(MemoryShare.Log);", "< 0;") { Spec = nameof(MemoryPlanSpecs) },
+        new("forgets the memory of pending commands", nameof(Requests), "Cost += cost;", "")
+        { Spec = nameof(MemoryPlanSpecs) },
         new("keeps any archive for a follower", nameof(LogArchive), " && bytes < most;", ";")
         { Spec = nameof(LogArchiveSpecs) },
         new("sends a damaged archive for ever", nameof(LogArchive),

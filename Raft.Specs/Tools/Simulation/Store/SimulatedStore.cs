@@ -99,6 +99,7 @@ internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
             TransferLogBytes = random.Next(20_000),
             ArchiveShare = random.Next(3) / 2.0,
             ArchivePartBytes = 200 + random.Next(600),
+            Plan = random.Next(2) == 0 ? new Raft.Actors.Memory.MemoryPlan(30_000 + random.Next(60_000)) : null,
         };
     }
 

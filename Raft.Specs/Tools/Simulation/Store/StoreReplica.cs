@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 using Raft.Host.Store;
 using Raft.Host.Store.Watches;
@@ -13,7 +14,7 @@ namespace Raft.Specs.Simulation.Store;
 /// </summary>
 internal sealed class StoreReplica(
     SimulatedNode node, RegisterMachine registers, KeyValueMachine keys, WatchEngine watches, StoreFiles files,
-    SimulatedStore store) : IDurableStateMachine, IHashedState
+    SimulatedStore store) : IDurableStateMachine, IHashedState, IMeasuredMachine
 {
     private readonly IDurableStateMachine _host = new HostMachine(keys, new UserView(TimeProvider.System));
     private readonly HashSet<Image> _open = [];
@@ -38,6 +39,11 @@ internal sealed class StoreReplica(
     void IDurableStateMachine.Shrink() => _host.Shrink();
 
     byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes) => _host.Scrub(from, maxBytes);
+
+    public MachineMemory Measure(long movableBytes) => ((IMeasuredMachine)_host).Measure(movableBytes);
+
+    public CommandCost CostOf(ReadOnlyMemory<byte> command) =>
+        Own(command) is { } own ? ((IMeasuredMachine)_host).CostOf(own) : default;
 
     public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
         Own(command) is { } own ? _host.RequestLevel(own, logLevel) : default;

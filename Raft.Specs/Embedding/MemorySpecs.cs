@@ -1,0 +1,112 @@
+using System.Text;
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Memory;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+using Raft.Actors.Replicated;
+using Raft.Actors.Store;
+using Raft.Testing;
+
+namespace Raft.Specs.Embedding;
+
+/// <summary>The library's state machines in processes with very little memory.</summary>
+public sealed class MemorySpecs : IDisposable
+{
+    private const long Amount = 1 << 20;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    private readonly RaftTestCluster _cluster = new(
+        node =>
+        {
+            node.Start("keys", () => new KeyValueMachine());
+            node.Start("containers", () => new ContainerMachine());
+        },
+        hocon: "raft.memory = 1MiB");
+
+    private KeyValueStore Store => new(_cluster.Nodes[0].Group("keys").Client);
+
+    private ReplicatedDictionary<int, string> Dictionary =>
+        new ReplicatedContainers(_cluster.Nodes[0].Group("containers").Client).Dictionary<int, string>("texts");
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public void Leases_stop_at_their_share_also_if_all_arrive_at_once_and_other_writes_go_on()
+    {
+        var replies = _cluster.Wait(Task.WhenAll(Enumerable.Range(0, 100).Select(n => PutWithTimeToLive(n * 8))));
+
+        Assert.Equal(MemoryShare.Leases.Of(Amount), Most(MemoryShare.Leases));
+        Assert.Contains("raft.memory", replies.OfType<KeyValueReply.Full>().First().Reason);
+        Assert.Single(_cluster.Log, line => line.Contains("the leases have filled", StringComparison.Ordinal));
+        Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(Execute(Put(-1, 10))));
+        Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(Execute(new Operation.Delete(KeyRange.All))));
+        Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(PutWithTimeToLive(0)));
+    }
+
+    [Fact]
+    public void The_leader_compacts_a_history_that_outgrows_its_share()
+    {
+        for (var n = 0; n < 100; n++)
+            Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(Execute(Put(0, 5000))));
+
+        Assert.InRange(Most(MemoryShare.History), MemoryShare.History.Of(Amount) / 2, MemoryShare.History.Of(Amount));
+    }
+
+    [Fact]
+    public void A_full_group_raises_an_alarm_takes_deletes_and_leaves_a_small_group_alone()
+    {
+        var stored = FillDictionary(TimeSpan.FromDays(1));
+
+        Assert.InRange(stored * 10_000, MemoryShare.State.Of(Amount) * 0.9, MemoryShare.State.Of(Amount) * 1.05);
+        var leader = _cluster.WaitForLeader("containers").Group("containers");
+        Assert.Contains("raft.memory", _cluster.Wait(leader.Client.Status(Timeout)).Alarm());
+        Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(Execute(Put(0, 10))));
+        Assert.True(_cluster.Wait(Dictionary.Delete(0)).Value && _cluster.Wait(Dictionary.Delete(1)).Value);
+        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(Dictionary.Set(0, "again")).Outcome);
+    }
+
+    [Fact]
+    public void A_group_that_is_full_of_expired_entries_accepts_writes_again()
+    {
+        FillDictionary(TimeSpan.FromSeconds(10));
+
+        _cluster.Advance(TimeSpan.FromSeconds(12));
+
+        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(Dictionary.Set(0, "again")).Outcome);
+    }
+
+    [Fact]
+    public void A_node_counts_the_same_state_after_a_restart_from_a_snapshot()
+    {
+        FillDictionary(TimeSpan.FromDays(1));
+        var (node, before) = (_cluster.Nodes[1], Most(MemoryShare.State));
+        var first = PlanOf(node);
+
+        _cluster.Crash(node);
+        _cluster.Restart(node);
+        _cluster.Advance(TimeSpan.FromSeconds(3));
+
+        Assert.Equal((0, before), (first.Used(MemoryShare.State), PlanOf(node).Used(MemoryShare.State)));
+    }
+
+    private static MemoryPlan PlanOf(TestNode node) => MemoryPlans.Of(node.System).For(Amount);
+
+    private static Operation.Put Put(int key, int bytes) => new(Encoding.UTF8.GetBytes($"key-{key}"), new byte[bytes]);
+
+    private long Most(MemoryShare share)
+    {
+        _cluster.Advance(TimeSpan.FromSeconds(1));
+        return _cluster.Nodes.Max(node => PlanOf(node).Used(share));
+    }
+
+    private int FillDictionary(TimeSpan timeToLive) => Enumerable.Range(0, 100).First(key =>
+        _cluster.Wait(Dictionary.Set(key, new string('x', 10_000), timeToLive)).Outcome is CommandAnswer.StateFull);
+
+    private Task<KeyValueReply> PutWithTimeToLive(int first) =>
+        Execute([.. Enumerable.Range(first, 8).Select(key => Put(key, 1) with { TimeToLiveMs = 1_000_000 })]);
+
+    private Task<KeyValueReply> Execute(params Operation[] operations) =>
+        Store.Execute(Transaction.Of(operations), null, Timeout);
+}
