@@ -72,7 +72,7 @@ public class WatchSpecs
     public async Task A_compaction_also_ends_the_history_that_a_node_keeps_for_itself()
     {
         await using var node = await Start();
-        await node.Node.Store.Put("old", new byte[1], null, null, TimeSpan.FromSeconds(5));
+        await node.Node.Store.Client.Put("old", new byte[1], null, null, TimeSpan.FromSeconds(5));
         var first = await node.Put("ana", "4");
 
         await node.Keys.CompactAsync(new CompactionRequest { Revision = first });
@@ -114,8 +114,8 @@ public class WatchSpecs
         await using var node = await Start();
         await node.Put("ana", "1");
         // The leader has the third change, and this node does not have it yet.
-        node.Node.Store.Always = new KeyValueReply.Executed(
-            new TransactionResult(true, [new OperationResult.Put(null)], 3), 3, 7);
+        node.Node.Store.Always = Host.LocalStore.Committed(
+            3, new Actors.Machines.KeyValueAnswer.Executed(new TransactionResult(true, [new OperationResult.Put(null)], 3)));
         await node.Put("ana", "2");
         node.Node.Store.Always = null;
         using var stream = await node.Watch(new WatchCreateRequest { Key = Bytes("ana") });

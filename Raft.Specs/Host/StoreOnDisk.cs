@@ -1,6 +1,6 @@
 namespace Raft.Specs.Host;
 
-/// <summary>While it exists, each new <see cref="FakeStore"/> of the running spec has its items on the disk.</summary>
+/// <summary>While it exists, each new <see cref="LocalStore"/> of the running spec has its items on the disk.</summary>
 internal sealed class StoreOnDisk : IDisposable
 {
     private static readonly AsyncLocal<StoreOnDisk?> Running = new();

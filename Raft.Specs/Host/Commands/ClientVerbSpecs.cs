@@ -81,7 +81,7 @@ public sealed class ClientVerbSpecs : HttpFixture
     public async Task Show_reads_all_pages()
     {
         for (var n = 0; n < KeyValueLimits.MaxPageItems + 5; n++)
-            await Store.Put($"key-{n:D5}", Encoding.UTF8.GetBytes("x"), null, null, TimeSpan.FromSeconds(1));
+            await Store.Client.Put($"key-{n:D5}", Encoding.UTF8.GetBytes("x"), null, null, TimeSpan.FromSeconds(1));
 
         var shown = await Cli.Run("show", "--nodes", Nodes, "--json");
 
@@ -123,9 +123,9 @@ public sealed class ClientVerbSpecs : HttpFixture
     [Fact]
     public async Task A_write_that_was_not_committed_is_exit_code_3_and_an_unknown_outcome_is_4()
     {
-        Store.Always = new KeyValueReply.NotCommitted("No leader was found.");
+        Store.Always = new CommandAnswer.NotCommitted("No leader was found.");
         var not = await Cli.Run("set", "k", "v", "--nodes", Nodes, "--timeout", "4s");
-        Store.Always = new KeyValueReply.Unknown("The leader went away.");
+        Store.Always = new CommandAnswer.Unknown("The leader went away.");
         var unknown = await Cli.Run("set", "k", "v", "--nodes", Nodes);
 
         Assert.Equal(new Cli(3, "", "raft: No leader was found.\n"), not);
@@ -135,7 +135,7 @@ public sealed class ClientVerbSpecs : HttpFixture
     [Fact]
     public async Task A_write_of_unknown_outcome_is_not_sent_again()
     {
-        Store.Always = new KeyValueReply.Unknown("The leader went away.");
+        Store.Always = new CommandAnswer.Unknown("The leader went away.");
 
         await Cli.Run("set", "k", "v", "--nodes", Nodes);
 

@@ -131,7 +131,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
     public async Task The_states_are_compared_too(ulong? state, int code)
     {
         Operations.StateValue = 1;
-        await using var other = await OtherNode.Start(new FakeOperations(() => Status) { StateValue = state });
+        await using var other = await OtherNode(new FakeOperations(() => Status) { StateValue = state });
 
         var compared = await Cli.Run("hash", "--nodes", $"{Nodes},{other.Address}");
 
@@ -145,7 +145,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
         var sound = Status! with { Role = NodeRole.Follower };
         var diverged = sound with { Term = 99, Divergence = new Divergence(7, [sound.Node], true, StopsServing: true) };
         var odd = new FakeOperations(() => diverged);
-        await using var other = await OtherNode.Start(odd);
+        await using var other = await OtherNode(odd);
         Status = sound;
 
         await Cli.Run("transfer", "--nodes", $"{other.Address},{Nodes}");
@@ -156,7 +156,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
     [Fact]
     public async Task Nodes_that_have_diverged_are_exit_code_1()
     {
-        await using var other = await OtherNode.Start(new FakeOperations(() => Status) { HashValue = 0xCD });
+        await using var other = await OtherNode(new FakeOperations(() => Status) { HashValue = 0xCD });
 
         var compared = await Cli.Run("hash", "--nodes", $"{Nodes},{other.Address}");
 
@@ -185,17 +185,6 @@ public sealed class OperatorVerbSpecs : HttpFixture
 
     private static Member Node(int number) => new(new NodeId($"node-{number}"), $"127.0.0.1:900{number}");
 
-    private sealed class OtherNode(Raft.Host.Http.HttpServer server) : IAsyncDisposable
-    {
-        public Uri Address => server.Address;
-
-        public static async Task<OtherNode> Start(FakeOperations operations)
-        {
-            var patience = TimeSpan.FromSeconds(5);
-            var settings = new Raft.Host.Http.HttpSettings(System.Net.IPAddress.Loopback, 0, patience, patience, 10);
-            return new OtherNode(await Raft.Host.Http.HttpServer.Start(settings, new FakeStore(), operations));
-        }
-
-        public ValueTask DisposeAsync() => server.DisposeAsync();
-    }
+    private static Task<LocalServer> OtherNode(FakeOperations operations) =>
+        new LocalServer { Operations = operations }.Listen();
 }

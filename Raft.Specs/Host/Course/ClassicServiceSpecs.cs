@@ -18,7 +18,7 @@ public sealed class ClassicServiceSpecs : ServiceFixture
     public async Task A_client_needs_no_token_and_its_writes_are_in_the_audit_log()
     {
         await Ask("set ana 4");
-        Node.Store.Always = new KeyValueReply.Busy("too many");
+        Node.Store.Always = new CommandAnswer.Busy("too many");
         Assert.Equal(">> DELETE response:\nNot done: too many", await Ask("delete ana"));
 
         Assert.Equal(
@@ -57,7 +57,7 @@ public sealed class ClassicServiceSpecs : ServiceFixture
     [Fact]
     public async Task An_answer_that_is_too_long_for_the_client_is_replaced_by_a_message()
     {
-        Node.Store.Always = new KeyValueReply.Found(new("ana", new byte[2000], 1, 1));
+        await Node.Set("ana", new string('x', 2000));
 
         Assert.StartsWith("The response has ", await Ask("get ana"), StringComparison.Ordinal);
     }

@@ -22,20 +22,18 @@ public sealed class DashboardApiSpecs : IAsyncLifetime, IDisposable
         WatchSettings.Default,
         new DemoAccess("http://127.0.0.1:7000", "the-word"));
 
-    private HttpServer _server = null!;
+    private LocalServer _server = null!;
     private HttpClient _client = null!;
 
     public async Task InitializeAsync()
     {
-        var settings = HttpFixture.Settings;
-        _server = await HttpServer.Start(settings, new FakeStore(), new FakeOperations(() => null), _window);
+        _server = await new LocalServer(_window).Listen();
         _client = new HttpClient { BaseAddress = _server.Address };
     }
 
     public async Task DisposeAsync()
     {
         _window.Feed.Close();
-        await _server.Stop(TimeSpan.FromSeconds(1));
         await _server.DisposeAsync();
     }
 

@@ -8,20 +8,16 @@ using Raft.Host.Http;
 
 namespace Raft.Specs.Host;
 
-/// <summary>The HTTP API on a real socket, with a fake store.</summary>
+/// <summary>A <see cref="LocalServer"/> for each spec, and an HTTP client.</summary>
 public abstract class HttpFixture : IAsyncLifetime
 {
-    private HttpServer _server = null!;
+    private LocalServer _server = null!;
 
     internal const int MaxApplyLag = 5;
 
-    /// <summary>The settings of a server on a free port, without tokens.</summary>
-    internal static readonly HttpSettings Settings =
-        new(IPAddress.Loopback, 0, TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(60), 100);
-
     internal Readiness Readiness { get; } = new(MaxApplyLag);
 
-    internal FakeStore Store { get; } = new();
+    internal LocalStore Store => _server.Store;
 
     internal NodeStatus? Status { get; set; } = FakeStatus.Of("node-2") with
     {
@@ -31,25 +27,20 @@ public abstract class HttpFixture : IAsyncLifetime
         Peers = [new PeerStatus(new NodeId("node-1"), "127.0.0.1:9001", "voter", null, null)],
     };
 
-    internal FakeOperations Operations { get; private set; } = null!;
+    internal FakeOperations Operations => _server.Operations;
 
     protected HttpClient Client { get; private set; } = null!;
 
     public async Task InitializeAsync()
     {
-        var settings = Settings with
-        {
-            Readiness = Readiness,
-        };
-        Operations = new FakeOperations(() => Status);
-        _server = await HttpServer.Start(settings, Store, Operations);
+        _server = await new LocalServer { Operations = new FakeOperations(() => Status) }
+            .Listen(LocalServer.Settings with { Readiness = Readiness });
         Client = new HttpClient { BaseAddress = _server.Address };
     }
 
     public async Task DisposeAsync()
     {
         Client.Dispose();
-        await _server.Stop(TimeSpan.FromSeconds(1));
         await _server.DisposeAsync();
     }
 

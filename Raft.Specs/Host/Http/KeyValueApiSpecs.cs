@@ -268,11 +268,11 @@ public class KeyValueApiSpecs : HttpFixture
     [Fact]
     public async Task The_outcome_of_a_write_that_timed_out_is_logged()
     {
-        Store.Always = new KeyValueReply.NotCommitted("No leader was found within 5s.");
+        Store.Always = new CommandAnswer.NotCommitted("No leader was found within 5s.");
         var not = await Put("/v1/kv/k", "x");
-        Store.Always = new KeyValueReply.Unknown("The leader went away before it answered.");
+        Store.Always = new CommandAnswer.Unknown("The leader went away before it answered.");
         var unknown = await Put("/v1/kv/k", "x");
-        Store.Always = new KeyValueReply.Busy("4096 writes are waiting.");
+        Store.Always = new CommandAnswer.Busy("4096 writes are waiting.");
         var busy = await Put("/v1/kv/k", "x");
 
         foreach (var (answer, outcome) in new[] { (not, "notCommitted"), (unknown, "unknown"), (busy, "notCommitted") })
@@ -286,7 +286,7 @@ public class KeyValueApiSpecs : HttpFixture
     [Fact]
     public async Task A_read_without_an_answer_is_503_too()
     {
-        Store.Always = new KeyValueReply.Unavailable("No leader was found within 5s.");
+        Store.Always = new ReadAnswer.Unavailable("No leader was found within 5s.");
 
         Assert.Equal("notCommitted", (await Get("/v1/kv/k")).Json.GetProperty("outcome").GetString());
         Assert.Equal(503, (await Get("/v1/kv")).Status);

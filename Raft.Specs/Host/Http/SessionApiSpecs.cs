@@ -46,7 +46,7 @@ public sealed class SessionApiSpecs : HttpFixture
     [Fact]
     public async Task An_unknown_session_is_410_and_the_write_is_not_applied()
     {
-        Store.Always = new KeyValueReply.NoSession("session 9 is not known");
+        Store.Always = new CommandAnswer.NoSession("session 9 is not known");
 
         var answer = await Put("/v1/kv/k", "x", ("X-Raft-Session", "9"), ("X-Raft-Sequence", "1"));
 

@@ -22,9 +22,9 @@ public class WatchApiSpecs
 
         await node.Set("ana", "4");
         await node.Delete("nobody");
-        await node.Store.Put("ana", "8"u8.ToArray(), 99, null, MaxWait);
+        await node.Store.Client.Put("ana", "8"u8.ToArray(), 99, null, MaxWait);
         await node.Delete("ana");
-        await node.Store.Put("photo", new byte[] { 0xFF }, null, null, MaxWait);
+        await node.Store.Client.Put("photo", new byte[] { 0xFF }, null, null, MaxWait);
 
         Assert.Equal("""2 change {"event":"change","index":2,"term":7,"key":"ana","value":"4"}""", await watch.Next());
         Assert.Equal(
@@ -94,7 +94,7 @@ public class WatchApiSpecs
         using var watch = await Watch.Open(node, "");
         await watch.Next();
 
-        await node.Store.Execute(
+        await node.Store.Client.Execute(
             Transaction.Of(new Operation.Put("a"u8.ToArray(), default), new Operation.Put("b"u8.ToArray(), default)),
             null, MaxWait);
 

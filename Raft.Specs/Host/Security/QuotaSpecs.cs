@@ -92,7 +92,7 @@ public class QuotaSpecs
             new Cli(2, "", "raft: much: must be a size such as 500KiB, 10MiB or 2GiB\n"),
             await Cli.Run("quota", "set", "a/", "much", "--nodes", nodes));
 
-        server.Store.Always = new KeyValueReply.OverQuota("a/", 10);
+        server.Store.Always = LocalStore.Committed(1, new KeyValueAnswer.OverQuota("a/", 10));
         var (status, body) = await server.Send("PUT", "/v1/kv/a/1");
         Assert.Equal(507, status);
         Assert.Contains("\"outcome\":\"notCommitted\"", body, StringComparison.Ordinal);

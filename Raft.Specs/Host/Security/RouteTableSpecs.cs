@@ -150,12 +150,12 @@ public sealed class RouteTableSpecs : IDisposable
         return answer.StatusCode;
     }
 
-    private Task<HttpServer> Serve(HttpTls? tls)
+    private Task<LocalServer> Serve(HttpTls? tls)
     {
         var tokens = AccessTokens.None;
         foreach (var (right, token) in Clients.Where(client => client.Right > Right.None))
             tokens = tokens.With(right, token!);
-        var settings = HttpFixture.Settings with
+        var settings = LocalServer.Settings with
         {
             Tokens = tokens,
             Tls = tls is null ? null : () => tls,
@@ -164,11 +164,7 @@ public sealed class RouteTableSpecs : IDisposable
         var users = new LocalUsers();
         users.Add("owner", Owner, "write xkey");
         users.Add("neighbour", Neighbour, "write ykey");
-        var store = new FakeStore();
-        return HttpServer.Start(
-            settings, store, operations, _window, users.Administration,
-            more: service => new EtcdApi(
-                service, users.Administration, _window, "raft", settings.RequestTimeout, settings.MaxRequestTimeout));
+        return new LocalServer(_window) { Operations = operations }.Listen(settings, users.Administration);
     }
 
     private HttpTls Tls()

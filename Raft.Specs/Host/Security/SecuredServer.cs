@@ -9,28 +9,16 @@ using Raft.Host.Users;
 namespace Raft.Specs.Host.Security;
 
 /// <summary>The HTTP API on a real socket with special settings.</summary>
-internal sealed class SecuredServer : IAsyncDisposable
+internal sealed class SecuredServer : LocalServer
 {
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
-
-    private readonly HttpServer _server;
-
-    private SecuredServer(HttpServer server) => _server = server;
-
-    public Uri Address => _server.Address;
-
-    public FakeStore Store { get; private init; } = new();
 
     public static async Task<SecuredServer> Start(
         Func<HttpSettings, HttpSettings> adjust, UserAdministration? users = null, AuditLog? audit = null)
     {
-        var settings = HttpFixture.Settings;
-        var store = new FakeStore();
-        var operations = new FakeOperations(() => FakeStatus.Of("node-1") with { Role = NodeRole.Leader });
-        return new SecuredServer(await HttpServer.Start(adjust(settings), store, operations, null, users, audit))
-        {
-            Store = store,
-        };
+        var server = new SecuredServer { Status = FakeStatus.Of("node-1") with { Role = NodeRole.Leader } };
+        await server.Listen(adjust(Settings), users, audit);
+        return server;
     }
 
     /// <summary>Sends one request. Returns the status and the body.</summary>
@@ -49,14 +37,6 @@ internal sealed class SecuredServer : IAsyncDisposable
 
     /// <summary>A connection for raw data.</summary>
     public Task<RawConnection> Connect() => RawConnection.Connect(Address.Port);
-
-    public Task Stop(TimeSpan grace) => _server.Stop(grace);
-
-    public async ValueTask DisposeAsync()
-    {
-        await Stop(TimeSpan.FromSeconds(1));
-        await _server.DisposeAsync();
-    }
 }
 
 /// <summary>Sends and reads raw bytes on a port.</summary>

@@ -39,9 +39,8 @@ public sealed class SharedNodeSpecs
         using var monitor = new NodeMonitor(
             "node-1", new ConsensusSettings(), new KnownNodes(new Dictionary<string, string>()),
             WatchSettings.Default, null);
-        var settings = HttpFixture.Settings with { Tokens = AccessTokens.None.With(Right.Admin, "admin-0123456789") };
-        await using var server = await HttpServer.Start(
-            settings, new FakeStore(), new FakeOperations(() => null), monitor, users.Administration);
+        var settings = LocalServer.Settings with { Tokens = AccessTokens.None.With(Right.Admin, "admin-0123456789") };
+        await using var server = await new LocalServer(monitor).Listen(settings, users.Administration);
         using var http = new HttpClient { BaseAddress = server.Address };
         http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", $"Bearer {Ana}");
         using var events = await http.GetAsync("/v1/events", HttpCompletionOption.ResponseHeadersRead);
@@ -59,8 +58,7 @@ public sealed class SharedNodeSpecs
     {
         var users = new LocalUsers();
         var operations = new FakeOperations(() => null) { Behind = "there is no leader" };
-        await using var server = await HttpServer.Start(
-            HttpFixture.Settings, new FakeStore(), operations, null, users.Administration);
+        await using var server = await new LocalServer { Operations = operations }.Listen(users: users.Administration);
         using var http = new HttpClient { BaseAddress = server.Address };
 
         using var answer = await http.PutAsync("/v1/quotas", new StringContent("""{"prefix":"a/","bytes":10}"""));

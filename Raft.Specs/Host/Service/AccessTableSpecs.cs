@@ -164,7 +164,8 @@ public sealed class AccessTableSpecs : ServiceFixture
     // An allowed request may have revoked the lease.
     private async Task Fill()
     {
-        if (await Node.Store.Grant(LeaseOfB, TimeSpan.FromHours(1), default) is Actors.Client.KeyValueReply.Leased)
+        if (await Node.Store.Client.Grant(LeaseOfB, TimeSpan.FromHours(1), default)
+            is Actors.Client.KeyValueReply.Leased)
             await Put("b/1", lease: LeaseOfB);
     }
 

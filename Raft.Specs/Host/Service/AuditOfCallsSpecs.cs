@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Client;
+using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 
 namespace Raft.Specs.Host.Service;
@@ -23,9 +24,9 @@ public sealed class AuditOfCallsSpecs : ServiceFixture
         await Client.Json("Authenticate", """{"name":"ana"}""");
         await Client.Http(
             "POST", "/v1/txn", """{"if":[{"key":"a/0","exists":false}],"then":[{"delete":"a/1"}]}""", Ana);
-        Node.Store.Always = new KeyValueReply.Unknown("no answer");
+        Node.Store.Always = new CommandAnswer.Unknown("no answer");
         await Grpc("Put", new PutRequest { Key = Bytes("a/1") });
-        Node.Store.Always = new KeyValueReply.NotCommitted("no leader");
+        Node.Store.Always = new CommandAnswer.NotCommitted("no leader");
         await Grpc("Put", new PutRequest { Key = Bytes("a/1") });
 
         Assert.Equal(

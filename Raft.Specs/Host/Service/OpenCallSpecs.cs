@@ -47,7 +47,7 @@ public sealed class OpenCallSpecs : ServiceFixture
     public async Task A_revoke_is_denied_if_a_key_of_another_user_joins_the_lease_after_its_check()
     {
         await Grant(1);
-        Node.Store.BeforeRevoke = () => Node.Store.Execute(
+        Node.Store.BeforeNextCommand = () => Node.Store.Client.Execute(
             Transaction.Of(new Operation.Put("b/1"u8.ToArray(), default) { Lease = 1 }), null, default);
 
         var (status, _) = await Client.Grpc("LeaseRevoke", new LeaseRevokeRequest { ID = 1 }.ToByteArray(), Ana);

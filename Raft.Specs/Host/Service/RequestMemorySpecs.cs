@@ -3,6 +3,7 @@ using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
 using Raft.Actors.Client;
+using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 
@@ -19,7 +20,7 @@ public sealed class RequestMemorySpecs
         await using var node = await FakeNode.Start(limits: Small);
         using var http = new HttpClient { BaseAddress = node.Address, Timeout = ThreeProtocols.MaxWait };
         using var held = new SemaphoreSlim(0);
-        var reply = new TaskCompletionSource<KeyValueReply>();
+        var reply = new TaskCompletionSource<CommandAnswer>();
         node.Store.Hold = () =>
         {
             held.Release();
@@ -31,7 +32,7 @@ public sealed class RequestMemorySpecs
 
         Assert.Equal("etcdserver: too many requests", await Zipped(http, Put(1_500_000)));
         Assert.Equal("etcdserver: request is too large", await Zipped(http, Put(20_000_000)));
-        reply.SetResult(new KeyValueReply.Busy("enough"));
+        reply.SetResult(new CommandAnswer.Busy("enough"));
         await Task.WhenAll(waiting);
     }
 

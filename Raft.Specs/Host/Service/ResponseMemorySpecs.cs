@@ -3,6 +3,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Raft.Actors.Client;
+using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store;
@@ -60,7 +61,7 @@ public sealed class ResponseMemorySpecs : ServiceFixture
     public async Task Only_four_writes_with_ranges_are_in_progress_at_a_time()
     {
         using var sent = new SemaphoreSlim(0);
-        var reply = new TaskCompletionSource<KeyValueReply>();
+        var reply = new TaskCompletionSource<CommandAnswer>();
         Node.Store.Hold = () =>
         {
             sent.Release();
@@ -73,7 +74,7 @@ public sealed class ResponseMemorySpecs : ServiceFixture
 
         Assert.Equal(503, (await Client.Http("DELETE", "/v1/kv?prefix=a/&timeout=50ms", token: Ana)).Status);
         await Put("a/1");
-        reply.SetResult(new KeyValueReply.Unknown("no answer"));
+        reply.SetResult(new CommandAnswer.Unknown("no answer"));
         await Task.WhenAll(four);
         Assert.Equal(200, (await Client.Http("DELETE", "/v1/kv?prefix=a/", token: Ana)).Status);
     }
