@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -19,7 +18,7 @@ internal sealed partial class DocsSandbox : IAsyncDisposable
     private const string Leader = "4711";
     private const int MostTries = 10;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-docs-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("docs");
     private readonly int _offset = FreePort.Rows() - 8001;      // nodes take the ports behind 8000 and 9000
     private readonly List<Terminal> _terminals = [];
     private Terminal? _typing;
@@ -73,7 +72,7 @@ internal sealed partial class DocsSandbox : IAsyncDisposable
         await Task.WhenAll(_terminals.Select(terminal => terminal.Close()));
         if (_typing is not null)
             await _typing.Close();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private string FrontDoor => Path.Combine(_folder, "raft");
@@ -181,16 +180,11 @@ internal sealed partial class DocsSandbox : IAsyncDisposable
     });
 
     // In real time: a start and an election take two seconds, and the rest is for busy machines.
-    private async Task Until(string at, string what, Terminal terminal, Func<bool> holds)
+    private Task Until(string at, string what, Terminal terminal, Func<bool> holds) => Wait.Until(what, () =>
     {
-        for (var clock = Stopwatch.StartNew(); !holds(); await Task.Delay(20))
-        {
-            Assert.True(
-                clock.Elapsed < ProcessCluster.MaxWait,
-                $"{at}: timeout while waiting until {what}:\n{terminal.Output}");
-            Assert.False(terminal.HasExited && !holds(), $"{at}: ended before {what}:\n{terminal.Output}");
-        }
-    }
+        Assert.False(terminal.HasExited && !holds(), $"{at}: ended before {what}:\n{terminal.Output}");
+        return holds();
+    }, () => $"{at}:\n{terminal.Output}");
 
     // The ports first, because a process id can look like one.
     private string Moved(string text) => PortsInDocuments()

@@ -24,13 +24,13 @@ public sealed class AkkaHostingSpecs : IDisposable
     // The election of a single node takes a few hundred milliseconds. The rest is for a busy machine.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-hosting-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("hosting");
     private readonly int _port = FreePort.Next();
 
     public void Dispose()
     {
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -9,12 +9,12 @@ namespace Raft.Specs.Embedding;
 /// <summary>The code in the README of the repository.</summary>
 public sealed class CounterSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-counter-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("counter");
 
     public void Dispose()
     {
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -22,16 +22,16 @@ public sealed class EmbeddingSpecs : IDisposable
     // The election of a single node takes a few hundred milliseconds. The rest is for a busy machine.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-embedding-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("embedding");
 
     public void Dispose()
     {
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
-    public void The_sample_in_the_README_is_compiled_here_and_is_short()
+    public void The_sample_in_the_README_is_compiled_here()
     {
         var sample = Text("Sample.cs");
 

@@ -58,9 +58,9 @@ public sealed class FollowingClientSpecs
     [Fact]
     public async Task A_client_finds_a_node_that_starts_later_by_its_address_or_its_role()
     {
-        var (folder, port) = (Directory.CreateTempSubdirectory("raft-client-"), FreePort.Next());
+        var (folder, port) = (TempFolder.Create("client"), FreePort.Next());
         var system = ActorSystem.Create("shop", Remoting("cluster", port)
-            .WithFallback(EmbeddedNode.Configure(folder.FullName, 0, [port]))
+            .WithFallback(EmbeddedNode.Configure(folder.Path, 0, [port]))
             .WithFallback(RaftSettings.DefaultConfig()));
         var cluster = Cluster.Get(system);
         using var byAddress = RaftClient.Connect(system, "kv", cluster.SelfAddress);
@@ -72,7 +72,7 @@ public sealed class FollowingClientSpecs
 
         await Task.WhenAll(Write(byAddress), Write(byRole), Write(group.Client));
         await system.Terminate();
-        folder.Delete(recursive: true);
+        folder.Dispose();
     }
 
     private static Config Remoting(string provider, int port) => ConfigurationFactory.ParseString($$"""

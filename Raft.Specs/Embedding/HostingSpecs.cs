@@ -22,12 +22,12 @@ public sealed class HostingSpecs : IDisposable
     // The election of a single node takes a few hundred milliseconds. The rest is for a busy machine.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-hosting-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("hosting");
 
     public void Dispose()
     {
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -20,7 +20,7 @@ internal sealed class LoopbackGroup : IAsyncDisposable
     /// <summary>The limit for a busy machine.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-loopback-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("loopback");
     private readonly Relay[] _relays = [.. Enumerable.Range(0, Size).Select(_ => new Relay(FreePort.Next()))];
     private readonly ActorSystem[] _systems;
     private readonly RaftGroup[] _groups;
@@ -87,7 +87,7 @@ internal sealed class LoopbackGroup : IAsyncDisposable
         foreach (var relay in _relays)
             await relay.DisposeAsync();
         Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private RaftGroup Start(int node) => RaftGroups.Get(_systems[node]).Start("kv", () => new KeyValueMachine());

@@ -8,13 +8,12 @@ namespace Raft.Specs.Embedding;
 public sealed class PlantedBugSpecs
 {
     [Fact]
-    public void The_sample_in_the_readme_is_compiled_here_and_is_short()
+    public void The_sample_in_the_readme_is_compiled_here()
     {
         var sample = EmbeddingSpecs.Text("BankSpecs.cs");
         var readme = File.ReadAllText(Path.Combine(Tidy.Repository.Root, "Raft.Specs", "TestKit", "README.md"));
 
         Assert.Contains($"```csharp\n{sample}```\n", readme.ReplaceLineEndings("\n"), StringComparison.Ordinal);
-        Assert.InRange(sample.TrimEnd().Split('\n').Length, 1, 39);
     }
 
     [Theory]

@@ -20,13 +20,13 @@ public sealed class SectionSpecs : IDisposable
 {
     private static readonly TimeSpan MaxWait = LoopbackGroup.MaxWait;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-section-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("section");
     private readonly int _port = FreePort.Next();
 
     public void Dispose()
     {
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class ShardsSpecs
     [Fact]
     public async Task Each_key_is_in_one_group()
     {
-        var folder = Directory.CreateTempSubdirectory("raft-shards-").FullName;
+        var folder = TempFolder.Create("shards");
         var config = ConfigurationFactory.ParseString($$"""
             akka.loglevel = OFF
             raft { node = a, members { a = "127.0.0.1:9101" } }
@@ -71,7 +71,7 @@ public sealed class ShardsSpecs
 
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
         Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 
     private static IEnumerable<Member> Members(params int[] priorities) =>

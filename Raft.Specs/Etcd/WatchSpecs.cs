@@ -1,4 +1,3 @@
-using Raft.Actors.Client;
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
 using static Raft.Specs.Etcd.EtcdNode;
@@ -115,7 +114,7 @@ public class WatchSpecs
         await node.Put("ana", "1");
         // The leader has the third change, and this node does not have it yet.
         node.Node.Store.Always = Host.LocalStore.Committed(
-            3, new Actors.Machines.KeyValueAnswer.Executed(new TransactionResult(true, [new OperationResult.Put(null)], 3)));
+            3, new Actors.Machines.KeyValueAnswer.Executed(new(true, [new OperationResult.Put(null)], 3)));
         await node.Put("ana", "2");
         node.Node.Store.Always = null;
         using var stream = await node.Watch(new WatchCreateRequest { Key = Bytes("ana") });

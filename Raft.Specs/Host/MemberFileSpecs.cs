@@ -9,11 +9,11 @@ namespace Raft.Specs.Host;
 /// <summary>The addresses that a node with one seed address stores and sends to the others.</summary>
 public sealed class MemberFileSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-members-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("members");
 
     private string File => Path.Combine(_folder, "members");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void The_file_has_the_addresses_of_the_other_members_now()

@@ -9,9 +9,9 @@ public sealed class MisreadHoconSpecs : IDisposable
 {
     private const string Paths = @"in a path write / or \\ for each \";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-misread-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("misread");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(@"raft.data-dir = ""C:\raft\node-1""", Paths)]

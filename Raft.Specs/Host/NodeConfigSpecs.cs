@@ -10,7 +10,7 @@ namespace Raft.Specs.Host;
 /// </summary>
 public sealed class NodeConfigSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-config-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("config");
 
     public NodeConfigSpecs()
     {
@@ -27,7 +27,7 @@ public sealed class NodeConfigSpecs : IDisposable
         Write("node.conf", Node());
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("\r\n")]

@@ -24,7 +24,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     // Sockets have no virtual time. Only a failing spec waits this long.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-transport-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("transport");
     private readonly List<End> _ends = [];
     private readonly Authority _authority;
 
@@ -244,7 +244,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     public void Dispose()
     {
         _authority.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     /// <summary>Small ones, those around the size of the transport's buffers, and the largest.</summary>

@@ -5,7 +5,7 @@ internal sealed class StoreOnDisk : IDisposable
 {
     private static readonly AsyncLocal<StoreOnDisk?> Running = new();
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-store-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("store");
     private readonly List<IDisposable> _machines = [];
 
     public StoreOnDisk() => Running.Value = this;
@@ -22,6 +22,6 @@ internal sealed class StoreOnDisk : IDisposable
     public void Dispose()
     {
         _machines.ForEach(machine => machine.Dispose());
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 }

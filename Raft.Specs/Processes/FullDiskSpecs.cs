@@ -8,7 +8,7 @@ public sealed class SmallDiskFactAttribute : FactAttribute
 {
     private static readonly Lazy<string?> Reason = new(() =>
     {
-        var folder = Directory.CreateTempSubdirectory("raft-disk-").FullName;
+        var folder = TempFolder.Create("disk");
         using (var disk = new SmallDisk(folder))
         {
             if (disk.Mount() is { } problem)

@@ -10,7 +10,7 @@ public sealed class MachineProcessSpecs : IAsyncLifetime
 {
     private static readonly string[] Cultures = ["en_US", "da_DK", "tr_TR"];
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-machine-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("machine");
     private readonly int[] _ports = [FreePort.Next(), FreePort.Next(), FreePort.Next()];
     private readonly HostProcess[] _nodes = new HostProcess[3];
     private readonly List<HostProcess> _started = [];
@@ -22,7 +22,7 @@ public sealed class MachineProcessSpecs : IAsyncLifetime
     {
         foreach (var process in _started)
             await process.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
@@ -17,7 +16,7 @@ public sealed class SecuredClusterSpecs : IDisposable
 {
     private const string Token = "write-0123456789";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-secured-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("secured");
     private readonly Authority _authority;
 
     public SecuredClusterSpecs()
@@ -31,7 +30,7 @@ public sealed class SecuredClusterSpecs : IDisposable
     public void Dispose()
     {
         _authority.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -211,15 +210,7 @@ public sealed class SecuredClusterSpecs : IDisposable
             (nodes.Length > 0 ? nodes : [.. Enumerable.Range(1, _processes.Length)]).Select(
                 n => _processes[n - 1].Output + _processes[n - 1].Error));
 
-        public async Task Until(string what, Func<Task<bool>> holds)
-        {
-            for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(20))
-            {
-                if (await holds())
-                    return;
-            }
-            throw new TimeoutException($"Timeout while waiting until {what}.\n{Logged()}");
-        }
+        public Task Until(string what, Func<Task<bool>> holds) => Wait.Until(what, holds, () => Logged());
 
         public async ValueTask DisposeAsync()
         {

@@ -26,16 +26,16 @@ public sealed class ApiCompatSpecs
     [Fact]
     public async Task A_removed_member_is_found()
     {
-        var folder = Directory.CreateTempSubdirectory("raft-api-");
+        var folder = TempFolder.Create("api");
 
         var (exitCode, output) = await Compare(Library("before", "public int Count;"), Library("after", ""));
 
-        folder.Delete(recursive: true);
+        folder.Dispose();
         Assert.True(exitCode != 0 && output.Contains("CP0002", StringComparison.Ordinal), output);
 
         string Library(string name, string member)
         {
-            var file = Path.Combine(folder.CreateSubdirectory(name).FullName, "Shop.dll");
+            var file = Path.Combine(Directory.CreateDirectory($"{folder}/{name}").FullName, "Shop.dll");
             var made = Compiler.Compile("Shop", [$"public class Cart {{ {member} }}"]);
             using var stream = File.Create(file);
             Assert.True(made.Emit(stream).Success);

@@ -12,11 +12,11 @@ namespace Raft.Specs.Released;
 /// <summary>Data folders, backups and formats of released versions. freeze.sh made them; they never change.</summary>
 public sealed class FrozenDataSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-frozen-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("frozen");
 
     public static TheoryData<string> Versions => Release.FrozenVersions;
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [MemberData(nameof(Versions))]

@@ -36,18 +36,11 @@ public sealed class FrozenLogSpecs
         if (!File.Exists(file) && Environment.GetEnvironmentVariable("RAFT_FREEZE") == release.Version)
             await File.WriteAllLinesAsync(file, Record(new(await ReleasedMachine.Load(release)), level));
         var lines = await File.ReadAllLinesAsync(file);
-        var folder = DurableStore.NewFolder();
-        try
-        {
-            using var machine = new HostMachine(new KeyValueMachine(), new UserView(TimeProvider.System));
-            machine.Open(folder, isOnDisk ? 0 : long.MaxValue);
-            foreach (var line in lines)
-                Replay(machine, level, line.Split(' '));
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        using var folder = TempFolder.InMemory();
+        using var machine = new HostMachine(new KeyValueMachine(), new UserView(TimeProvider.System));
+        machine.Open(folder, isOnDisk ? 0 : long.MaxValue);
+        foreach (var line in lines)
+            Replay(machine, level, line.Split(' '));
 
         Assert.Equal(Commands, lines.Length);
     }

@@ -5,9 +5,9 @@ namespace Raft.Specs.Released;
 /// <summary>Settings of released versions that have another form now.</summary>
 public sealed class OldSettingsSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-settings-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("settings");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void A_time_without_a_unit_is_in_milliseconds()

@@ -54,7 +54,7 @@ public sealed class SameAnswersSpecs
     public async Task The_configuration_files_of_the_release_start_a_node(string version)
     {
         var hocon = Path.Combine(Path.GetDirectoryName(await Release.Of(version).Program())!, "..", "hocon");
-        var folder = Directory.CreateTempSubdirectory("raft-hocon-").FullName;
+        var folder = TempFolder.Create("hocon");
         foreach (var file in (string[])["node-1.conf", "node-2.conf", "node-3.conf", "five.conf"])
         {
             await using var check = HostProcess.Start(
@@ -63,7 +63,7 @@ public sealed class SameAnswersSpecs
             Assert.True(await check.Exit(ProcessCluster.MaxWait) == 0, $"{file}: {check.Output}{check.Error}");
         }
 
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 
     private static async Task<List<(string What, HashSet<string> Fields)>> Record(string? program)

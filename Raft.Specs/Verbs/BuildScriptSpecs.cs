@@ -17,7 +17,7 @@ public sealed class BuildScriptSpecs : IDisposable
 
         """;
 
-    private readonly string _clone = Directory.CreateTempSubdirectory("raft-script-").FullName;
+    private readonly TempFolder _clone = TempFolder.Create("script");
 
     public BuildScriptSpecs()
     {
@@ -32,7 +32,7 @@ public sealed class BuildScriptSpecs : IDisposable
                 Path.Combine(_clone, "tools", "dotnet"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 
-    public void Dispose() => Directory.Delete(_clone, recursive: true);
+    public void Dispose() => _clone.Dispose();
 
     [UnixFact]
     public void A_verb_builds_its_program_if_a_source_has_changed_and_starts_it()

@@ -40,23 +40,16 @@ internal static class TestVerb
     private static async Task<int> Test(string[] arguments, CancellationToken stop)
     {
         var selection = Selection(arguments, out var isWhole);
-        var results = Directory.CreateTempSubdirectory("raft-test-").FullName;
-        try
-        {
-            var status = await DotnetTest(selection, isWhole, results, stop);
-            var report = TestReport.Read(Path.Combine(results, "specs.trx"));
-            foreach (var line in report.Slowest())
-                Terminal.Out.WriteLine(line);
-            if (!isWhole && arguments.Length == 0)
-                Terminal.Out.WriteLine(AddedByAll);
-            Terminal.Out.WriteLine(report.Tally);
-            // A run that ended early or ran no spec is a failure.
-            return status != 0 ? status : report.IsGood ? 0 : 1;
-        }
-        finally
-        {
-            Directory.Delete(results, recursive: true);
-        }
+        using var results = TempFolder.Create("test");
+        var status = await DotnetTest(selection, isWhole, results, stop);
+        var report = TestReport.Read(Path.Combine(results, "specs.trx"));
+        foreach (var line in report.Slowest())
+            Terminal.Out.WriteLine(line);
+        if (!isWhole && arguments.Length == 0)
+            Terminal.Out.WriteLine(AddedByAll);
+        Terminal.Out.WriteLine(report.Tally);
+        // A run that ended early or ran no spec is a failure.
+        return status != 0 ? status : report.IsGood ? 0 : 1;
     }
 
     private static async Task<int> DotnetTest(

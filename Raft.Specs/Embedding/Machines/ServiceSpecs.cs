@@ -13,12 +13,12 @@ namespace Raft.Specs.Embedding.Machines;
 /// <summary>A RaftMachine and its client as services of hosts.</summary>
 public sealed class ServiceSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-service-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("service");
 
     public void Dispose()
     {
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -11,11 +11,11 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     private static readonly ClusterConfiguration Members =
         ClusterConfiguration.Of(new Member(new NodeId("node-2"), "127.0.0.1:9002"));
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-backup-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("backup");
 
     public BackupVerbSpecs() => Status = Status! with { Configuration = Members };
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_backup_is_written_to_a_new_file_and_never_overwrites_one()

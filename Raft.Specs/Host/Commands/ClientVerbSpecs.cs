@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 

@@ -5,9 +5,9 @@ namespace Raft.Specs.Host;
 
 public sealed class DemoFilesSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-demo-files-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("demo-files");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_data_folder_that_cannot_be_created_is_a_usage_error()

@@ -5,9 +5,9 @@ namespace Raft.Specs.Host;
 
 public sealed class DemoOrderSpecs : IDisposable
 {
-    private readonly string _data = Directory.CreateTempSubdirectory("raft-demo-").FullName;
+    private readonly TempFolder _data = TempFolder.Create("demo");
 
-    public void Dispose() => Directory.Delete(_data, recursive: true);
+    public void Dispose() => _data.Dispose();
 
     [Theory]
     [InlineData("kill")]

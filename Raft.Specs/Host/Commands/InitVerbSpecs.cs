@@ -9,11 +9,11 @@ namespace Raft.Specs.Host;
 /// <summary>The configuration files of a new cluster.</summary>
 public sealed class InitVerbSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-init-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("init");
 
     private string Out => Path.Combine(_folder, "my-cluster");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Nodes_on_several_hosts_share_ports_and_have_certificates_tokens_and_a_secret()

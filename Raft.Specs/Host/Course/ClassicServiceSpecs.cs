@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Course;
 using Raft.Host.Course.Classic;

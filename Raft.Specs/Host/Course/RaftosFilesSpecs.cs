@@ -66,37 +66,23 @@ public sealed class RaftosFilesSpecs
     [InlineData("")]
     public void An_address_with_a_path_to_another_folder_writes_nothing(string address)
     {
-        var root = Directory.CreateTempSubdirectory("raft-files-").FullName;
-        try
-        {
-            var files = RaftosFiles.Of(address.Replace("/tmp", root, StringComparison.Ordinal), 1, null, [], []);
+        using var root = TempFolder.Create("files");
+        var files = RaftosFiles.Of(address.Replace("/tmp", root, StringComparison.Ordinal), 1, null, [], []);
 
-            Assert.Throws<UsageException>(() => files.WriteTo(Path.Combine(root, "out")));
+        Assert.Throws<UsageException>(() => files.WriteTo(Path.Combine(root, "out")));
 
-            Assert.Empty(Directory.EnumerateFiles(root, "*", SearchOption.AllDirectories));
-        }
-        finally
-        {
-            Directory.Delete(root, recursive: true);
-        }
+        Assert.Empty(Directory.EnumerateFiles(root, "*", SearchOption.AllDirectories));
     }
 
     [Fact]
     public void A_missing_target_folder_is_created()
     {
-        var root = Directory.CreateTempSubdirectory("raft-files-").FullName;
-        try
-        {
-            var folder = Path.Combine(root, "new", "folder");
-            var files = RaftosFiles.Of("127.0.0.1:8000", 1, null, [], []);
+        using var root = TempFolder.Create("files");
+        var folder = Path.Combine(root, "new", "folder");
+        var files = RaftosFiles.Of("127.0.0.1:8000", 1, null, [], []);
 
-            files.WriteTo(folder);
+        files.WriteTo(folder);
 
-            Assert.All(files.NamesIn(folder), name => Assert.True(File.Exists(name)));
-        }
-        finally
-        {
-            Directory.Delete(root, recursive: true);
-        }
+        Assert.All(files.NamesIn(folder), name => Assert.True(File.Exists(name)));
     }
 }

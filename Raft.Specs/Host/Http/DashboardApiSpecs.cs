@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using Raft.Actors.Consensus;
 using Raft.Host.Api;
-using Raft.Host.Http;
 using Raft.Host.Live;
 
 namespace Raft.Specs.Host;

@@ -1,5 +1,4 @@
 using System.Text;
-using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 

@@ -9,11 +9,11 @@ public sealed class RestoreVerbSpecs : IDisposable
     private static readonly string Config = Path.Combine(Repository.Root, "hocon", "node-1.conf");
     private static readonly string Released = Path.Combine(Repository.Root, "Raft.Specs", "Released", "0.1.0");
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-restore-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("restore");
 
     private string Data => Path.Combine(_folder, "data");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Verify_counts_a_snapshot_of_etcd()

@@ -9,9 +9,9 @@ public sealed class AuditSpecs : IDisposable
 {
     private const string Admin = "admin-0123456789", Ana = "ana-0123456789abcdef";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-audit-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("audit");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Each_request_has_a_line_with_user_action_address_and_result_and_never_a_value()

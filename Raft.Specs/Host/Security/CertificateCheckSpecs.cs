@@ -10,7 +10,7 @@ namespace Raft.Specs.Host.Security;
 /// <summary>Which certificates are accepted, and how their end is announced.</summary>
 public sealed class CertificateCheckSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-certificate-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("certificate");
     private readonly Authority _root;
 
     public CertificateCheckSpecs() => _root = new Authority(_folder);
@@ -18,7 +18,7 @@ public sealed class CertificateCheckSpecs : IDisposable
     public void Dispose()
     {
         _root.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -5,7 +5,7 @@ namespace Raft.Specs.Host.Security;
 /// <summary>HTTPS between the verbs and the API of a node.</summary>
 public sealed class HttpsSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-https-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("https");
     private readonly Authority _authority;
 
     public HttpsSpecs() => _authority = new Authority(_folder);
@@ -13,7 +13,7 @@ public sealed class HttpsSpecs : IDisposable
     public void Dispose()
     {
         _authority.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class MessageTagSpecs : IDisposable
     private const string Ours = "raft.secret.text = \"correct horse battery\"";
     private const string Theirs = "raft.secret.text = \"staple correct horse\"";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-secret-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("secret");
     private readonly List<ActorSystem> _systems = [];
 
     public static TheoryData<string> Types => [.. Samples.Types.Select(t => t.FullName!)];
@@ -24,7 +24,7 @@ public sealed class MessageTagSpecs : IDisposable
     public void Dispose()
     {
         _systems.ForEach(system => system.Dispose());
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Theory]

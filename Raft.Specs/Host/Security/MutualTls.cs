@@ -8,7 +8,7 @@ namespace Raft.Specs.Host.Security;
 /// <summary>A CA with the certificate of a node, and clients with certificates of their own.</summary>
 internal sealed class MutualTls : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-mutual-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("mutual");
     private readonly Dictionary<string, (string Certificate, string Key)> _signed = [];
     private readonly List<ThreeProtocols> _clients = [];
     private volatile HttpTls _tls;
@@ -68,7 +68,7 @@ internal sealed class MutualTls : IDisposable
     {
         _clients.ForEach(client => client.Dispose());
         Authority.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private static Exception Wrong(string problem) => new InvalidOperationException(problem);

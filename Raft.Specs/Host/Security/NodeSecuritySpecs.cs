@@ -5,7 +5,7 @@ public sealed class NodeSecuritySpecs : IDisposable
 {
     private const string Mutual = "certificate = node.pem, key = node.key, client-authority = authority.pem";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-security-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("security");
     private readonly Authority _authority;
     private readonly int _peers = FreePort.Next();
     private readonly int _clients = FreePort.Next();
@@ -22,7 +22,7 @@ public sealed class NodeSecuritySpecs : IDisposable
     public void Dispose()
     {
         _authority.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Theory]

@@ -7,7 +7,7 @@ namespace Raft.Specs.Host.Security;
 /// <summary>Certificates and revocation lists that change while a node runs.</summary>
 public sealed class ReloadSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-reload-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("reload");
     private readonly LocalUsers _clock = new();
     private readonly Authority _authority;
 
@@ -16,7 +16,7 @@ public sealed class ReloadSpecs : IDisposable
     public void Dispose()
     {
         _authority.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -2,7 +2,6 @@ using System.Net;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
-using Raft.Host.Etcd;
 using Raft.Host.Http;
 using Raft.Host.Live;
 using Raft.Host.Security;
@@ -78,7 +77,7 @@ public sealed class RouteTableSpecs : IDisposable
     private static readonly string[] ForEveryUser =
         ["GET /v1/kv", "DELETE /v1/kv", "GET /v1/watch", "GET /v1/status", "POST /v1/sessions", "POST /v1/txn"];
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-routes-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("routes");
     private readonly NodeMonitor _window = new(
         "node-1", new ConsensusSettings(), new KnownNodes(new Dictionary<string, string>()), WatchSettings.Default,
         new DemoAccess("http://127.0.0.1:7000", DemoWord));
@@ -86,7 +85,7 @@ public sealed class RouteTableSpecs : IDisposable
     public void Dispose()
     {
         _window.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Theory]

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 

@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
-using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;

@@ -15,7 +15,7 @@ public abstract class ServiceFixture : IAsyncLifetime
 {
     protected const int BudgetBytes = 16 << 20;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-service-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("service");
     private bool _isStopped;
 
     protected static string Admin => TokenOf("admin");
@@ -43,7 +43,7 @@ public abstract class ServiceFixture : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await Stop();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     /// <summary>Replaces the node by one with TLS. <see cref="Client"/> has no certificate.</summary>

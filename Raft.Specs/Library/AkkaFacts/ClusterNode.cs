@@ -52,10 +52,10 @@ internal sealed class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>Waits until this node has this many members, all with this status.</summary>
-    private Task Sees(int count, MemberStatus status) => Timeouts.Until(
+    private Task Sees(int count, MemberStatus status) => Wait.Until(
+        $"{count} members are {status}, as seen by {Address}",
         () => Task.FromResult(
-            Cluster.State.Members.Count == count && Cluster.State.Members.All(member => member.Status == status)),
-        $"for {count} members to be {status}, as seen by {Address}");
+            Cluster.State.Members.Count == count && Cluster.State.Members.All(member => member.Status == status)));
 
     /// <summary>Records the events of these types after the current state.</summary>
     public async Task<MessageRecorder> Subscribe(params Type[] to)

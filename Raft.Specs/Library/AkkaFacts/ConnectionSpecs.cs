@@ -49,7 +49,7 @@ public sealed class ConnectionSpecs
     {
         await using var there = Peer.Start("there", port: port);
         there.Echo("echo");
-        await Timeouts.Until(() => Answers(target), "for an answer from the peer");
+        await Wait.Until("the peer responds", () => Answers(target));
     }
 
     private static async Task<bool> Answers(IActorRef target)

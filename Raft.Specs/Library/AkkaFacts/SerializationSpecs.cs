@@ -51,11 +51,11 @@ public sealed class SerializationSpecs : IAsyncLifetime
         target.Tell("before");
         Assert.Equal("before", await recorder.Next("for the message before"));
         target.Tell(new Brittle("InvalidOperationException"));
-        await Timeouts.Until(() =>
+        await Wait.Until("a later message arrives", () =>
         {
             target.Tell("after");
             return Task.FromResult(recorder.SoFar().Contains("after"));
-        }, "for a later message");
+        });
     }
 
     [Fact]

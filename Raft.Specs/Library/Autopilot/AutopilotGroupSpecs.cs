@@ -20,7 +20,7 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-autopilot-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("autopilot");
     private readonly Dictionary<string, RaftGroup> _groups = [];
     private readonly Dictionary<string, ActorSystem> _systems = [];
     private readonly int _seed = FreePort.Next();
@@ -31,7 +31,7 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
     {
         await Task.WhenAll(_systems.Values.Select(system => system.Terminate()));
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -123,18 +123,13 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
     private async Task Until(string what, string voters, string learners)
     {
         var wanted = $"voters({voters})" + (learners.Length > 0 ? $" learners({learners})" : "");
-        var deadline = Environment.TickCount64 + (long)MaxWait.TotalMilliseconds;
-        while (true)
+        NodeStatus[] seen = [];
+        await Wait.Until(what, async () =>
         {
-            var seen = await Task.WhenAll(_groups.Values.Select(group => group.Client.Status(MaxWait)));
-            if (seen.All(status => status.Configuration.ToString() == wanted))
-                return;
-            Assert.True(
-                Environment.TickCount64 < deadline,
-                $"timeout while waiting until {what}:\n" + string.Join(
-                    '\n', seen.Select(s => $"{s.Node}: {s.Configuration}: {_groups[s.Node.Value].Autopilot}")));
-            await Task.Delay(50);
-        }
+            seen = await Task.WhenAll(_groups.Values.Select(group => group.Client.Status(MaxWait)));
+            return seen.All(status => status.Configuration.ToString() == wanted);
+        }, () => string.Join(
+            '\n', seen.Select(s => $"{s.Node}: {s.Configuration}: {_groups[s.Node.Value].Autopilot}")));
     }
 
     private sealed class RequestCounter(SemaphoreSlim asked) : UntypedActor

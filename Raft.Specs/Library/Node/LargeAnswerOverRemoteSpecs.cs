@@ -18,7 +18,7 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("raft-large-");
+    private readonly TempFolder _folder = TempFolder.Create("large");
     private readonly List<ActorSystem> _systems = [];
 
     [Theory]
@@ -57,7 +57,7 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
     {
         await Task.WhenAll(_systems.Select(
             system => CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance)));
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
@@ -80,7 +80,7 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
 
     private ActorSystem System(string frame, string secret)
     {
-        var files = Path.Combine(_folder.FullName, $"{_systems.Count}").Replace('\\', '/');
+        var files = Path.Combine(_folder.Path, $"{_systems.Count}").Replace('\\', '/');
         _systems.Add(ActorSystem.Create("large", ConfigurationFactory.ParseString($$"""
             akka.actor.provider = remote
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, maximum-frame-size = {{frame}} }

@@ -65,10 +65,10 @@ public sealed class RemoteClientSpecs() : TestKit(Remoting)
     [Fact]
     public async Task A_node_answers_each_of_many_requests_from_another_system()
     {
-        var folder = Directory.CreateTempSubdirectory("raft-client-");
+        var folder = TempFolder.Create("client");
         var config = ConfigurationFactory.ParseString($$"""
-            raft.journal.connection-string = "Data Source={{folder.FullName}}/journal.db"
-            raft.snapshots.connection-string = "Data Source={{folder.FullName}}/snapshots.db"
+            raft.journal.connection-string = "Data Source={{folder.Path}}/journal.db"
+            raft.snapshots.connection-string = "Data Source={{folder.Path}}/snapshots.db"
             raft { node = a, members { a = "127.0.0.1:1" } }
             """).WithFallback(Remoting).WithFallback(RaftSettings.DefaultConfig());
         var there = ActorSystem.Create("node", config);
@@ -87,6 +87,6 @@ public sealed class RemoteClientSpecs() : TestKit(Remoting)
             Enumerable.Range(0, 500),
             reads.Select(reply => Assert.IsType<KeyValueReply.Found>(reply).Item.Value.Length));
         await CoordinatedShutdown.Get(there).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        folder.Delete(recursive: true);
+        folder.Dispose();
     }
 }

@@ -26,9 +26,9 @@ public sealed class GuestSpecs : IDisposable
     private const string OwnTransport =
         $"{Tcp}.transport-class = \"Raft.Actors.Remoting.RaftTcpTransport, Raft.Actors\"\n";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-guest-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("guest");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(false)]
@@ -83,8 +83,9 @@ public sealed class GuestSpecs : IDisposable
         await link.SendAsync(BitConverter.GetBytes(100_000));
 
         var end = Environment.TickCount64 + 5000;
-        await Timeouts.Until(
-            async () => await link.SendAsync(new byte[1]) == 1 && Environment.TickCount64 > end, "for the frame");
+        await Wait.Until(
+            "the frame arrives",
+            async () => await link.SendAsync(new byte[1]) == 1 && Environment.TickCount64 > end);
 
         Assert.Equal(new BytesMoving(there.Address), await moving.Next("for the sign of life"));
         Assert.Empty(closed.SoFar());
@@ -127,10 +128,10 @@ public sealed class GuestSpecs : IDisposable
             all.Except(SystemDefaults.RemoteChanges(own.WithFallback(RaftSettings.DefaultConfig()))));
     }
 
-    private static Task Reach(Peer from, Address to) => Timeouts.Until(
+    private static Task Reach(Peer from, Address to) => Wait.Until(
+        "a round trip succeeds",
         async () => await Record.ExceptionAsync(() => from.Provider.ResolveActorRef($"{to}/user")
-            .Ask<ActorIdentity>(new Identify(1), TimeSpan.FromSeconds(1))) is null,
-        "for a round trip");
+            .Ask<ActorIdentity>(new Identify(1), TimeSpan.FromSeconds(1))) is null);
 
     /// <summary>Opens a connection with the greeting of a system.</summary>
     private static async Task<Socket> Greet(Peer to, Peer from)

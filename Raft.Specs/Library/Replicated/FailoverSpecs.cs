@@ -17,7 +17,7 @@ public sealed class FailoverSpecs : IAsyncLifetime
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-failover-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("failover");
     private readonly List<Member> _members = [];
 
     public Task InitializeAsync()
@@ -33,7 +33,7 @@ public sealed class FailoverSpecs : IAsyncLifetime
     {
         await Task.WhenAll(_members.Select(member => member.System.Terminate()));
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class SharedGroup : IDisposable
     // The election of a single node takes a few hundred milliseconds. The rest is for a busy machine.
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-containers-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("containers");
 
     public SharedGroup()
     {
@@ -52,6 +52,6 @@ public sealed class SharedGroup : IDisposable
     {
         CoordinatedShutdown.Get(System).Run(CoordinatedShutdown.ClrExitReason.Instance).Wait(MaxWait);
         SqliteConnection.ClearAllPools();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 }

@@ -26,7 +26,7 @@ public sealed class DeletedKeysSpecs : IAsyncLifetime
         await Delete(keys: 36);
 
         // The last deletes are too few for another snapshot, and an archive and write-ahead logs stay too.
-        await DiskGroup.Until(
+        await Wait.Until(
             "the files are small", () => Task.FromResult(FolderBytes() < 2 * ShrinkPace.LeastBytes));
     }
 

@@ -68,7 +68,7 @@ public sealed class DiscardedStateSpecs : IAsyncLifetime
         await _group.Set(1, "last", last);
         await _group.Get(1, "last");
         _group[1].DiscardState(reason);
-        await DiskGroup.Until(
+        await Wait.Until(
             "the state is aside", () => Task.FromResult(Directory.Exists(Path.Combine(_group.FolderOf(1), aside))));
         Assert.Equal(last, await _group.Get(1, "last"));
     }

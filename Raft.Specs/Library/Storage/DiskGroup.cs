@@ -14,7 +14,7 @@ namespace Raft.Specs.Library.Storage;
 /// </summary>
 internal sealed class DiskGroup : IPeers, IAsyncLifetime
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-storage-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("storage");
     private readonly ConcurrentDictionary<NodeId, RaftGroup> _nodes = new();
 
     /// <summary>HOCON for the section <c>raft</c> of the nodes that start from now on.</summary>
@@ -83,13 +83,6 @@ internal sealed class DiskGroup : IPeers, IAsyncLifetime
         Assert.IsType<CommandAnswer.Committed>(await this[node].Client.Order(TakeSnapshot.Instance, DiskNode.MaxWait));
     }));
 
-    /// <summary>Waits until something holds.</summary>
-    public static async Task Until(string what, Func<Task<bool>> holds)
-    {
-        for (var clock = System.Diagnostics.Stopwatch.StartNew(); !await holds(); await Task.Delay(10))
-            Assert.True(clock.Elapsed < DiskNode.MaxWait, $"waited in vain until {what}");
-    }
-
     public void UpdateMembers(ClusterConfiguration configuration)
     {
     }
@@ -111,7 +104,7 @@ internal sealed class DiskGroup : IPeers, IAsyncLifetime
     public async Task DisposeAsync()
     {
         await Stop(1, 2, 3);
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private static NodeId IdOf(int node) => new($"n{node}");

@@ -24,7 +24,7 @@ internal sealed class DiskNode : IAsyncLifetime
     /// <summary>The name of the node in the journal and the snapshot store.</summary>
     public const string PersistenceId = "raft-disk-n1";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-storage-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("storage");
     private ActorSystem? _system;
     private ActorSystem? _offline;
     private RaftGroup? _group;
@@ -228,7 +228,7 @@ internal sealed class DiskNode : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await Stop();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private IStateMachine NewMachine() => OtherMachine is { } make ? make() : Machine = new KeyValueMachine();

@@ -8,13 +8,13 @@ namespace Raft.Specs.Library.Storage;
 public sealed class FileLockSpecs : IAsyncLifetime
 {
     private readonly DiskNode _node = new();
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-lock-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("lock");
 
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync()
     {
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
         return _node.DisposeAsync();
     }
 

@@ -8,11 +8,11 @@ public sealed class FileSizeSpecs : IDisposable
 {
     private const long MiB = 1 << 20;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-size-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("size");
 
     private string Place => Path.Combine(_folder, "data.db");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void A_file_shrinks_in_steps_and_keeps_space_for_new_data()

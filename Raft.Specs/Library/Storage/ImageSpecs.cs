@@ -62,7 +62,7 @@ public sealed class ImageSpecs : IAsyncLifetime
     [Fact]
     public async Task Another_snapshot_plug_in_stores_a_large_state_too()
     {
-        var folder = Directory.CreateTempSubdirectory("raft-other-").FullName;
+        var folder = TempFolder.Create("other");
         for (var life = 0; life < 4; life++)
         {
             _node.Start(
@@ -77,6 +77,6 @@ public sealed class ImageSpecs : IAsyncLifetime
         // Two images, and one that was being deleted when the node stopped. Each part has at most 256 KiB.
         var files = new DirectoryInfo(folder).GetFiles("*", SearchOption.AllDirectories);
         Assert.InRange(files.Sum(file => file.Length), 6_000_000, 11_000_000);
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 }

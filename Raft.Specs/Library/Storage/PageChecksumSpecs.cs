@@ -12,11 +12,11 @@ public sealed class PageChecksumSpecs : IDisposable
 {
     private const int PageBytes = 8192, CellCountAt = 4;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-pages-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("pages");
 
     private string Place => Path.Combine(_folder, "store-1.db");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData(false)]

@@ -38,9 +38,9 @@ public sealed class RepairedGroupSpecs : IAsyncLifetime
         await Fill("state-memory = 1KiB, scrub-interval = 100ms");
         var leader = (await _group[1].Client.Status(DiskNode.MaxWait)).Leader!.Value.Value[^1] - '0';
         var file = Assert.Single(_group.Files(leader, "store-*.db"));
-        await DiskGroup.Until("the state is in its file", () => Task.FromResult(OpenFile.TryFlip(file, Needle)));
+        await Wait.Until("the state is in its file", () => Task.FromResult(OpenFile.TryFlip(file, Needle)));
 
-        await DiskGroup.Until("the file is aside", () => Task.FromResult(IsAside(leader, file)));
+        await Wait.Until("the file is aside", () => Task.FromResult(IsAside(leader, file)));
 
         Assert.Equal(Needle, await _group.Get(leader, "x"));
     }

@@ -124,7 +124,7 @@ public sealed class ReplicasAgreeSpecs
     /// <summary>A state machine, its latest snapshot and the log after it.</summary>
     private sealed class Replica : IDisposable
     {
-        private readonly string _folder = DurableStore.NewFolder();
+        private readonly TempFolder _folder = TempFolder.InMemory();
         private readonly Random _random;
         private readonly int _valueBytes;
         private List<(CommandContext At, ReadOnlyMemory<byte> Command, string Answer)> _log = [];
@@ -213,7 +213,7 @@ public sealed class ReplicasAgreeSpecs
         {
             _commit.ContinueWith(_ => { }, TaskScheduler.Default).Wait();
             _machine!.Dispose();
-            Directory.Delete(_folder, recursive: true);
+            _folder.Dispose();
         }
 
         private static string Hash(ReadOnlySpan<byte> bytes) => $"{bytes.Length}/{Crc32C.Of(bytes)}";

@@ -24,18 +24,11 @@ public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.Configurati
 
     private void Run(int seed)
     {
-        var folder = Directory.CreateTempSubdirectory("raft-faulty-").FullName;
-        try
-        {
-            using var disk = new FaultyDisk(folder, seed);
-            var node = new Node(this, disk, new Random(seed));
-            for (var life = 1; life <= 6; life++)
-                node.Live($"seed {seed}, life {life}");
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        using var folder = TempFolder.Create("faulty");
+        using var disk = new FaultyDisk(folder, seed);
+        var node = new Node(this, disk, new Random(seed));
+        for (var life = 1; life <= 6; life++)
+            node.Live($"seed {seed}, life {life}");
     }
 
     /// <summary>A persistent actor that writes until its journal fails, and what it must find again.</summary>

@@ -15,7 +15,7 @@ public abstract class StoragePluginSpecs() : TestKit(Akka.Configuration.Configur
     /// <summary>The limit for a busy machine.</summary>
     protected static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-plugin-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("plugin");
 
     /// <summary>The file of the database.</summary>
     protected string Place => Path.Combine(_folder, "events.db");
@@ -47,6 +47,6 @@ public abstract class StoragePluginSpecs() : TestKit(Akka.Configuration.Configur
     protected override void AfterAll()
     {
         base.AfterAll();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 }

@@ -9,9 +9,9 @@ public sealed class WriteAheadLogSpecs : IDisposable
     private const int Header = 32;
     private const int Frame = 24 + 512;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-wal-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("wal");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     /// <summary>Ten transactions, with an earlier log below them if there was a checkpoint.</summary>
     private byte[] Log(bool hasEarlierLog, bool hasAborted = false)

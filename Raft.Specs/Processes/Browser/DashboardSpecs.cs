@@ -17,22 +17,22 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
 
         // The demo knows the leader at that time. Another election may have happened before the click.
         var killed = "";
-        await DemoPage.Until("a process is killed", async () =>
+        await Wait.Until("a process is killed", async () =>
             (killed = (await demo.State()).Nodes.FirstOrDefault(node => !node.Running)?.Node ?? "").Length > 0);
-        await DemoPage.Until(
+        await Wait.Until(
             "it is shown as down", async () => await DemoPage.Text(page, Row(killed, "h3 .role")) == "down");
-        await DemoPage.Until("another one leads", async () =>
+        await Wait.Until("another one leads", async () =>
             await DemoPage.Text(page, "#fact-leader") is var next && next.StartsWith("node-", StringComparison.Ordinal)
             && next != killed);
-        await DemoPage.Until("two of three are left", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
+        await Wait.Until("two of three are left", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
         Assert.True(await Term(page) > term);
-        await DemoPage.Until("it is told", async () =>
+        await Wait.Until("it is told", async () =>
             (await DemoPage.Text(page, "#events")).Contains($"{killed} is down", StringComparison.Ordinal));
         // An election can end between two events of the feed. Then the page shows the pre-vote.
-        await DemoPage.Until("the election is told", async () => await DemoPage.Text(page, "#events") is var told
+        await Wait.Until("the election is told", async () => await DemoPage.Text(page, "#events") is var told
             && (told.Contains("is a candidate", StringComparison.Ordinal)
                 || told.Contains("starts a pre-vote", StringComparison.Ordinal)));
-        await DemoPage.Until("the sentence below the ring says what goes on", async () =>
+        await Wait.Until("the sentence below the ring says what goes on", async () =>
             (await DemoPage.Text(page, "#story")).Contains(
                 $"{killed} is down. 2 of 3 nodes are a majority", StringComparison.Ordinal));
         await Write(page, "ben", "7");
@@ -44,7 +44,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
 
         await page.ClickAsync(Row(killed, "[data-do=restart]"));
 
-        await DemoPage.Until("it is back", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
+        await Wait.Until("it is back", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
         Assert.Empty(demo.Complaints);
     }
 
@@ -56,12 +56,12 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         var follower = await Follower(page);
 
         await page.ClickAsync(Row(follower, "[data-do=pause]"));
-        await DemoPage.Until("it is silent", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
-        await DemoPage.Until(
+        await Wait.Until("it is silent", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
+        await Wait.Until(
             "it is called paused", async () => await DemoPage.Text(page, Row(follower, "h3 .role")) == "paused");
 
         await page.ClickAsync(Row(follower, "[data-do=pause]"));
-        await DemoPage.Until("it goes on", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
+        await Wait.Until("it goes on", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
     }
 
     [BrowserFact]
@@ -72,14 +72,14 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         var leader = await DemoPage.Text(page, "#fact-leader");
 
         await page.ClickAsync(Row(leader, "[data-do=isolate]"));
-        await DemoPage.Until("another one leads", async () =>
+        await Wait.Until("another one leads", async () =>
             await DemoPage.Text(page, "#fact-leader") is var next && next.StartsWith("node-", StringComparison.Ordinal)
             && next != leader);
         var term = await Term(page);
         await page.ClickAsync("#heal");
 
         // It may have been elected again by then. It must not lead in its old term.
-        await DemoPage.Until("it follows", async () =>
+        await Wait.Until("it follows", async () =>
             await DemoPage.Text(page, Row(leader, "h3 .role")) == "follower" || await Term(page) > term);
     }
 
@@ -96,9 +96,9 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await page.Mouse.MoveAsync(ring.X + (ring.Width * 0.85f), ring.Y + (ring.Height * 0.45f));
         await page.Mouse.UpAsync();
 
-        await DemoPage.Until("node-1 is on its own side", async () =>
+        await Wait.Until("node-1 is on its own side", async () =>
             (await demo.State()).Side is var side && (side is ["node-1"] or ["node-2", "node-3"]));
-        await DemoPage.Until("the other two have a leader, and the page knows why node-1 has none", async () =>
+        await Wait.Until("the other two have a leader, and the page knows why node-1 has none", async () =>
             await DemoPage.Text(page, "#story") is var story
             && story.Contains("node-1 is cut off. 2 of 3 nodes are a majority", StringComparison.Ordinal));
         await DemoPage.Shoot(page, "split");
@@ -106,7 +106,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await Write(page, "side", "1");
 
         await page.ClickAsync("#heal");
-        await DemoPage.Until("the network is whole", async () => (await demo.State()).Side.Count == 0);
+        await Wait.Until("the network is whole", async () => (await demo.State()).Side.Count == 0);
     }
 
     [BrowserFact]
@@ -120,7 +120,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await page.Keyboard.PressAsync("Enter");
         await page.ClickAsync("#selected [data-do=time-out]");
 
-        await DemoPage.Until("there is an election", async () => await Term(page) > term);
+        await Wait.Until("there is an election", async () => await Term(page) > term);
     }
 
     [BrowserFact]
@@ -132,16 +132,16 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
 
         for (var step = 1; step <= 5; step++)
         {
-            await DemoPage.Until($"step {step} is shown", async () =>
+            await Wait.Until($"step {step} is shown", async () =>
                 (await DemoPage.Text(page, "#tour-title")).StartsWith($"{step} of 6: ", StringComparison.Ordinal));
             if (step == 5)
             {
-                await DemoPage.Until("two lead", async () => (await DemoPage.Text(page, "#story")).StartsWith(
+                await Wait.Until("two lead", async () => (await DemoPage.Text(page, "#story")).StartsWith(
                     "Two leaders: node-", StringComparison.Ordinal));
-                await DemoPage.Until(
+                await Wait.Until(
                     "the page shows the speed", () => page.IsCheckedAsync("input[name=slow][value='20']"));
             }
-            await DemoPage.Until("it has played", () => page.IsEnabledAsync("#tour-next"));
+            await Wait.Until("it has played", () => page.IsEnabledAsync("#tour-next"));
             await DemoPage.Shoot(page, $"tour-{step}");
             await FitsWithoutScrolling(page);
             if (step < 5)
@@ -152,14 +152,14 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         Assert.Matches("^Client B: color = blue at node-[123] is committed at index", clients[1]);
 
         await page.ClickAsync("#tour-next");
-        await DemoPage.Until("the network is whole", async () => (await demo.State()).Side.Count == 0);
+        await Wait.Until("the network is whole", async () => (await demo.State()).Side.Count == 0);
         await page.ClickAsync("#tour-next");
-        await DemoPage.Until(
+        await Wait.Until(
             "the committed value is in the table", async () => await page.Locator("#items tr", new()
             {
                 HasText = "color",
             }).TextContentAsync() is { } row && row.Contains("blue", StringComparison.Ordinal));
-        await DemoPage.Until("all follow again", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
+        await Wait.Until("all follow again", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
         Assert.Empty(demo.Complaints);
     }
 
@@ -168,17 +168,17 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     public async Task The_page_reloads_although_its_node_is_down()
     {
         var page = await demo.Open(node: 3);
-        await DemoPage.Until("the browser keeps the page", () => page.EvaluateAsync<bool>(
+        await Wait.Until("the browser keeps the page", () => page.EvaluateAsync<bool>(
             "async () => (await (await caches.open('raft-page')).keys()).length > 10"));
         await page.ClickAsync(Row("node-3", "[data-do=kill]"));
-        await DemoPage.Until("it is down", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
+        await Wait.Until("it is down", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
 
         await page.ReloadAsync();
 
-        await DemoPage.Until("the others are shown", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3"
+        await Wait.Until("the others are shown", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3"
             && (await DemoPage.Text(page, "#fact-leader")).StartsWith("node-", StringComparison.Ordinal));
         await page.ClickAsync(Row("node-3", "[data-do=restart]"));
-        await DemoPage.Until("it is back", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
+        await Wait.Until("it is back", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
     }
 
     [BrowserFact]
@@ -193,10 +193,10 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
             for (var node = 1; node <= 3; node++)
             {
                 var address = new Uri(demo.AddressOf(node), "/v1/events");
-                await DemoPage.Until($"node-{node} is slower {speed} times", async () =>
+                await Wait.Until($"node-{node} is slower {speed} times", async () =>
                     (await FirstEvent(address)).Contains($"\"slow\":{speed},", StringComparison.Ordinal));
             }
-            await DemoPage.Until(
+            await Wait.Until(
                 "the page shows the speed", () => page.IsCheckedAsync($"input[name=slow][value='{speed}']"));
         }
     }
@@ -213,7 +213,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await page.Keyboard.TypeAsync(value);
         await page.Keyboard.PressAsync("Enter");
 
-        await DemoPage.Until("it is committed", async () =>
+        await Wait.Until("it is committed", async () =>
         {
             var result = await DemoPage.Text(page, "#result");
             // On a busy machine a user would try again.
@@ -221,12 +221,12 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
                 await page.Keyboard.PressAsync("Enter");
             return result.StartsWith($"markup = {value}, committed at index", StringComparison.Ordinal);
         });
-        await DemoPage.Until("it is in the table",
+        await Wait.Until("it is in the table",
             async () => (await DemoPage.Text(page, "#items")).Contains(value, StringComparison.Ordinal));
         Assert.Equal(0, await page.Locator("main img").CountAsync());
 
         await page.ClickAsync("button[value=delete]");
-        await DemoPage.Until(
+        await Wait.Until(
             "it is gone", async () => !(await DemoPage.Text(page, "#items")).Contains(value, StringComparison.Ordinal));
         Assert.Empty(demo.Complaints);
     }
@@ -242,9 +242,9 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await page.FillAsync("#value", value);
         await page.ClickAsync("button[value=set]");
 
-        await DemoPage.Until("it is told in short", async () => await DemoPage.Text(page, "#result") is var told
+        await Wait.Until("it is told in short", async () => await DemoPage.Text(page, "#result") is var told
             && told.StartsWith("long = vvv", StringComparison.Ordinal) && told.Length < 200);
-        await DemoPage.Until("it is in the table in short", async () => await DemoPage.Text(page, "#items") is var items
+        await Wait.Until("it is in the table in short", async () => await DemoPage.Text(page, "#items") is var items
             && items.Contains("vvv…", StringComparison.Ordinal) && items.Length < 1000);
         await page.FillAsync("#value", "");
         await page.ClickAsync("#items button:text('long')");
@@ -258,12 +258,12 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         var page = await demo.Open();
         await page.ClickAsync(Row("node-2", "[data-do=pause]"));
         await page.ClickAsync(Row("node-3", "[data-do=pause]"));
-        await DemoPage.Until("two are silent", async () => await DemoPage.Text(page, "#fact-up") == "1 of 3");
+        await Wait.Until("two are silent", async () => await DemoPage.Text(page, "#fact-up") == "1 of 3");
 
         await page.FillAsync("#key", "alone");
         await page.ClickAsync("button[value=set]");
 
-        await DemoPage.Until("the write has failed", async () =>
+        await Wait.Until("the write has failed", async () =>
             await DemoPage.Text(page, "#result") is var result
             && (result.StartsWith("Not committed: ", StringComparison.Ordinal)
                 || result.StartsWith("Outcome unknown: ", StringComparison.Ordinal)));
@@ -281,7 +281,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
             foreach (var dark in new[] { false, true })
             {
                 var page = await demo.Open(width: width, height: height, dark: dark);
-                await DemoPage.Until(
+                await Wait.Until(
                     "the graphs are drawn", async () => await page.Locator("#rate .line").CountAsync() > 0);
                 Assert.True(await page.EvaluateAsync<int>("() => document.documentElement.scrollWidth") <= width);
                 if (name == "desktop")
@@ -318,7 +318,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         var page = await demo.Open(calm: true);
         await page.FillAsync("#key", "calm");
         await page.ClickAsync("button[value=set]");
-        await DemoPage.Until("it is set",
+        await Wait.Until("it is set",
             async () => (await DemoPage.Text(page, "#result")).StartsWith("calm", StringComparison.Ordinal));
 
         Assert.Equal(0, await page.Locator("#ring .dots > *").CountAsync());
@@ -333,7 +333,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await page.FillAsync("#key", key);
         await page.FillAsync("#value", value);
         await page.ClickAsync("button[value=set]");
-        await DemoPage.Until($"{key} = {value} is committed", async () =>
+        await Wait.Until($"{key} = {value} is committed", async () =>
         {
             // On a busy machine a user would try again.
             if (await page.Locator("#result.bad").CountAsync() > 0)

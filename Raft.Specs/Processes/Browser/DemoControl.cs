@@ -55,7 +55,7 @@ internal sealed class DemoControl : IDisposable
     {
         // The demo says that it runs when a majority has a leader. The others may need a moment more.
         foreach (var node in _nodes)
-            await DemoPage.Until($"{node} answers", () => Answers(node));
+            await Wait.Until($"{node} answers", () => Answers(node));
         var page = await _http.GetFromJsonAsync(new Uri(_nodes[0], "/v1/dashboard"), FeedJson.Bodies.DashboardBody);
         return page!.Demo!;
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Playwright;
 using Raft.Specs.Host;
 using Raft.Specs.Tidy;
@@ -25,7 +24,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
         "Failed to load resource: the server responded with a status of 412",
     ];
 
-    private readonly string _data = Directory.CreateTempSubdirectory("raft-page-").FullName;
+    private readonly TempFolder _data = TempFolder.Create("page");
     private readonly int _offset = FreePort.Rows() - 8001;
     private HostProcess? _demo;
     private IPlaywright? _playwright;
@@ -54,7 +53,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
             Args = Switches,
             Timeout = (float)MaxWait.TotalMilliseconds,
         });
-        await Until(
+        await Wait.Until(
             "the demo runs", () => Task.FromResult(_demo.Output.Contains("Ctrl-C stops", StringComparison.Ordinal)));
         _hand = new DemoControl([AddressOf(1), AddressOf(2), AddressOf(3)]);
     }
@@ -71,7 +70,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
             await _demo.Exit(MaxWait);
             await _demo.DisposeAsync();
         }
-        Directory.Delete(_data, recursive: true);
+        _data.Dispose();
     }
 
     /// <inheritdoc/>
@@ -86,7 +85,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     {
         await _hand!.EndFaults();
         var page = await Show(node, width, height, dark, calm);
-        await Until("all three are up and one leads", async () =>
+        await Wait.Until("all three are up and one leads", async () =>
             await Text(page, "#fact-up") == "3 of 3"
             && (await Text(page, "#fact-leader")).StartsWith("node-", StringComparison.Ordinal));
         return page;
@@ -131,13 +130,6 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
 
     /// <summary>The address of the HTTP API of a node.</summary>
     public Uri AddressOf(int node) => new($"http://127.0.0.1:{8000 + _offset + node}");
-
-    /// <summary>Waits up to a limit until a page shows something.</summary>
-    public static async Task Until(string what, Func<Task<bool>> seen)
-    {
-        for (var clock = Stopwatch.StartNew(); !await seen(); await Task.Delay(50))
-            Assert.True(clock.Elapsed < MaxWait, $"After {MaxWait} it is not true that {what}");
-    }
 
     /// <summary>Makes a screenshot of the page.</summary>
     public static Task Shoot(IPage page, string name, bool whole = false) =>

@@ -13,7 +13,7 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
         var page = await demo.Open();
         IDownload download = null!;
         string[] lines = [];
-        await DemoPage.Until("enough was seen to be saved", async () =>
+        await Wait.Until("enough was seen to be saved", async () =>
         {
             download = await page.RunAndWaitForDownloadAsync(() => page.ClickAsync("#save"));
             lines = await File.ReadAllLinesAsync((await download.PathAsync())!);
@@ -23,24 +23,24 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
             "{\"raftRecording\":1,\"nodes\":[\"node-1\",\"node-2\",\"node-3\"]}", lines[0], StringComparison.Ordinal);
 
         await page.SetInputFilesAsync("#file", await download.PathAsync());
-        await DemoPage.Until("it is replayed", async () => await DemoPage.Text(page, "#mode") == "replay");
-        await DemoPage.Until("what was cannot be killed", () => page.Locator("#kill-leader").IsDisabledAsync());
+        await Wait.Until("it is replayed", async () => await DemoPage.Text(page, "#mode") == "replay");
+        await Wait.Until("what was cannot be killed", () => page.Locator("#kill-leader").IsDisabledAsync());
         Assert.Equal(0, await page.Locator("#rows button").CountAsync());
         Assert.True(await page.IsDisabledAsync("button[value=set]"));
         await page.SelectOptionAsync("#pace", "0.1");
         await page.ClickAsync("#step");
         Assert.Equal("Play", await DemoPage.Text(page, "#play"));
         await page.Locator("#position").FillAsync("1000");
-        await DemoPage.Until("the end of the recording shows its leader", async () =>
+        await Wait.Until("the end of the recording shows its leader", async () =>
             (await DemoPage.Text(page, "#fact-leader")).StartsWith("node-", StringComparison.Ordinal));
 
         await page.ClickAsync("#live");
-        await DemoPage.Until("it is live again", async () => await DemoPage.Text(page, "#mode") == "live");
-        await DemoPage.Until("what is can be killed", () => page.Locator("#kill-leader").IsEnabledAsync());
+        await Wait.Until("it is live again", async () => await DemoPage.Text(page, "#mode") == "live");
+        await Wait.Until("what is can be killed", () => page.Locator("#kill-leader").IsEnabledAsync());
 
         await page.SetInputFilesAsync(
             "#file", new FilePayload { Name = "other.jsonl", MimeType = "text/plain", Buffer = "{}\n"u8.ToArray() });
-        await DemoPage.Until("it is refused", async () =>
+        await Wait.Until("it is refused", async () =>
             (await DemoPage.Text(page, "#tape-note")).Contains("is not a recording", StringComparison.Ordinal));
     }
 
@@ -52,12 +52,12 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
         foreach (var release in Release.Frozen)
         {
             await page.SetInputFilesAsync("#file", release.File("recording.jsonl"));
-            await DemoPage.Until("it is replayed", async () => await DemoPage.Text(page, "#mode") == "replay");
+            await Wait.Until("it is replayed", async () => await DemoPage.Text(page, "#mode") == "replay");
             await page.Locator("#position").FillAsync("1000");
-            await DemoPage.Until("the end of the recording shows its leader", async () =>
+            await Wait.Until("the end of the recording shows its leader", async () =>
                 (await DemoPage.Text(page, "#fact-leader")).StartsWith("node-1", StringComparison.Ordinal));
             await page.ClickAsync("#live");
-            await DemoPage.Until("it is live again", async () => await DemoPage.Text(page, "#mode") == "live");
+            await Wait.Until("it is live again", async () => await DemoPage.Text(page, "#mode") == "live");
         }
     }
 
@@ -86,7 +86,7 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
               return width <= cell.clientWidth && height <= cell.clientHeight;
             }
             """));
-        await DemoPage.Until("the circle has the last digits", async () =>
+        await Wait.Until("the circle has the last digits", async () =>
             await page.Locator(".node .term").First.TextContentAsync() == "term ’82");
     }
 
@@ -109,7 +109,7 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
             Buffer = System.Text.Encoding.UTF8.GetBytes(recording),
         });
 
-        await DemoPage.Until("both run", async () => await DemoPage.Text(page, "#fact-up") == "2 of 2");
+        await Wait.Until("both run", async () => await DemoPage.Text(page, "#fact-up") == "2 of 2");
         Assert.StartsWith("No leader.", await DemoPage.Text(page, "#story"), StringComparison.Ordinal);
         // The page draws the line between them several times in this time.
         Assert.Equal(0, await page.EvaluateAsync<int>("""
@@ -123,6 +123,6 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
             }
             """));
         Assert.Equal("Pause", await DemoPage.Text(page, "#play"));
-        await DemoPage.Until("it has ended", async () => await DemoPage.Text(page, "#play") == "Play");
+        await Wait.Until("it has ended", async () => await DemoPage.Text(page, "#play") == "Play");
     }
 }

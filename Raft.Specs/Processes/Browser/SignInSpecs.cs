@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Playwright;
 using Raft.Specs.Host;
 
@@ -14,7 +13,7 @@ public sealed class SignInSpecs : IAsyncLifetime
 
     private static readonly float Limit = (float)MaxWait.TotalMilliseconds;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-sign-in-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("sign-in");
     private readonly int _port = FreePort.Next();
     private readonly List<string> _complaints = [];
     private HostProcess? _node;
@@ -37,9 +36,7 @@ public sealed class SignInSpecs : IAsyncLifetime
         _browser = await _playwright.Chromium.LaunchAsync(
             new() { ExecutablePath = browser, Args = ["--no-sandbox", "--disable-gpu"] });
         await _node.WaitForOutput("node-1 listens");
-        for (var clock = Stopwatch.StartNew(); !_node.Output.Contains("node-1 leads", StringComparison.Ordinal);
-            await Task.Delay(20))
-            Assert.True(clock.Elapsed < MaxWait && !_node.HasExited, _node.Output + _node.Error);
+        await _node.WaitForOutput("node-1 leads");
     }
 
     public async Task DisposeAsync()
@@ -49,7 +46,7 @@ public sealed class SignInSpecs : IAsyncLifetime
         _playwright?.Dispose();
         if (_node is not null)
             await _node.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [BrowserFact]

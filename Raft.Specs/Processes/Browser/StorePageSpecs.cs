@@ -139,7 +139,7 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
             await node.Delete("z");
         }
 
-        await DemoPage.Until("the alarm ends", async () => await DemoPage.Text(page, "#alarms") == "");
+        await Wait.Until("the alarm ends", async () => await DemoPage.Text(page, "#alarms") == "");
     }
 
     [BrowserFact]

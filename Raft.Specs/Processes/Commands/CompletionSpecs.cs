@@ -6,9 +6,9 @@ namespace Raft.Specs.Processes;
 /// <summary>The completion script in a real bash. It finds the program by the typed name.</summary>
 public sealed class CompletionSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-tab-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("tab");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [BashTheory]
     [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]

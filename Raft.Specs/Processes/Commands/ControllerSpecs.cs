@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Raft.Host.Course.Controller;
@@ -11,7 +10,7 @@ public sealed class ControllerSpecs : IAsyncLifetime
 {
     private const int Size = 5;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-controller-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("controller");
     private readonly int[] _httpPorts = Ports();
     private readonly int[] _peerPorts = Ports();
     private readonly int[] _controllerPorts = Ports();
@@ -43,7 +42,7 @@ public sealed class ControllerSpecs : IAsyncLifetime
     {
         foreach (var process in _processes)
             await process.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -202,15 +201,6 @@ public sealed class ControllerSpecs : IAsyncLifetime
         Until(what, async () => await holds() ? true : (bool?)null);
 
     // Real processes elect a leader in real time. The limit is for a busy machine.
-    private async Task<T> Until<T>(string what, Func<Task<T?>> look)
-        where T : struct
-    {
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(20))
-        {
-            if (await look() is { } seen)
-                return seen;
-        }
-        throw new TimeoutException(
-            $"Timeout while waiting until {what}.\n{string.Join('\n', _processes.Select(p => p.Output + p.Error))}");
-    }
+    private Task<T> Until<T>(string what, Func<Task<T?>> look)
+        where T : struct => Wait.For(what, look, () => string.Join('\n', _processes.Select(p => p.Output + p.Error)));
 }

@@ -13,7 +13,7 @@ public sealed partial class DemoSpecs : IAsyncLifetime
 
     private static readonly TimeSpan MaxWait = ProcessCluster.MaxWait;
 
-    private readonly string _data = Directory.CreateTempSubdirectory("raft-demo-").FullName;
+    private readonly TempFolder _data = TempFolder.Create("demo");
     private readonly int _offset = FreePort.Rows() - 8001;
 
     public static TheoryData<int> Sizes => new(SpecRun.Size<int[]>(quick: [3], all: [3, 2]));
@@ -23,8 +23,8 @@ public sealed partial class DemoSpecs : IAsyncLifetime
     // The nodes of a killed demo still have to stop. Until then they write to the folder and use the ports.
     public async Task DisposeAsync()
     {
-        await Wait("the nodes are gone", () => Task.FromResult(PortsAt(_offset).All(FreePort.IsFree)));
-        Directory.Delete(_data, recursive: true);
+        await Wait.Until("the nodes are gone", () => Task.FromResult(PortsAt(_offset).All(FreePort.IsFree)));
+        _data.Dispose();
     }
 
     [UnixTheory]
@@ -88,7 +88,7 @@ public sealed partial class DemoSpecs : IAsyncLifetime
 
         await demo.Kill();
 
-        await Wait("the node is gone", () => Task.FromResult(PortsAt(_offset).All(FreePort.IsFree)));
+        await Wait.Until("the node is gone", () => Task.FromResult(PortsAt(_offset).All(FreePort.IsFree)));
     }
 
     [Fact]
@@ -150,14 +150,8 @@ public sealed partial class DemoSpecs : IAsyncLifetime
     {
         const int noAnswer = 3;
         var answer = new Cli(noAnswer, "", "");
-        await Wait("a node answers", async () => (answer = await Cli.Run(command)).Code != noAnswer);
+        await Wait.Until("a node answers", async () => (answer = await Cli.Run(command)).Code != noAnswer);
         return answer;
-    }
-
-    private static async Task Wait(string what, Func<Task<bool>> seen)
-    {
-        for (var clock = System.Diagnostics.Stopwatch.StartNew(); !await seen(); await Task.Delay(20))
-            Assert.True(clock.Elapsed < MaxWait, $"Timeout while waiting until {what}");
     }
 
     /// <summary>All ports of a demo with that offset.</summary>

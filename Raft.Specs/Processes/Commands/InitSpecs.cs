@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Processes;
@@ -6,12 +5,12 @@ namespace Raft.Specs.Processes;
 /// <summary>Starts a cluster with the files from <c>raft init</c>.</summary>
 public sealed class InitSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-init-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("init");
     private readonly int _port = FreePort.Rows();
 
     private string Out => Path.Combine(_folder, "cluster");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Nodes_on_this_machine_elect_a_leader_and_serve()
@@ -87,13 +86,11 @@ public sealed class InitSpecs : IDisposable
     // Processes start and elect a leader in real time, which can take long on a busy machine.
     private async Task Elected(string[] access, string scheme)
     {
-        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(50))
-        {
-            var status = await Cli.Run(["status", "--nodes", Urls(scheme), .. access]);
-            if (status.Code == 0)
-                return;
-            Assert.True(clock.Elapsed < ProcessCluster.MaxWait, $"no leader\n{status.Output}{status.Error}");
-        }
+        Cli? status = null;
+        await Wait.Until(
+            "there is a leader",
+            async () => (status = await Cli.Run(["status", "--nodes", Urls(scheme), .. access])).Code == 0,
+            () => $"{status}");
     }
 
     private Task<Cli> Run(string[] verb, string[] access) => Cli.Run([.. verb, "--nodes", Urls("https"), .. access]);

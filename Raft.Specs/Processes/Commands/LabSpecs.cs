@@ -13,10 +13,10 @@ public sealed partial class LabSpecs : IDisposable
     // Each run after the first one finds the files of the previous run.
     private static readonly int Runs = SpecRun.Size(quick: 1, all: 2);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-lab-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("lab");
     private readonly int _port = FreePort.Rows();   // three for the nodes among each other, three for clients
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Raft.Specs.Processes;
 
 /// <summary>
@@ -75,9 +73,9 @@ public sealed class ShellSpecs
     {
         var before = shell.Output;
         shell.Type(line);
-        for (var clock = Stopwatch.StartNew(); shell.Output.Length == before.Length; await Task.Delay(20))
-            Assert.True(
-                clock.Elapsed < ProcessCluster.MaxWait && !shell.HasExited, $"no answer to '{line}'\n{shell.Error}");
+        await Wait.Until(
+            $"the shell responds to '{line}'", () => shell.Output.Length > before.Length || shell.HasExited,
+            () => shell.Error);
         Assert.Equal(before + answer + "\n", shell.Output);
     }
 }

@@ -24,7 +24,7 @@ public sealed class ControlPlaneMoveSpecs
         await using var etcd = await OldEtcd.Start();
         await using var cluster = ProcessCluster.Prepare(3);
         await using var server = await KubernetesServer.Start(
-            Directory.CreateTempSubdirectory("raft-move-").FullName, etcd.Address, "--event-ttl=60s");
+            TempFolder.Create("move"), etcd.Address, "--event-ttl=60s");
         // It stands for kubelets and operators too, which have no election and remember a revision of etcd.
         var controllers = await server.StartController("kube-controller-manager", "--leader-elect=false");
         var objects = await Fill(server);
@@ -44,7 +44,7 @@ public sealed class ControlPlaneMoveSpecs
         Assert.Equal(objects, await Objects(server));
         await Scale(server, 5);
         Assert.False(controllers.HasExited, controllers.Error);
-        await Until("the Event expires", async () =>
+        await Wait.Until("the Event expires", async () =>
             (await server.Send(HttpMethod.Get, Event)).Status == HttpStatusCode.NotFound);
     }
 
@@ -67,7 +67,7 @@ public sealed class ControlPlaneMoveSpecs
         await Scale(server, 3);
         // The controllers write the status of objects after the Pods exist.
         string[] objects = [];
-        await Until("the controllers rest", async () =>
+        await Wait.Until("the controllers rest", async () =>
         {
             var earlier = objects;
             await Task.Delay(TimeSpan.FromSeconds(3));
@@ -92,7 +92,8 @@ public sealed class ControlPlaneMoveSpecs
             HttpMethod.Put, $"{Apps}/deployments/web/scale",
             $$$"""{"metadata":{"name":"web","namespace":"default"},"spec":{"replicas":{{{replicas}}}}}""");
         Assert.True(status == HttpStatusCode.OK, body.GetRawText());
-        await Until($"there are {replicas} Pods", async () => (await Items(server, $"{Core}/pods")).Length == replicas);
+        await Wait.Until(
+            $"there are {replicas} Pods", async () => (await Items(server, $"{Core}/pods")).Length == replicas);
     }
 
     private static async Task<string[]> Objects(KubernetesServer server) =>
@@ -101,10 +102,4 @@ public sealed class ControlPlaneMoveSpecs
 
     private static async Task<JsonElement[]> Items(KubernetesServer server, string path) =>
         [.. (await server.Send(HttpMethod.Get, path)).Body.GetProperty("items").EnumerateArray()];
-
-    private static async Task Until(string what, Func<Task<bool>> holds)
-    {
-        for (var clock = System.Diagnostics.Stopwatch.StartNew(); !await holds(); await Task.Delay(200))
-            Assert.True(clock.Elapsed < ProcessCluster.MaxWait, $"It is not true that {what}.");
-    }
 }

@@ -7,7 +7,7 @@ namespace Raft.Specs.Processes.Migration;
 /// <summary>A real etcd, and the commands of the manual that move its data to a cluster.</summary>
 internal sealed class OldEtcd : IAsyncDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-old-etcd-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("old-etcd");
     private readonly HostProcess _process;
 
     private OldEtcd()
@@ -84,6 +84,6 @@ internal sealed class OldEtcd : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _process.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 }

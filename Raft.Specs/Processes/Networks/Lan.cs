@@ -10,7 +10,7 @@ internal sealed class Lan : IAsyncDisposable
 {
     private readonly List<HostProcess> _processes = [];
 
-    public string Folder { get; } = Directory.CreateTempSubdirectory("raft-lan-").FullName;
+    public TempFolder Folder { get; } = TempFolder.Create("lan");
 
     public async Task Connect(int machines)
     {
@@ -56,7 +56,7 @@ internal sealed class Lan : IAsyncDisposable
     {
         foreach (var process in _processes)
             await process.DisposeAsync();
-        Directory.Delete(Folder, recursive: true);
+        Folder.Dispose();
     }
 
     private string[] On(int machine) =>

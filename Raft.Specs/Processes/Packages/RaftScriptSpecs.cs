@@ -9,7 +9,7 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
 {
     private static readonly string[] Down = ["node-1", "node-2", "node-3"];
 
-    private readonly string _data = Directory.CreateTempSubdirectory("raft-door-").FullName;
+    private readonly TempFolder _data = TempFolder.Create("door");
     private readonly int _offset = FreePort.Rows() - 8001;
     private HostProcess _demo = null!;
 
@@ -28,7 +28,7 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
         _demo.CloseInput();
         await _demo.DisposeAsync();
         await Until("the nodes are gone", () => Task.FromResult(Ports(_offset).All(FreePort.IsFree)));
-        Directory.Delete(_data, recursive: true);
+        _data.Dispose();
     }
 
     [Fact]
@@ -112,11 +112,8 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
     }
 
     // Real processes start, elect and stop in real time, on machines that may be busy.
-    private async Task Until(string what, Func<Task<bool>> holds)
-    {
-        for (var clock = Stopwatch.StartNew(); !await holds(); await Task.Delay(50))
-            Assert.True(clock.Elapsed < 3 * ProcessCluster.MaxWait, $"timeout: {what}\n{_demo.Output}");
-    }
+    private Task Until(string what, Func<Task<bool>> holds) =>
+        Wait.Until(what, holds, () => _demo.Output, 3 * Wait.Limit);
 
     private static IEnumerable<int> Ports(int offset) =>
         Enumerable.Range(1, 3).SelectMany(node => new[] { 8000 + offset + node, 9000 + offset + node });

@@ -42,12 +42,13 @@ public sealed class SampleSpecs : IDisposable
                 await nodes[node].DisposeAsync();
                 nodes[node] = Start(node, "second");
                 await Ready(node);
-                await Until(async () => (await Add(node, "step", 1)).Code == HttpStatusCode.OK);
+                await Wait.Until("the node writes", async () => (await Add(node, "step", 1)).Code == HttpStatusCode.OK);
                 if (node == 0)
                     Assert.NotEqual(HttpStatusCode.OK, (await Add(node, "packs", 12)).Code);
             }
 
-            await Until(async () => (await Add(0, "later packs", 12)) is (HttpStatusCode.OK, >= 12));
+            await Wait.Until(
+                "the new rule applies", async () => (await Add(0, "later packs", 12)) is (HttpStatusCode.OK, >= 12));
             await stop.CancelAsync();
             foreach (var (node, (least, most)) in (await Task.WhenAll(writers)).Index())
                 Assert.InRange(await Agreed($"load-{node}"), Math.Max(1, least), most);
@@ -59,13 +60,6 @@ public sealed class SampleSpecs : IDisposable
             foreach (var node in nodes)
                 await node.DisposeAsync();
         }
-    }
-
-    private static async Task Until(Func<Task<bool>> holds)
-    {
-        using var late = new CancellationTokenSource(MaxWait);
-        while (!await holds())
-            await Task.Delay(100, late.Token);
     }
 
     private async Task Build()
@@ -99,7 +93,9 @@ public sealed class SampleSpecs : IDisposable
         ]);
 
     private Task Ready(int node) =>
-        Until(async () => (await Send(node, HttpMethod.Get, "health/ready", null)).Code == HttpStatusCode.OK);
+        Wait.Until(
+            "the node is ready",
+            async () => (await Send(node, HttpMethod.Get, "health/ready", null)).Code == HttpStatusCode.OK);
 
     /// <summary>Adds one item at a time. Returns the least and the most that the stock can be.</summary>
     private async Task<(long Least, long Most)> Write(int node, CancellationToken stop)
@@ -124,7 +120,7 @@ public sealed class SampleSpecs : IDisposable
     {
         var counts = new long[Size];
         for (var node = 0; node < Size; node++)
-            await Until(async () =>
+            await Wait.Until("the request succeeds", async () =>
             {
                 (var code, counts[node]) = await Send(node, HttpMethod.Get, $"stock/{sku}", null);
                 return code == HttpStatusCode.OK;

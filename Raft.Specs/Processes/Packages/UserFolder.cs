@@ -22,7 +22,7 @@ internal sealed class UserFolder : IDisposable
         </configuration>
         """);
 
-    public string Path { get; } = Directory.CreateTempSubdirectory("raft-install-").FullName;
+    public TempFolder Path { get; } = TempFolder.Create("install");
 
     private static string MachineFolder =>
         Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? System.IO.Path.Combine(
@@ -40,6 +40,6 @@ internal sealed class UserFolder : IDisposable
     public void Dispose()
     {
         _packages.Dispose();
-        Directory.Delete(Path, recursive: true);
+        Path.Dispose();
     }
 }

@@ -14,9 +14,9 @@ public sealed class CertificateSpecs : IDisposable
 {
     private const string Node = "10.0.0.1";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-certificates-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("certificates");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [OpenSslTheory]
     [InlineData(true)]

@@ -17,7 +17,7 @@ public sealed class ControlPlaneSpecs
     {
         await using var cluster = await ProcessCluster.Start(3);
         await using var server = await KubernetesServer.Start(
-            Directory.CreateTempSubdirectory("raft-control-plane-").FullName, cluster.Nodes);
+            TempFolder.Create("control-plane"), cluster.Nodes);
         await server.StartControllers();
         var before = VersionOf((await server.Send(HttpMethod.Get, Maps)).Body);
 

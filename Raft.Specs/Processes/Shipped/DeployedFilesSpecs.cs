@@ -19,12 +19,12 @@ public sealed partial class DeployedFilesSpecs : IDisposable
         ["StatefulSet"] = "apis/apps/v1/namespaces/default/statefulsets",
     };
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-deployed-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("deployed");
 
     public void Dispose()
     {
         if (Directory.Exists(_folder))
-            Directory.Delete(_folder, recursive: true);
+            _folder.Dispose();
     }
 
     [ProgramFact("promtool")]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Processes.Shipped;
@@ -6,10 +5,10 @@ namespace Raft.Specs.Processes.Shipped;
 /// <summary>Nodes with the certificates that kubeadm makes for etcd, and the settings that docs/etcd.md has.</summary>
 public sealed class KubeadmSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-kubeadm-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("kubeadm");
     private readonly int[] _clients = [FreePort.Next(), FreePort.Next()], _peers = [FreePort.Next(), FreePort.Next()];
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [ProgramFact("kubeadm", "etcdctl")]
     [Trait(SpecRun.Trait, SpecRun.All)]
@@ -77,12 +76,11 @@ public sealed class KubeadmSpecs : IDisposable
 
     private async Task Until(string client, string expected, params string[] words)
     {
-        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(200))
+        var printed = "";
+        await Wait.Until($"etcdctl {string.Join(' ', words)} prints {expected}", async () =>
         {
-            var (code, printed) = await Control(client, words);
-            if (code == 0 && printed.Contains(expected, StringComparison.Ordinal))
-                return;
-            Assert.True(clock.Elapsed < ProcessCluster.MaxWait, $"etcdctl {string.Join(' ', words)}: {printed}");
-        }
+            (var code, printed) = await Control(client, words);
+            return code == 0 && printed.Contains(expected, StringComparison.Ordinal);
+        }, () => printed);
     }
 }

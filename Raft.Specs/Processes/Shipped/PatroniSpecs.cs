@@ -14,7 +14,7 @@ public sealed class PatroniSpecs(ITestOutputHelper output) : IAsyncLifetime
     // The servers refuse to run as root. Then the folder and the processes belong to this user of Debian's package.
     private static readonly bool IsRoot = Environment.UserName == "root";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-patroni-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("patroni");
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -25,7 +25,7 @@ public sealed class PatroniSpecs(ITestOutputHelper output) : IAsyncLifetime
             await Stop(file);
         foreach (var log in Directory.GetFiles(_folder, "*.log"))
             output.WriteLine($"{log}:\n{string.Join('\n', File.ReadLines(log).TakeLast(40))}");
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [ProgramFact("patroni", "pg_ctl", "psql", "setpriv")]

@@ -7,11 +7,11 @@ namespace Raft.Specs.Processes.Shipped;
 /// <summary>The units in hocon/systemd run as they are written.</summary>
 public sealed class ServiceUnitSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-unit-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("unit");
 
     private ServiceUnit Unit => new("raft@.service", _folder);
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [ServiceUnitFact]
     public async Task A_node_leads_and_stops_with_all_restrictions_of_the_unit()

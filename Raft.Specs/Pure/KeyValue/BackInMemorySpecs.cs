@@ -10,7 +10,7 @@ public sealed class BackInMemorySpecs : IDisposable
 {
     private const long MemoryBytes = 1 << 20;
 
-    private readonly string _folder = DurableStore.NewFolder();
+    private readonly TempFolder _folder = TempFolder.InMemory();
     private readonly byte[] _changes;
     private readonly long _snapshot;
     private KeyValueMachine _machine = new();
@@ -32,7 +32,7 @@ public sealed class BackInMemorySpecs : IDisposable
     public void Dispose()
     {
         _machine.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

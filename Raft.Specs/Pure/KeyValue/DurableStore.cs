@@ -8,13 +8,11 @@ namespace Raft.Specs.Pure.KeyValue;
 /// </summary>
 internal sealed class DurableStore : IDisposable
 {
-    private const string InMemory = "/dev/shm";
-
     private readonly Random _random;
     private readonly long _memoryBytes;
     private readonly HistoryMaker _newMachine;
     private readonly List<(CommandContext Context, ReadOnlyMemory<byte> Command, byte[] Answer)> _log = [];
-    private string _folder = NewFolder();
+    private TempFolder _folder = TempFolder.InMemory();
     private Record _record = new([], 0, IsWhole: true);
 
     /// <param name="random">Decides when a crash happens.</param>
@@ -89,11 +87,11 @@ internal sealed class DurableStore : IDisposable
     /// </summary>
     public void Crash()
     {
-        var copy = NewFolder();
+        var copy = TempFolder.InMemory();
         foreach (var file in Directory.GetFiles(_folder))
             File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         Machine.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
         (_folder, Machine) = (copy, _newMachine());
         Machine.Open(_folder, _memoryBytes);
         if (_record.Index > 0 && _record.IsWhole)
@@ -107,7 +105,7 @@ internal sealed class DurableStore : IDisposable
     public void Dispose()
     {
         Machine.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     public static byte[] BytesOf(IMachineImage image)
@@ -116,14 +114,6 @@ internal sealed class DurableStore : IDisposable
         image.WriteTo(bytes);
         return bytes.ToArray();
     }
-
-    /// <summary>
-    /// A new folder, in memory where there is such a place: these specs copy the files at a crash, so a sync would only
-    /// cost time.
-    /// </summary>
-    public static string NewFolder() => Directory.Exists(InMemory)
-        ? Directory.CreateDirectory(Path.Combine(InMemory, $"raft-store-{Guid.NewGuid():n}")).FullName
-        : Directory.CreateTempSubdirectory("raft-store-").FullName;
 
     private void Save(Record record)
     {

@@ -7,9 +7,9 @@ namespace Raft.Specs.Pure.KeyValue;
 /// <summary>One flipped bit in the header of a row can make all its columns empty, also that of its checksum.</summary>
 public sealed class EmptyRecordSpecs : IDisposable
 {
-    private readonly string _folder = DurableStore.NewFolder();
+    private readonly TempFolder _folder = TempFolder.InMemory();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("UPDATE state SET head = x'', checksum = 0")]

@@ -7,9 +7,9 @@ public sealed class RevisionBeforeTheHistorySpecs : IDisposable
 {
     private const long NextEpoch = 1L << 40;
 
-    private readonly string _folder = DurableStore.NewFolder();
+    private readonly TempFolder _folder = TempFolder.InMemory();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void After_a_restore_the_beginning_of_the_history_is_no_compaction_of_a_client()

@@ -17,7 +17,7 @@ public sealed class StoreDiskSpecs : IDisposable
 
     private static ReadOnlySpan<byte> Mark => "a value that no other key has"u8;
 
-    private readonly string _folder = DurableStore.NewFolder();
+    private readonly TempFolder _folder = TempFolder.InMemory();
     private KeyValueMachine _machine;
     private long _index;
     private int _level;
@@ -27,7 +27,7 @@ public sealed class StoreDiskSpecs : IDisposable
     public void Dispose()
     {
         _machine.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]

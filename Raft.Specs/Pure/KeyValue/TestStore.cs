@@ -9,13 +9,13 @@ internal sealed class TestStore : IDisposable
 {
     public const int MiB = 1 << 20;
 
-    private readonly string? _folder;
+    private readonly TempFolder? _folder;
 
     /// <param name="isOnDisk">Whether <see cref="Commit"/> moves it to the disk.</param>
     public TestStore(bool isOnDisk = false)
     {
         if (isOnDisk)
-            Machine.Open(_folder = DurableStore.NewFolder(), 0);
+            Machine.Open(_folder = TempFolder.InMemory(), 0);
     }
 
     public KeyValueMachine Machine { get; } = new();
@@ -57,6 +57,6 @@ internal sealed class TestStore : IDisposable
     {
         Machine.Dispose();
         if (_folder is not null)
-            Directory.Delete(_folder, recursive: true);
+            _folder.Dispose();
     }
 }

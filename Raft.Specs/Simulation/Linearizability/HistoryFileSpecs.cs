@@ -4,9 +4,9 @@ namespace Raft.Specs.Simulation.Linearizability;
 
 public sealed class HistoryFileSpecs : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("history").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("history");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void A_line_has_the_format_of_other_tools()

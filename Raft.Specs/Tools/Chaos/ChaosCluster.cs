@@ -25,7 +25,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
         _http = http;
         Cables = cables;
         Size = size;
-        Folder = Directory.CreateTempSubdirectory("raft-chaos-").FullName;
+        Folder = TempFolder.Create("chaos");
         _httpPorts = [.. Nodes.Select(_ => FreePort.Next())];
         _processes = new HostProcess?[size];
         _logs = [.. Nodes.Select(_ => new StringBuilder())];
@@ -41,7 +41,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
 
     public IEnumerable<int> Nodes => Enumerable.Range(1, Size);
 
-    public string Folder { get; }
+    public TempFolder Folder { get; }
 
     public Network Network { get; }
 
@@ -218,7 +218,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
         await Network.DisposeAsync();
         foreach (var disk in Disks)
             disk.Dispose();
-        Directory.Delete(Folder, recursive: true);
+        Folder.Dispose();
     }
 
     /// <summary>The first log line about nodes that differ, in any life of any node; null if there is none.</summary>

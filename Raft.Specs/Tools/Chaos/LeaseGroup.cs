@@ -8,7 +8,7 @@ internal sealed class LeaseGroup : IAsyncDisposable
 {
     private const int Size = 3;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-leases-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("leases");
     private readonly int[] _ports = [.. Enumerable.Range(0, Size).Select(_ => FreePort.Next())];
     private readonly HostProcess?[] _processes = new HostProcess?[Size];
 
@@ -71,7 +71,7 @@ internal sealed class LeaseGroup : IAsyncDisposable
                 await process.DisposeAsync();
         }
 
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private string FileOf(int node) => Path.Combine(_folder, $"{node}.conf");

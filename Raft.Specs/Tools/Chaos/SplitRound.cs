@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Specs.Host;
 using Raft.Specs.Processes;
 
@@ -12,9 +11,7 @@ internal sealed class SplitRound : IAsyncDisposable
 {
     public const int Size = 5;
 
-    private static readonly TimeSpan MaxWait = ProcessCluster.MaxWait;
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-split-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("split");
     private readonly HostProcess?[] _members = new HostProcess?[Size];
     private readonly Network _network;
 
@@ -93,10 +90,17 @@ internal sealed class SplitRound : IAsyncDisposable
     /// <exception cref="SplitException">It does not hold in time. The message has the members' output.</exception>
     public async Task Until(string what, Func<Task<bool>> holds, CancellationToken stop)
     {
-        for (var clock = Stopwatch.StartNew(); !await holds(); await Task.Delay(50, stop))
+        try
         {
-            if (clock.Elapsed < MaxWait && _members.Any(member => !member!.HasExited))
-                continue;
+            await Wait.Until(what, async () =>
+            {
+                stop.ThrowIfCancellationRequested();
+                var isTrue = await holds();
+                return isTrue || _members.Any(member => !member!.HasExited) ? isTrue : throw new TimeoutException();
+            });
+        }
+        catch (TimeoutException)
+        {
             var output = Members.Select(node =>
                 $"member {node}, port {_network.PortOf(node)}, {(Of(node).HasExited ? "ended" : "running")}:\n"
                 + Of(node).Output + Of(node).Error);
@@ -113,7 +117,7 @@ internal sealed class SplitRound : IAsyncDisposable
         }
 
         await _network.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private bool Continues(IReadOnlyList<int> side, IReadOnlyList<int> other) =>

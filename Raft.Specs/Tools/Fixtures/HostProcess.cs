@@ -158,22 +158,15 @@ internal sealed class HostProcess : IAsyncDisposable
     /// <summary>
     /// Waits until its output contains a text. Fails after a limit, or when the process ends without it.
     /// </summary>
-    public async Task WaitForOutput(string text, int times = 1)
+    public Task WaitForOutput(string text, int times = 1) => Wait.Until($"the process printed '{text}'", async () =>
     {
-        var clock = Stopwatch.StartNew();
-        while (true)
-        {
-            var hasEnded = HasExited;
-            if (hasEnded)
-                await Exit(ProcessCluster.MaxWait); // and until its last lines are read
-            if (Output.Split(text).Length > times)
-                return;
-            Assert.True(
-                !hasEnded && clock.Elapsed < ProcessCluster.MaxWait,
-                $"The process {(hasEnded ? "ended" : "runs")} and did not print '{text}'\n{Output}\n{Error}");
-            await Task.Delay(20);
-        }
-    }
+        var hasEnded = HasExited;
+        if (hasEnded)
+            await Exit(ProcessCluster.MaxWait); // and until its last lines are read
+        var hasPrinted = Output.Split(text).Length > times;
+        Assert.True(hasPrinted || !hasEnded, $"The process ended and did not print '{text}'\n{Output}\n{Error}");
+        return hasPrinted;
+    }, () => $"{Output}\n{Error}");
 
     /// <summary>Waits for its exit code. Fails after a limit.</summary>
     public async Task<int> Exit(TimeSpan within)

@@ -13,9 +13,9 @@ internal sealed class PackedBuild : IDisposable
     private static readonly string Configuration =
         Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar)[^2];
 
-    public string Folder { get; } = Directory.CreateTempSubdirectory("raft-packages-").FullName;
+    public TempFolder Folder { get; } = TempFolder.Create("packages");
 
-    public void Dispose() => Directory.Delete(Folder, recursive: true);
+    public void Dispose() => Folder.Dispose();
 
     /// <summary>Packs a project of this repository.</summary>
     public Task Pack(string project, params string[] options) => Dotnet(

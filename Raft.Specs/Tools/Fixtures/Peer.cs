@@ -82,17 +82,6 @@ internal static class Timeouts
 {
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    /// <summary>Repeats a message until it has an effect, because the address may be gated.</summary>
-    public static async Task Until(Func<Task<bool>> shown, string because)
-    {
-        var deadline = Environment.TickCount64 + (long)MaxWait.TotalMilliseconds;
-        while (!await shown())
-        {
-            Assert.True(Environment.TickCount64 < deadline, $"no result after {MaxWait} {because}");
-            await Task.Delay(TimeSpan.FromMilliseconds(20));
-        }
-    }
-
     public static IEnumerable<Exception> Causes(Exception? error)
     {
         switch (error)

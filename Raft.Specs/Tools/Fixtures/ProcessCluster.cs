@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using Raft.Host.Api;
@@ -15,7 +14,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
 {
     // An election takes some seconds, and a process starts in one. The rest is for a busy machine: with builds and
     // other runs, three processes once needed 160 s.
-    public static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(4);
+    public static readonly TimeSpan MaxWait = Wait.Limit;
 
     // A leader that waits for a processor does not lose its leadership. A single node does not need this.
     public const string PatientElections =
@@ -32,7 +31,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     private ProcessCluster(int size)
     {
-        Folder = Directory.CreateTempSubdirectory("raft-cluster-").FullName;
+        Folder = TempFolder.Create("cluster");
         _httpPorts = [.. Enumerable.Range(0, size).Select(_ => FreePort.Next())];
         _processes = new HostProcess?[size];
         _peerPorts = [.. Enumerable.Range(0, size).Select(_ => FreePort.Next())];
@@ -53,7 +52,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
                     + (n > founders ? $"raft.join = on\nraft.members.node-{n} = \"{PeerAddressOf(n)}\"\n" : ""));
     }
 
-    public string Folder { get; }
+    public TempFolder Folder { get; }
 
     public string Data => Path.Combine(Folder, "data");
 
@@ -217,16 +216,16 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public async Task<T> Until<T>(string what, Func<Task<T?>> look)
         where T : struct
     {
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < Patience && _processes.Any(IsRunning);
-            await Task.Delay(20))
+        return await Wait.For(what, () =>
         {
+            if (!_processes.Any(IsRunning))
+                throw new TimeoutException($"All nodes have ended, and it is not true that {what}.\n{Logs()}");
             CheckNoNodeEnded();
-            if (await look() is { } seen)
-                return seen;
-        }
-        var logs = Enumerable.Range(1, Size).Where(n => _processes[n - 1] is not null)
-            .Select(n => $"node-{n}, {(IsRunning(this[n]) ? "running" : "ended")}:\n{this[n].Output}{this[n].Error}");
-        throw new TimeoutException($"After {Patience} it is not true that {what}.\n{string.Join('\n', logs)}");
+            return look();
+        }, Logs, Patience);
+
+        string Logs() => string.Join('\n', Enumerable.Range(1, Size).Where(n => _processes[n - 1] is not null).Select(
+            n => $"node-{n}, {(IsRunning(this[n]) ? "running" : "ended")}:\n{this[n].Output}{this[n].Error}"));
     }
 
     /// <summary>Waits up to a limit until a condition holds.</summary>
@@ -241,7 +240,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
                 await process.DisposeAsync();
         }
         _http.Dispose();
-        Directory.Delete(Folder, recursive: true);
+        Folder.Dispose();
     }
 
     private static bool IsRunning(HostProcess? process) => process is { HasExited: false };

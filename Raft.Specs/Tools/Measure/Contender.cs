@@ -40,7 +40,7 @@ internal sealed record Contender(
 
     public static async Task<Contender> StartEtcd(Placement? place = null)
     {
-        var folder = Directory.CreateTempSubdirectory("raft-etcd-").FullName;
+        var folder = TempFolder.Create("etcd");
         var (nodes, peers) = (Addresses(), Addresses());
         var all = string.Join(',', peers.Select((peer, i) => $"e{i}={peer}"));
         string[] etcd = [.. place?.Command ?? [], "etcd"];
@@ -55,7 +55,7 @@ internal sealed record Contender(
         {
             foreach (var process in processes)
                 await process.DisposeAsync();
-            Directory.Delete(folder, recursive: true);
+            folder.Dispose();
         });
     }
 

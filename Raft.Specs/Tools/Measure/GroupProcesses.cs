@@ -10,7 +10,7 @@ internal sealed class GroupProcesses : IAsyncDisposable
 {
     private const int Size = 3;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-groups-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("groups");
     private readonly int[] _ports = [.. Enumerable.Range(0, Size).Select(_ => FreePort.Next())];
     private readonly List<HostProcess> _running = [];
     private readonly int _groups;
@@ -72,7 +72,7 @@ internal sealed class GroupProcesses : IAsyncDisposable
     {
         foreach (var process in _running)
             await process.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     /// <summary>The last number that a process printed. Akka.NET also prints its errors there.</summary>

@@ -24,7 +24,7 @@ internal sealed record H2Load(string Path, byte[] Body, params string[] Options)
     /// <summary>Runs the load. Only answers with the status 200 count.</summary>
     public async Task<Rate> Run(Contender target, int clients, int seconds)
     {
-        var folder = Directory.CreateTempSubdirectory("raft-load-").FullName;
+        var folder = TempFolder.Create("load");
         await File.WriteAllBytesAsync(System.IO.Path.Combine(folder, "body"), Body);
         var streams = Options.Contains("--h1") ? 1 : Math.Min(clients, ILoad.ClientsPerConnection);
         var before = target.Cpu;
@@ -38,7 +38,7 @@ internal sealed record H2Load(string Path, byte[] Body, params string[] Options)
                 times.Add(TimeSpan.FromMicroseconds(long.Parse(took, CultureInfo.InvariantCulture)));
         }
 
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
         return Rate.Of(times, seconds, cpu);
     }
 }

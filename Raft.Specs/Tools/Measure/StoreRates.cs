@@ -29,7 +29,7 @@ internal sealed record StoreRates(int Keys, int ValueBytes, long MemoryBytes) : 
     /// <summary>Returns the results, a line each.</summary>
     public IEnumerable<string> Run()
     {
-        var folder = Directory.CreateTempSubdirectory("raft-measure-").FullName;
+        var folder = TempFolder.Create("measure");
         try
         {
             _machine.Open(folder, MemoryBytes);
@@ -53,7 +53,7 @@ internal sealed record StoreRates(int Keys, int ValueBytes, long MemoryBytes) : 
         finally
         {
             _machine.Dispose();
-            Directory.Delete(folder, recursive: true);
+            folder.Dispose();
         }
     }
 

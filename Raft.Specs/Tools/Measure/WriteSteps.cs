@@ -23,7 +23,7 @@ public class WriteSteps : IDisposable
 
     private readonly KeyValueMachine _machine = new();
     private readonly KeyValueCommand.Put _put = new("bench-0000000001", new byte[128]);
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-micro-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("micro");
 
     private ActorSystem _system = null!;
     private EventTable _journal = null!;
@@ -62,7 +62,7 @@ public class WriteSteps : IDisposable
     {
         _journal.Dispose();
         _system.Terminate().Wait();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
         GC.SuppressFinalize(this);
     }
 

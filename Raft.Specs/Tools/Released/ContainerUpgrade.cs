@@ -3,7 +3,6 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Specs.Chaos;
 using Raft.Specs.Host;
-using Raft.Specs.Library.AkkaFacts;
 using Raft.Specs.Processes;
 using static Raft.Specs.Released.RollingUpgrade;
 
@@ -18,7 +17,7 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
 {
     private const int LevelOfCounters = 1;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-containers-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("containers");
     private readonly int[] _ports = [.. MixedCluster.Members.Select(_ => FreePort.Next())];
     private readonly Dictionary<string, HostProcess> _programs = [];
     private readonly ContainerReports _reports = new();
@@ -106,7 +105,7 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
         Assert.IsType<CommandAnswer.NeedsUpgrade>((await Seen.Time(() => counter.Add())).Outcome);
     }
 
-    public Task AssertSameState() => Timeouts.Until(async () =>
+    public Task AssertSameState() => Wait.Until("for a hash of each node at the same index", async () =>
     {
         var clients = MixedCluster.Members.Select(_remote.Of).ToList();
         var applied = await Task.WhenAll(clients.Select(client => client.Status(Patience)));
@@ -116,7 +115,7 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
             return false;
         Assert.Single(hashes.Select(hash => hash.Hash).Distinct());
         return true;
-    }, "for a hash of each node at the same index");
+    });
 
     public async Task AssertNothingIsLost()
     {
@@ -141,7 +140,7 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
         _end.Dispose();
         foreach (var process in _programs.Values)
             await process.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private static NodeId NameOf(int node) => new($"node-{node}");

@@ -1,4 +1,3 @@
-using Raft.Specs.Pure.KeyValue;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Simulation.Store;
@@ -10,7 +9,7 @@ namespace Raft.Specs.Simulation.Store;
 internal sealed class StoreFiles
 {
     private readonly SortedDictionary<string, byte[]> _atCrash = new(StringComparer.Ordinal);
-    private string? _folder;
+    private TempFolder? _folder;
 
     /// <summary>Whether a bit may have flipped since the last files were lost.</summary>
     public bool IsDamaged { get; private set; }
@@ -18,7 +17,7 @@ internal sealed class StoreFiles
     /// <summary>Creates the folder of the next life.</summary>
     public string Open()
     {
-        _folder = DurableStore.NewFolder();
+        _folder = TempFolder.InMemory();
         foreach (var (name, bytes) in _atCrash)
             File.WriteAllBytes(Path.Combine(_folder, name), bytes);
         _atCrash.Clear();
@@ -32,7 +31,7 @@ internal sealed class StoreFiles
             _atCrash[Path.GetFileName(path)] = Read(path);
         close();
         if (_folder is not null)
-            Directory.Delete(_folder, recursive: true);
+            _folder.Dispose();
         _folder = null;
     }
 
