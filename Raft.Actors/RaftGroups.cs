@@ -45,6 +45,7 @@ public sealed class RaftGroupsExtension : IExtension
     {
         _system = system;
         SystemDefaults.AddTo(system);
+        LostMessages.Watch(system);
 
         // For all groups together, because a task cannot be removed when its group stops.
         var shutdown = CoordinatedShutdown.Get(system);
@@ -178,6 +179,8 @@ public sealed class RaftGroupsExtension : IExtension
         if (!NodeId.IsValid(group))
             throw new ArgumentException(
                 $"'{group}' is not a valid name of a group: use {MemberRules.NameRule}", nameof(group));
+        if (Threads.NodeThreads.DispatcherOf(_system) is var path && !_system.Dispatchers.HasDispatcher(path))
+            throw new RaftConfigException("raft.use-dispatcher", path, "the actor system has no such dispatcher");
         var autopilot = AutopilotSettings.Create(config ?? Config);
         var setup = new NodeSetup
         {
@@ -231,11 +234,11 @@ public sealed class RaftGroupsExtension : IExtension
         var name = RaftGuardian.NameOf(setup.Group);
         // The name of a stopped node becomes free a moment after the node has stopped.
         SpinWait.SpinUntil(() => _system.Provider.Guardian.GetSingleChild(name).IsNobody(), StopLimit);
-        var (time, create) = (SystemTime.Of(_system), setup.Machine);
-        var link = new NodeLink(time);
-        setup = setup with { Link = link, Machine = () => link.Created(Announce(setup.Group, settings, create())) };
         var plan = MemoryPlans.Of(_system).For(settings.MemoryBytes);
         setup = setup with { Settings = setup.Settings with { Plan = plan } };
+        var time = SystemTime.Of(_system);
+        var link = new NodeLink(time) { Factory = FactoryOf(setup.Group, settings, setup.Machine) };
+        setup = setup with { Link = link, Machine = link.Create };
         var guardian = _system.ActorOf(RaftGuardian.Props(setup, stopped), name);
         var client = new GatewaySetup
         {
@@ -261,6 +264,10 @@ public sealed class RaftGroupsExtension : IExtension
 
         return group;
     }
+
+    // A method of its own, so that no other closure keeps the user's function, which can hold a state machine.
+    private Func<IStateMachine> FactoryOf(string group, RaftSettings settings, Func<IStateMachine> create) =>
+        () => Announce(group, settings, create());
 
     private IStateMachine Announce(string group, RaftSettings settings, IStateMachine machine)
     {

@@ -1,3 +1,4 @@
+using Raft.Specs.Library.Groups;
 using Raft.Specs.Processes;
 using Raft.Specs.Processes.Shipped;
 using Raft.Specs.Verbs;
@@ -14,6 +15,7 @@ internal static class Program
     {
         [MachineMember.Verb] = ("FILE: a node of a group with a RaftMachine", MachineMember.Run),
         [SocketFilter.Verb] = ("FAMILIES PROGRAM…: run a program with few kinds of sockets", SocketFilter.Run),
+        [WholeProcessSpecs.Verb] = ("pool|rounds: a spec that needs a process of its own", WholeProcessSpecs.Run),
         ["test"] = (TestVerb.Usage + ": run the specs", TestVerb.Run),
         ["trace"] = ("<scenario> <seed>: run a scenario in virtual time and print its trace's hash", TraceVerb.Run),
     };

@@ -100,7 +100,8 @@ internal class MachineClient(Func<Task<RaftClient>> connect, TimeSpan? timeout, 
         if (client.Link?.Machine is { } created)
         {
             var isCreated = created.IsCompleted;
-            own ??= (await created.WaitAsync(cancel).ConfigureAwait(false) as IObjectMachine)?.Bytes.Json;
+            await created.WaitAsync(cancel).ConfigureAwait(false);
+            own ??= client.Link.Json;
             if (!isCreated)
                 await client.Time.Resume();
         }

@@ -187,7 +187,8 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
         if (json is null && client.Link is { } node && TypeNames.Below(typeof(TCommand)).Count > 0)
         {
             var isCreated = node.Machine.IsCompleted;
-            json = (await node.Machine.WaitAsync(cancel).ConfigureAwait(false) as IObjectMachine)?.Bytes.Json;
+            await node.Machine.WaitAsync(cancel).ConfigureAwait(false);
+            json = node.Json;
             if (!isCreated)
                 await client.Time.Resume();
         }

@@ -12,6 +12,9 @@ internal interface INodeEffects
     /// <summary>The time, on the node's monotonic clock.</summary>
     TimeSpan Now { get; }
 
+    /// <summary>Null unless other nodes use the same snapshot store, and it can save their marks together.</summary>
+    IMarkSharing? MarkSharing => null;
+
     /// <summary>Sends a message to a peer. The message may be lost, because Raft sends it again.</summary>
     void Send(NodeId to, PeerMessage message);
 
@@ -74,6 +77,16 @@ internal interface INodeEffects
     /// <param name="reason">The reason, as a sentence.</param>
     /// <param name="cause">The exception, or null.</param>
     void Stop(string reason, Exception? cause);
+}
+
+/// <summary>Saves the high-water marks of several nodes with one write.</summary>
+internal interface IMarkSharing
+{
+    /// <summary>Saves a mark.</summary>
+    /// <param name="mark">The mark.</param>
+    /// <param name="within">The longest wait for other marks.</param>
+    /// <param name="done">Called on the node's thread, with the exception or null.</param>
+    void Share(HighWaterMark mark, TimeSpan within, Action<Exception?> done);
 }
 
 /// <summary>The caller that waits for the answer to a request.</summary>

@@ -9,7 +9,7 @@ namespace Raft.Actors.Driver;
 /// does not detect the loss of events that were written just before a crash. The mark also keeps the node's
 /// <see cref="Standing"/> over a restart.
 /// </summary>
-internal sealed class JournalLossDetector(INodeState node, INodeThread thread, IImageStore images)
+internal sealed class JournalLossDetector(INodeState node, INodeThread thread, INodeEffects effects, IImageStore images)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
@@ -90,8 +90,17 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
                 ledger.Log.LastTerm, ledger.Log.LastIndex);
         mark = mark with { DivergedAt = standing.OutvotedAt, IsCopy = standing.IsCopy };
-        (_isSaving, _next) = (true, now + node.Settings.MarkInterval);
-        thread.Background(() => images.SaveMark(mark), failure =>
+        // A shared mark waits for half of the interval here, and at most for the other half in the store.
+        var sharing = effects.MarkSharing;
+        var pause = node.Settings.MarkInterval / (sharing is null ? 1 : 2);
+        (_isSaving, _next) = (true, now + pause);
+        // A new standing must not wait, and has a second copy.
+        if (sharing is not null && _latest is not null && Standing.Of(_latest) == standing)
+            sharing.Share(mark, pause, thread.Then(Saved));
+        else
+            thread.Background(() => images.SaveMark(mark), Saved);
+
+        Signal? Saved(Exception? failure)
         {
             _isSaving = false;
             if (failure is null)
@@ -107,6 +116,6 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
 
             thread.Arm();
             return null;
-        });
+        }
     }
 }

@@ -51,7 +51,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _requests = new Requests(this, _observer);
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
         Memory = new NodeMemory(this, () => _snapshots.StateBytes);
-        _mark = new JournalLossDetector(this, this, images);
+        _mark = new JournalLossDetector(this, this, effects, images);
         _repair = new StateRepair(this, this, images, _snapshots, _restorer);
         _scrubber = new Scrubber(this, this, images, () => _snapshots.Latest);
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);

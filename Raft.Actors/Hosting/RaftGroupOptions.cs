@@ -16,7 +16,7 @@ public sealed class RaftGroupOptions
     private static readonly string[] OfStoredData =
     [
         "node", "cluster-id", "secret", "journal", "snapshots", "journal-plugin", "snapshot-plugin",
-        "journal-dispatcher", "direct-dispatcher",
+        "journal-dispatcher", "direct-dispatcher", "group-dispatcher", "use-dispatcher",
     ];
 
     /// <summary>The name of this process's node, or null to use <c>raft.node</c>.</summary>

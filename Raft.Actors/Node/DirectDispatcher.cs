@@ -24,10 +24,10 @@ internal sealed class DirectDispatcherConfigurator : MessageDispatcherConfigurat
 /// thread run an actor, in the order of its messages.
 /// </summary>
 /// <remarks>
-/// All other work goes to the default dispatcher: the start and the stop of an actor, and the messages that are left
-/// after <see cref="MessageDispatcher.Throughput"/>. So other senders cannot keep a sender's thread. An actor of
-/// another dispatcher keeps its thread too: a node under load must go on with its own messages. A node that shares
-/// the dispatcher of its journal runs them itself if it has none.
+/// All other work goes to the nodes' own threads, or else to the default dispatcher: the start and the stop of an
+/// actor, and the messages that are left after <see cref="MessageDispatcher.Throughput"/>. So other senders cannot keep
+/// a sender's thread. An actor of another dispatcher keeps its thread too: a node under load must go on with its own
+/// messages. A node outside the thread pool runs them itself if it has none.
 /// </remarks>
 internal sealed class DirectDispatcher : MessageDispatcher
 {
@@ -50,13 +50,16 @@ internal sealed class DirectDispatcher : MessageDispatcher
         : base(configurator)
     {
         Id = id;
-        _default = new(() => configurator.Prerequisites.Settings.System.Dispatchers.DefaultGlobalDispatcher);
+        var system = configurator.Prerequisites.Settings.System;
+        _default = new(() => Threads.NodeThreads.AreOwn(system)
+            ? system.Dispatchers.Lookup(Threads.NodeThreads.DispatcherOf(system))
+            : system.Dispatchers.DefaultGlobalDispatcher);
     }
 
     public override void Dispatch(ActorCell cell, Envelope envelope)
     {
         _isSending = InternalCurrentActorCellKeeper.Current is not { } sender || sender.Dispatcher == this
-            || sender is { Dispatcher: StorageDispatcher, HasMessages: false };
+            || sender is { Dispatcher: StorageDispatcher or GroupDispatcher, HasMessages: false };
         try
         {
             base.Dispatch(cell, envelope);

@@ -74,7 +74,8 @@ internal sealed record Due
 }
 
 /// <summary>Work on another thread has ended.</summary>
-internal sealed record Finished(Action<Exception?> Done, Exception? Failure) : INoSerializationVerificationNeeded
+internal sealed record Finished(Action<Exception?> Done, Exception? Failure)
+    : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression
 {
     /// <summary>Does the work, and returns its result for the node.</summary>
     public static Finished After(Action work, Action<Exception?> done)

@@ -7,7 +7,7 @@ namespace Raft.Actors.Node;
 /// <param name="time">The time of the actor system.</param>
 internal sealed class NodeLink(TimeProvider time)
 {
-    private readonly TaskCompletionSource<IStateMachine?> _created = Timing.SystemTime.NewSource<IStateMachine?>(time);
+    private volatile TaskCompletionSource<IStateMachine?> _created = Timing.SystemTime.NewSource<IStateMachine?>(time);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _stopped = Timing.SystemTime.NewSource<bool>(time);
     private volatile string? _snapshotProblem;
@@ -16,8 +16,14 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
     private volatile bool _isBehind, _isCutOff;
 
-    /// <summary>The first state machine of the node, or null if the node has stopped without one.</summary>
+    /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
+
+    /// <summary>The JSON options of a typed machine, once <see cref="Machine"/> has completed.</summary>
+    public System.Text.Json.JsonSerializerOptions? Json { get; private set; }
+
+    /// <summary>Creates a state machine; null after the stop.</summary>
+    public Func<IStateMachine>? Factory { private get; set; }
 
     /// <summary>Completes when the node has read its disk. It never completes if the node cannot.</summary>
     public Task Started => _started.Task;
@@ -82,19 +88,30 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>Called when the node has stopped, or null.</summary>
     public Action? Release { get; set; }
 
-    public IStateMachine Created(IStateMachine machine)
+    public IStateMachine Create()
     {
-        _created.TrySetResult(machine);
+        var machine = Factory!();
+        Json = (machine as IObjectMachine)?.Bytes.Json;
+        Show(machine);
         return machine;
     }
 
     public void HasStopped()
     {
-        _created.TrySetResult(null);
+        Factory = null;
+        Show(null);
         Release?.Invoke();
         States.End();
         _stopped.TrySetResult(true);
     }
 
     public void HasStarted() => _started.TrySetResult();
+
+    /// <summary>Lets go of the former machine: this object outlives it, and its state can be large.</summary>
+    private void Show(IStateMachine? machine)
+    {
+        if (_created.Task.IsCompleted)
+            _created = Timing.SystemTime.NewSource<IStateMachine?>(time);
+        _created.TrySetResult(machine);
+    }
 }

@@ -31,8 +31,8 @@ internal sealed record NodeSetup
     /// Runs long work on another thread and sends its result to an actor. The work blocks, so it must not use a thread
     /// of the pool: actors need those, for heartbeats too.
     /// </summary>
-    public Action<Func<object>, IActorRef> Background { get; init; } = (work, to) => Task.Factory
-        .StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).PipeTo(to);
+    public Action<Func<object>, IActorRef> Background { get; init; } = (work, to) =>
+        Threads.WorkerThreads.Background.Run(() => to.Tell(work(), ActorRefs.NoSender));
 
     /// <summary>Timers for times that are shorter than the steps of Akka's scheduler.</summary>
     public TimeProvider ShortTimers { get; init; } = TimeProvider.System;

@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using Raft.Actors.Consensus;
-using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
+using Raft.Actors.Threads;
 
 namespace Raft.Actors.Node;
 
@@ -16,6 +16,8 @@ internal sealed class RaftGuardian : UntypedActor
 {
     /// <summary>The node's name below the guardian.</summary>
     public const string NodeName = "node";
+
+    private const string Prefix = "raft-";
 
     private readonly NodeSetup _setup;
     private readonly TaskCompletionSource _stopped;
@@ -31,7 +33,14 @@ internal sealed class RaftGuardian : UntypedActor
     }
 
     /// <summary>The guardian's name below <c>/user</c>.</summary>
-    public static string NameOf(string group) => $"raft-{group}";
+    public static string NameOf(string group) => Prefix + group;
+
+    /// <summary>The group of a node's actor in this system; null for any other actor.</summary>
+    public static string? GroupOf(IActorRef actor) =>
+        actor.Path is { Name: NodeName, Parent: { Parent.Name: "user" } guardian } && !actor.IsRemote()
+        && guardian.Name.StartsWith(Prefix, StringComparison.Ordinal)
+            ? guardian.Name[Prefix.Length..]
+            : null;
 
     /// <summary>The guardian's actor.</summary>
     public static Props Props(NodeSetup setup, TaskCompletionSource stopped) =>
@@ -39,10 +48,10 @@ internal sealed class RaftGuardian : UntypedActor
 
     protected override void PreStart()
     {
-        _node = Context.Watch(Context.ActorOf(RaftNode.Props(_setup), NodeName));
+        var props = RaftNode.Props(_setup).WithDispatcher(NodeThreads.DispatcherOf(Context.System));
+        _node = Context.Watch(Context.ActorOf(props, NodeName));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(BytesMoving));
-        Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
     }
 
     protected override void PostStop()
@@ -65,11 +74,7 @@ internal sealed class RaftGuardian : UntypedActor
                 break;
             case DisassociatedEvent gone: ReportPeerLost(gone.RemoteAddress); break;
             case BytesMoving slow when _setup.Peers.At(slow.Remote) is { } at: _node.Tell(new PeerActive(at)); break;
-            case DeadLetter { Message: PeerEnvelope lost } when IsOurs(lost):
-                NodeMetrics.Dropped(_setup.Group, lost.From);
-                break;
-            case DeadLetter late when IsForFormerNode(late): _node.Tell(late.Message, late.Sender); break;
-            case DeadLetter or BytesMoving: break;
+            case BytesMoving: break;
             case IClientRequest: _node.Forward(message); break;
             default: ToFront(message); break;
         }
@@ -98,17 +103,6 @@ internal sealed class RaftGuardian : UntypedActor
         _failure ??= new NodeFailed(failure.GetBaseException().Message, failure);
         return Directive.Stop;
     }
-
-    private bool IsOurs(PeerEnvelope sent) =>
-        sent.From == _setup.Settings.Node && sent.ClusterId == _setup.Settings.ClusterId;
-
-    /// <summary>
-    /// Whether a message of another machine was for an earlier node of this group in this actor system. Akka.Remote
-    /// keeps the actor of each path, also after it has stopped, and goes on to send it the messages for this node.
-    /// </summary>
-    private bool IsForFormerNode(DeadLetter late) =>
-        late is { Message: PeerEnvelope or IClientRequest, Sender: { } sender } && sender.IsRemote()
-            && !late.Recipient.Equals(_node) && late.Recipient.Path.Equals(_node.Path);
 
     private void Report()
     {

@@ -4,11 +4,12 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
+using Raft.Actors.Threads;
 
 namespace Raft.Actors.Node;
 
 /// <summary>Carries out the driver's effects with Akka.NET.</summary>
-internal sealed partial class RaftNode : INodeEffects
+internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 {
     private const string WakeTimer = "wake";
 
@@ -18,10 +19,17 @@ internal sealed partial class RaftNode : INodeEffects
     private static readonly TimeSpan SchedulerStep = TimeSpan.FromMilliseconds(10);
 
     private readonly ITimer _shortTimer;
+    private readonly TimerThread? _ownTimers = Context.Dispatcher is GroupDispatcher ? TimerThread.Shared : null;
+    private readonly SharedMarks? _marks;
     private Action<Exception?>? _snapshotSaved;
     private Action? _eventsDeleted;
 
     public TimeSpan Now => _setup.Clock();
+
+    public IMarkSharing? MarkSharing => _marks is { HasSeveralNodes: true } ? this : null;
+
+    private string? SnapshotFile =>
+        SqliteSnapshotStore.FileOf(Context.System.Settings.Config.GetConfig(SnapshotPluginId));
 
     public void Send(NodeId to, PeerMessage message)
     {
@@ -95,6 +103,14 @@ internal sealed partial class RaftNode : INodeEffects
         _setup.Background(() => Finished.After(work, done), Self);
     }
 
+    public void Share(HighWaterMark mark, TimeSpan within, Action<Exception?> done)
+    {
+        _pendingEffects++;
+        var self = Self;
+        SnapshotStore.Tell(new SharedMark(
+            PersistenceId, mark, within, failure => self.Tell(new Finished(done, failure), ActorRefs.NoSender)));
+    }
+
     public void WakeAt(TimeSpan at)
     {
         var delay = at - Now;
@@ -102,6 +118,8 @@ internal sealed partial class RaftNode : INodeEffects
             Self.Tell(Due.Instance);
         else if (delay <= SchedulerStep)
             _shortTimer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(delay.TotalMilliseconds)), Never);
+        else if (_ownTimers is not null)
+            _shortTimer.Change(_ownTimers.InStep(delay, SchedulerStep), Never);
         else
             Timers.StartSingleTimer(WakeTimer, Due.Instance, delay);
     }
@@ -118,8 +136,7 @@ internal sealed partial class RaftNode : INodeEffects
 
     private SecondCopy? FindSecondCopy()
     {
-        if (SqliteSnapshotStore.FileOf(Context.System.Settings.Config.GetConfig(SnapshotPluginId)) is not { } file
-            || new SnapshotCopies(file).Read(PersistenceId) is not { } row)
+        if (SnapshotFile is not { } file || new SnapshotCopies(file).Read(PersistenceId) is not { } row)
             return null;
         return new SecondCopy(row.SequenceNr, () => (LedgerSnapshot)row.Payload.ValueIn(Context.System), snapshot =>
         {

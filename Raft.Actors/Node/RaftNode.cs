@@ -38,13 +38,15 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _telemetry = new NodeTelemetry(setup, Context, BecomeRole);
         _answers = new NodeAnswers(Self, setup, _transport);
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
-        _shortTimer = setup.ShortTimers.CreateTimer(
+        _shortTimer = (_ownTimers ?? setup.ShortTimers).CreateTimer(
             self => ((IActorRef)self!).Tell(Due.Instance, ActorRefs.NoSender), Self, Never, Never);
         _driver = new NodeDriver(
             setup.Settings, this, setup.Machine(),
             setup.Images ?? PluginImages.Of(Context.System, PersistenceId, setup.Settings), setup.Random, _telemetry,
             setup.Images is null ? ArchiveFolder.Of(Context.System, PersistenceId, setup.Settings) : null);
         _replay = new JournalReplay(_driver, FindSecondCopy);
+        if (setup.Images is null && SnapshotFile is not null)
+            (_marks = SharedMarks.Of(SnapshotStore)).Join();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -80,6 +82,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _answers.Clear();
         _forwarded.Send();
         _shortTimer.Dispose();
+        _marks?.Leave();
         _telemetry.End();
         _driver.Memory.Account.Leave();
         _driver.Applier.Disk.Dispose();

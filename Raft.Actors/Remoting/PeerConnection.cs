@@ -146,18 +146,21 @@ internal sealed class PeerConnection : AssociationHandle
     {
         // It is set in an actor, whose thread must not read the socket.
         var listener = await ReadHandlerSource.Task.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var source = new ReadingThread(_stream);
         // The buffer grows with the bytes that arrive, and not with the length that a frame announces.
-        var reader = PipeReader.Create(_stream, new StreamPipeReaderOptions(bufferSize: ChunkBytes, leaveOpen: true));
+        var reader = PipeReader.Create(source, new StreamPipeReaderOptions(bufferSize: ChunkBytes, leaveOpen: true));
         try
         {
             var greeting = await PeekGreeting(reader);
             var isOpen = greeting is null || await admits(this, greeting);
             var slow = greeting is null ? null : new SlowFrames(this, listener, () => moves(greeting));
+            if (isOpen && greeting is not null && _settings.HasReadingThreads)
+                await source.Enter();
             for (var inARow = 0; isOpen;)
             {
                 var reading = reader.ReadAsync();
                 // A fast sender must not keep the thread from the other sockets.
-                if ((inARow = reading.IsCompleted ? inARow + 1 : 0) % 8 == 7)
+                if (!source.IsOwn && (inARow = reading.IsCompleted ? inARow + 1 : 0) % 8 == 7)
                     await Task.Yield();
                 var read = await reading;
                 var rest = read.Buffer;

@@ -16,6 +16,9 @@ internal sealed class PeerSockets(Config config)
     private readonly bool _prefersIPv6 = config.GetBoolean("dns-use-ipv6");
     private readonly string _host = config.GetString("hostname") is { Length: > 0 } host ? host : $"{IPAddress.Any}";
 
+    /// <summary>Whether each connection has a <see cref="ReadingThread"/>.</summary>
+    public bool HasReadingThreads { get; init; }
+
     /// <summary>The size of the largest message.</summary>
     public int FrameBytes { get; } = (int)config.GetByteSize("maximum-frame-size")!;
 

@@ -37,7 +37,8 @@ public class RaftTcpTransport : Transport
     public RaftTcpTransport(ActorSystem system, Config config)
     {
         ArgumentNullException.ThrowIfNull(system);
-        (System, Config, _sockets) = (system, config, new PeerSockets(config));
+        (System, Config) = (system, config);
+        _sockets = new PeerSockets(config) { HasReadingThreads = Threads.NodeThreads.AreOwn(system) };
         _log = Logging.GetLogger(system, typeof(RaftTcpTransport));
         _owners = new AddressOwners(_log);
         _silent = new SilentConnections(_sockets.Timeout, () => _log.Error(

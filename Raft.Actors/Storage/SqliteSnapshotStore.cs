@@ -36,6 +36,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
         "SELECT persistence_id, sequence_nr, created_at, manifest, payload, serializer_id FROM snapshot";
 
     private readonly Config _config;
+    private readonly SharedMarks _marks = SharedMarks.Of(Context.Self);
     private SqliteConnection? _file;
     private TableNames? _names;
 
@@ -76,6 +77,15 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     /// <inheritdoc/>
     protected override bool Receive(object message)
     {
+        if (message is SharedMark mark)
+        {
+            _marks.Add(mark);
+            return true;
+        }
+
+        SaveMarks();                            // no request passes them: it may read, replace or delete one
+        if (message is SharedMarks.MarksDue)
+            return true;
         object? answer = message switch
         {
             LoadSnapshot load => Try(() => Load(load), failure => new LoadSnapshotFailed(failure)),
@@ -95,7 +105,29 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => Close();
+    protected override void PostStop()
+    {
+        SaveMarks();
+        Close();
+    }
+
+    private void SaveMarks()
+    {
+        if (_marks.Take() is not { } marks)
+            return;
+        var failure = Try(() => Save(marks), broken => broken) as Exception;
+        marks.ForEach(mark => mark.Done(failure));
+    }
+
+    private List<SharedMark> Save(List<SharedMark> marks)
+    {
+        OpenFile.Run("BEGIN IMMEDIATE");
+        foreach (var (owner, mark, _, _) in marks)
+            Insert(OpenFile, new SnapshotRow(
+                owner + PluginImages.MarkEnding, 1, DateTime.UtcNow.Ticks, StoredPayload.Of(mark, Context.System)));
+        OpenFile.Run("COMMIT");
+        return marks;
+    }
 
     private object Try(Func<object> request, Func<Exception, object> failed, bool mayRebuild = true)
     {

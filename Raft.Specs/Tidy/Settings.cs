@@ -6,7 +6,8 @@ namespace Raft.Specs.Tidy;
 /// <param name="Comment">The comment above the setting, or above its group.</param>
 internal sealed record Setting(string Path, string Default, string Comment)
 {
-    private static readonly string[] PlugIns = ["journal.", "snapshots.", "journal-dispatcher.", "direct-dispatcher."];
+    private static readonly string[] PlugIns =
+        ["journal.", "snapshots.", "journal-dispatcher.", "direct-dispatcher.", "group-dispatcher."];
 
     /// <summary>Whether Akka.Persistence reads the setting.</summary>
     public bool IsPlugIns => PlugIns.Any(p => Path.StartsWith(p));

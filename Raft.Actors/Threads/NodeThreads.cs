@@ -1,0 +1,26 @@
+using Akka.Actor;
+using Akka.Dispatch;
+
+namespace Raft.Actors.Threads;
+
+/// <summary>Decides where the nodes of an actor system run: see <c>raft.use-dispatcher</c>.</summary>
+internal static class NodeThreads
+{
+    private const string Own = "raft.group-dispatcher";
+
+    /// <summary>Whether they have threads of their own.</summary>
+    public static bool AreOwn(ActorSystem system) => DispatcherOf(system) == Own;
+
+    /// <summary>The path of their dispatcher. A deployment of a node's actor overrides it.</summary>
+    public static string DispatcherOf(ActorSystem system)
+    {
+        var config = system.Settings.Config;
+        if (config.GetConfig("raft")?.GetString("use-dispatcher", null) is not (null or "auto") and var chosen)
+            return chosen;
+        var shared = config.GetConfig(Dispatchers.DefaultDispatcherId);
+        return system.Scheduler is HashedWheelTimerScheduler && shared.GetString("type") == "Dispatcher"
+            && shared.GetString("executor") == "default-executor"
+            ? Own
+            : Dispatchers.DefaultDispatcherId;
+    }
+}
