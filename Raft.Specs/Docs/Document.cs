@@ -23,7 +23,7 @@ internal sealed partial class Document
 {
     private static readonly string[] Commanding = ["sh", "console"];
     private static readonly string[] Telling =
-        ["csharp", "hocon", "json", "jsonl", "text", "yaml", "promql", "dockerfile", "mermaid"];
+        ["csharp", "hocon", "json", "jsonl", "text", "yaml", "promql", "dockerfile", "mermaid", "diff"];
 
     private readonly string[] _lines;
 
@@ -72,7 +72,8 @@ internal sealed partial class Document
     {
         var where = $"{Path}:{at + 1}";
         var words = _lines[at][3..].Trim().Split(' ', 2, StringSplitOptions.TrimEntries);
-        if (Telling.Contains(words[0]))
+        // The tutorial needs the packages, so TutorialSpecs runs its commands.
+        if (Telling.Contains(words[0]) || words is ["sh", "tutorial"])
             return null;
         Assert.True(Commanding.Contains(words[0]),
             $"{where}: a fence is one of {string.Join(", ", Commanding)} (commands, "
