@@ -14,7 +14,13 @@ where dotnet >nul 2>nul || (
 
 set "VERB=%~1"
 if "%VERB%"=="" set "VERB=help"
-if /i "%~2"=="--help" goto own_help
+set "ABOUT=%VERB%"
+if /i "%VERB%"=="help" set "ABOUT=%~2"
+set "PROJECT=Raft.Host"
+for %%v in (test trace) do if /i "%ABOUT%"=="%%v" set "PROJECT=Raft.Specs"
+for %%v in (simulate chaos fuzz check-history measure) do if /i "%ABOUT%"=="%%v" set "PROJECT=Raft.Specs\Tools"
+set "ASSEMBLY=%HERE%%PROJECT%\bin\Release\net10.0\%PROJECT:\=.%.dll"
+if /i "%~2"=="--help" goto help_verb
 if /i "%VERB%"=="build" goto build_verb
 if /i "%VERB%"=="publish" (
   echo raft: the native program is for Linux. On this system use the JIT build: see Raft.Host/docs/operate.md 1>&2
@@ -22,23 +28,29 @@ if /i "%VERB%"=="publish" (
 )
 if /i "%VERB%"=="format" goto format_verb
 if /i "%VERB%"=="help" goto help_verb
-set "PROJECT=Raft.Host"
-for %%v in (test trace) do if /i "%VERB%"=="%%v" set "PROJECT=Raft.Specs"
-for %%v in (simulate chaos fuzz check-history measure) do if /i "%VERB%"=="%%v" set "PROJECT=Raft.Specs\Tools"
+if /i "%VERB%"=="test-pure" goto pure_verb
 rem Each seed creates many objects. With a larger generation 0 there are only a tenth of the collections.
 if /i "%VERB%"=="simulate" if "%DOTNET_GCgen0size%"=="" set "DOTNET_GCgen0size=0x4000000"
 call :build %PROJECT% || exit /b 3
-dotnet "%HERE%%PROJECT%\bin\Release\net10.0\%PROJECT:\=.%.dll" %*
-exit /b %ERRORLEVEL%
-
-:own_help
-call :build Raft.Host || exit /b 3
-dotnet "%HERE%Raft.Host\bin\Release\net10.0\Raft.Host.dll" %1 --help
+dotnet "%ASSEMBLY%" %*
 exit /b %ERRORLEVEL%
 
 :help_verb
-call :build Raft.Host || exit /b 3
-dotnet "%HERE%Raft.Host\bin\Release\net10.0\Raft.Host.dll" %2 --help
+call :build %PROJECT% || exit /b 3
+dotnet "%ASSEMBLY%" %ABOUT% --help
+exit /b %ERRORLEVEL%
+
+:pure_verb
+set "FILTER=FullyQualifiedName~Raft"
+if not "%~2"=="" set "FILTER=FullyQualifiedName~%~2"
+:next_name
+shift
+if "%~2"=="" goto run_pure
+set "FILTER=%FILTER%|FullyQualifiedName~%~2"
+goto next_name
+:run_pure
+call :build Raft.Specs\Pure || exit /b 3
+dotnet test "%HERE%Raft.Specs\Pure\bin\Release\net10.0\Raft.Specs.Pure.dll" --nologo --filter "%FILTER%" -- RunConfiguration.TreatNoTestsAsError=true
 exit /b %ERRORLEVEL%
 
 :build_verb

@@ -1,3 +1,4 @@
+using Raft.Host.Cli;
 using Raft.Specs.Library.Groups;
 using Raft.Specs.Processes;
 using Raft.Specs.Processes.Shipped;
@@ -5,29 +6,18 @@ using Raft.Specs.Verbs;
 
 namespace Raft.Specs;
 
-/// <summary>
-/// This assembly has the specs, and it is also the program behind <c>./raft test</c>.
-/// </summary>
+/// <summary>The program behind <c>./raft test</c> and <c>./raft trace</c>, which need the specs themselves.</summary>
 internal static class Program
 {
-    /// <summary>The verbs with their arguments. Each returns the exit code.</summary>
-    private static readonly Dictionary<string, (string Usage, Func<string[], int> Run)> Verbs = new()
+    /// <summary>All commands that the script <c>raft</c> does not pass to Raft.Host or handle itself.</summary>
+    public static Verb[] Verbs() => [TestVerb.Create(), TraceVerb.Create(), .. Tools.Program.Verbs()];
+
+    // The first cases are no commands for people: they are the child processes that specs start.
+    private static async Task<int> Main(string[] args) => args switch
     {
-        [MachineMember.Verb] = ("FILE: a node of a group with a RaftMachine", MachineMember.Run),
-        [SocketFilter.Verb] = ("FAMILIES PROGRAM…: run a program with few kinds of sockets", SocketFilter.Run),
-        [WholeProcessSpecs.Verb] = ("pool|rounds: a spec that needs a process of its own", WholeProcessSpecs.Run),
-        ["test"] = (TestVerb.Usage + ": run the specs", TestVerb.Run),
-        ["trace"] = ("<scenario> <seed>: run a scenario in virtual time and print its trace's hash", TraceVerb.Run),
+        [MachineMember.Verb, .. var rest] => MachineMember.Run(rest),
+        [SocketFilter.Verb, .. var rest] => SocketFilter.Run(rest),
+        [WholeProcessSpecs.Verb, .. var rest] => WholeProcessSpecs.Run(rest),
+        _ => await ToolVerb.Run(Verbs(), args),
     };
-
-    private static int Main(string[] args)
-    {
-        if (args.Length > 0 && Verbs.TryGetValue(args[0], out var verb))
-            return verb.Run(args[1..]);
-
-        Console.Error.WriteLine($"raft: no such command in Raft.Specs: {(args.Length > 0 ? args[0] : "(none)")}");
-        foreach (var (name, (usage, _)) in Verbs)
-            Console.Error.WriteLine($"  {name} {usage}");
-        return 2;
-    }
 }

@@ -31,6 +31,12 @@ public static class CommandLine
         var root = arguments is ["get", ..] ? Root([("", [new GetVerb()])])
             : arguments is ["set", ..] ? Root([("", [new SetVerb()])])
             : Root();
+        return await Run(root, arguments, io);
+    }
+
+    /// <summary>The same for other commands, such as the tools of a clone.</summary>
+    internal static async Task<int> Run(RootCommand root, IReadOnlyList<string> arguments, InvocationConfiguration io)
+    {
         if (arguments is [] or ["help", ..])
             arguments = [.. arguments.Skip(1), "--help"];
         // A value such as @home is a value. By default the library reads a file of that name for more arguments.
@@ -57,7 +63,7 @@ public static class CommandLine
         return await line.InvokeAsync(io);
     }
 
-    private static RootCommand Root(IEnumerable<(string Group, Verb[] Verbs)> groups)
+    internal static RootCommand Root(IEnumerable<(string Group, Verb[] Verbs)> groups)
     {
         var root = new RootCommand("Raft: a replicated key-value store, and the tools around it.")
         {

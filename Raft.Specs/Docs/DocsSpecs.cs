@@ -50,7 +50,8 @@ public sealed partial class DocsSpecs(ITestOutputHelper output)
     [Fact]
     public void Every_verb_and_option_in_a_document_exists()
     {
-        var verbs = CommandLine.Root().Subcommands.ToDictionary(verb => verb.Name, StringComparer.Ordinal);
+        var verbs = Program.Verbs().UnionBy(CommandLine.Root().Subcommands, verb => verb.Name)
+            .ToDictionary(verb => verb.Name, StringComparer.Ordinal);
         var named = Document.All().SelectMany(
             one => InText().Matches(one.Text).Select(match => (one.Path, Words: match.Groups[1].Value.Split(' '))))
             .ToList();

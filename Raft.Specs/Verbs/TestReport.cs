@@ -7,10 +7,11 @@ namespace Raft.Specs.Verbs;
 internal sealed class TestReport
 {
     private const int SlowestSpecs = 10;
+    private const string Skip = "NotExecuted", ForbiddenSkip = "ForbiddenSkip";
 
-    private readonly List<(string Name, TimeSpan Took, string Outcome)> _results;
+    private readonly List<Result> _results;
 
-    private TestReport(List<(string Name, TimeSpan Took, string Outcome)> results) => _results = results;
+    private TestReport(List<Result> results) => _results = results;
 
     /// <summary>Whether at least one spec ran and none failed.</summary>
     public bool IsGood => _results.Count > 0 && Failed == 0;
@@ -20,22 +21,27 @@ internal sealed class TestReport
         ? "no spec ran"
         : $"{Count("Passed")} passed, {Failed} failed" + (Skipped > 0 ? $", {Skipped} skipped" : "");
 
-    private int Skipped => Count("NotExecuted");
+    private int Skipped => Count(Skip);
 
     private int Failed => _results.Count - Count("Passed") - Skipped;
 
     /// <summary>Reads the file. Without a file, no spec ran.</summary>
-    public static TestReport Read(string trx)
+    /// <param name="trx">The file.</param>
+    /// <param name="forbidsSkips">Whether a skip is a failure, unless it is <see cref="SpecRun.ByDesign"/>.</param>
+    public static TestReport Read(string trx, bool forbidsSkips = false)
     {
         if (!File.Exists(trx))
             return new TestReport([]);
         var results = XDocument.Load(trx).Descendants().Where(element => element.Name.LocalName == "UnitTestResult");
-        return new TestReport([.. results.Select(result => (
-            (string)result.Attribute("testName")!,
-            TimeSpan.TryParse(
-                (string?)result.Attribute("duration"), CultureInfo.InvariantCulture, out var took) ? took : default,
-            (string)result.Attribute("outcome")!))]);
+        return new TestReport([.. results.Select(result => ResultOf(result, forbidsSkips))]);
     }
+
+    /// <summary>The skipped specs with their reasons, one in each line.</summary>
+    public IEnumerable<string> Skips() =>
+        from result in _results
+        where result.Outcome is Skip or ForbiddenSkip
+        select $"{(result.Outcome == Skip ? "skipped" : "FAILED, because it must run here")}: "
+            + $"{result.Name}: {result.Reason}";
 
     /// <summary>The slowest specs, one in each line.</summary>
     public IEnumerable<string> Slowest() => _results
@@ -45,4 +51,16 @@ internal sealed class TestReport
             CultureInfo.InvariantCulture, $"{result.Took.TotalSeconds,6:F1} s  {result.Name}"));
 
     private int Count(string outcome) => _results.Count(result => result.Outcome == outcome);
+
+    private static Result ResultOf(XElement result, bool forbidsSkips)
+    {
+        var outcome = (string)result.Attribute("outcome")!;
+        var reason = result.Descendants().FirstOrDefault(one => one.Name.LocalName == "Message")?.Value ?? "";
+        if (outcome == Skip && forbidsSkips && !reason.StartsWith(SpecRun.ByDesign, StringComparison.Ordinal))
+            outcome = ForbiddenSkip;
+        var took = TimeSpan.Parse((string?)result.Attribute("duration") ?? "0", CultureInfo.InvariantCulture);
+        return new Result((string)result.Attribute("testName")!, took, outcome, reason);
+    }
+
+    private sealed record Result(string Name, TimeSpan Took, string Outcome, string Reason);
 }

@@ -8,14 +8,20 @@ namespace Raft.Specs.Verbs;
 /// <summary><c>./raft test</c>: runs the specs, and prints the slowest ones and the number of failures.</summary>
 internal static class TestVerb
 {
-    /// <summary>The arguments.</summary>
-    public const string Usage = "[--all] [NAME…] [dotnet test options]";
+    /// <summary>CI sets it to 1, after it has installed all that the specs need.</summary>
+    private const string NoSkips = "RAFT_NO_SKIPS";
 
     private const string AddedByAll =
         "./raft test --all adds every mutant and document, more chaos, more seeds and more clusters of processes";
 
-    /// <summary>Runs the specs. Returns 0 if at least one ran and none failed.</summary>
-    public static int Run(string[] arguments) => LongRun.Run("test", stop => Test(arguments, stop));
+    /// <summary>The exit code is 0 if at least one spec ran and none failed.</summary>
+    public static ToolVerb Create()
+    {
+        var verb = ToolVerb.Listed("test", "raft test", "raft test --all", "raft test DocsSpecs CommandLineSpecs");
+        var all = verb.Flag("--all", "Run all specs, also the long ones");
+        var words = verb.Words("NAME", "Parts of the names of specs. Options after them go to dotnet test");
+        return verb.Runs(line => LongRun.Run("test", stop => Test(words(line), all(line), stop)));
+    }
 
     /// <summary>The arguments for <c>dotnet test</c>, without the folder for results.</summary>
     /// <param name="arguments">
@@ -23,12 +29,10 @@ internal static class TestVerb
     /// quick run leaves out.
     /// </param>
     /// <param name="isWhole">Whether the run includes all specs.</param>
-    public static IReadOnlyList<string> Selection(IReadOnlyList<string> arguments, out bool isWhole)
+    public static IReadOnlyList<string> Selection(IReadOnlyList<string> arguments, bool isWhole)
     {
-        isWhole = arguments.Contains("--all");
-        var rest = arguments.Where(argument => argument != "--all").ToList();
-        var names = rest.TakeWhile(argument => !argument.StartsWith('-')).ToList();
-        var options = rest.Skip(names.Count).ToList();
+        var names = arguments.TakeWhile(argument => !argument.StartsWith('-')).ToList();
+        var options = arguments.Skip(names.Count).ToList();
         if (options.Contains("--filter") || (names.Count == 0 && isWhole))
             return options;
         var filter = names.Count == 0
@@ -37,13 +41,14 @@ internal static class TestVerb
         return ["--filter", filter, .. options];
     }
 
-    private static async Task<int> Test(string[] arguments, CancellationToken stop)
+    private static async Task<int> Test(string[] arguments, bool isWhole, CancellationToken stop)
     {
-        var selection = Selection(arguments, out var isWhole);
+        var selection = Selection(arguments, isWhole);
         using var results = TempFolder.Create("test");
         var status = await DotnetTest(selection, isWhole, results, stop);
-        var report = TestReport.Read(Path.Combine(results, "specs.trx"));
-        foreach (var line in report.Slowest())
+        var report = TestReport.Read(
+            Path.Combine(results, "specs.trx"), forbidsSkips: Environment.GetEnvironmentVariable(NoSkips) == "1");
+        foreach (var line in report.Slowest().Concat(report.Skips()))
             Terminal.Out.WriteLine(line);
         if (!isWhole && arguments.Length == 0)
             Terminal.Out.WriteLine(AddedByAll);

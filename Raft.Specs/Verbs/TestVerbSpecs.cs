@@ -14,10 +14,10 @@ public sealed class TestVerbSpecs : IDisposable
     [InlineData("--filter Run=all", "--filter Run=all")]
     public void Without_a_name_the_quick_run_is_selected_and_with_one_every_matching_spec(string typed, string chosen)
     {
-        var selection = TestVerb.Selection(typed.Split(' ', StringSplitOptions.RemoveEmptyEntries), out var isWhole);
+        var words = typed.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var selection = TestVerb.Selection([.. words.Except(["--all"])], isWhole: words.Contains("--all"));
 
         Assert.Equal(chosen, string.Join(' ', selection));
-        Assert.Equal(typed.Contains("--all", StringComparison.Ordinal), isWhole);
     }
 
     [Fact]
@@ -40,6 +40,27 @@ public sealed class TestVerbSpecs : IDisposable
 
         Assert.False(TestReport.Read(_trx).IsGood);
         Assert.False(TestReport.Read(_trx + ".gone").IsGood);
+    }
+
+    [Theory]
+    [InlineData("There is no etcd in PATH.", false, "1 passed, 0 failed, 1 skipped")]
+    [InlineData("There is no etcd in PATH.", true, "1 passed, 1 failed")]
+    [InlineData(SpecRun.ByDesign + "it runs each night.", true, "1 passed, 0 failed, 1 skipped")]
+    public void In_CI_a_skip_is_a_failure_unless_it_is_by_design(string reason, bool forbidsSkips, string tally)
+    {
+        File.WriteAllText(_trx, $"""
+            <Results>
+              <UnitTestResult testName="one" outcome="Passed" />
+              <UnitTestResult testName="two" outcome="NotExecuted">
+                <Output><ErrorInfo><Message>{reason}</Message></ErrorInfo></Output>
+              </UnitTestResult>
+            </Results>
+            """);
+
+        var report = TestReport.Read(_trx, forbidsSkips);
+
+        Assert.Equal((tally, tally.Contains("0 failed", StringComparison.Ordinal)), (report.Tally, report.IsGood));
+        Assert.EndsWith($"two: {reason}", Assert.Single(report.Skips()), StringComparison.Ordinal);
     }
 
     private void Results(params (string Name, string Took, string Outcome)[] results) => File.WriteAllText(

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Raft.Specs.Simulation.VirtualTime;
 using Raft.Testing.VirtualTime;
 
@@ -19,19 +18,20 @@ internal static class TraceVerb
         ["faults"] = Library.Node.RandomFaults.Play,
     };
 
-    public static int Run(string[] args)
+    public static ToolVerb Create()
     {
-        if (args.Length < 2
-            || !Scenarios.TryGetValue(args[0], out var play)
-            || !int.TryParse(args[1], CultureInfo.InvariantCulture, out var seed))
-        {
-            Console.Error.WriteLine($"trace <{string.Join('|', Scenarios.Keys)}> <seed> [lines] [fifo]");
-            return 2;
-        }
+        var verb = ToolVerb.Listed("trace", "raft trace faults 7");
+        var scenario = verb.Word<string>("SCENARIO", "What to run", [.. Scenarios.Keys]);
+        var seed = verb.Word<int>("SEED", "Selects the order of the work, and the faults");
+        var modes = verb.Words("MODE", "lines: also print the trace; fifo: do not shuffle the work", "lines", "fifo");
+        return verb.Runs(line => Run(Scenarios[scenario(line)], seed(line), modes(line)));
+    }
 
-        using var world = new VirtualWorld(seed, shuffle: !args.Contains("fifo"));
+    private static int Run(Action<VirtualWorld> play, int seed, string[] modes)
+    {
+        using var world = new VirtualWorld(seed, shuffle: !modes.Contains("fifo"));
         play(world);
-        if (args.Contains("lines"))
+        if (modes.Contains("lines"))
             foreach (var line in world.Trace.Lines)
                 Console.Error.WriteLine(line);
         Console.WriteLine(world.Trace.Hash());

@@ -37,14 +37,4 @@ public sealed class FuzzSpecs(ITestOutputHelper output)
         var arrived = (await recorder.Take(2, "for both messages")).Cast<ForgedMessage>();
         Assert.Equal(["A 01", "B 0203"], arrived.Select(one => $"{one.Manifest} {Convert.ToHexString(one.Bytes)}"));
     }
-
-    [Theory]
-    [InlineData("--requests", "0")]
-    [InlineData("--requests", "many")]
-    [InlineData("--seeds", "1")]
-    public void An_invalid_option_is_reported(string option, string value)
-    {
-        Assert.Null(FuzzPlan.Parse([option, value], out var problem));
-        Assert.StartsWith($"{option} {value}: ", problem, StringComparison.Ordinal);
-    }
 }

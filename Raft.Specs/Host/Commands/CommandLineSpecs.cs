@@ -2,7 +2,7 @@ using Raft.Specs.Tidy;
 
 namespace Raft.Specs.Host;
 
-public sealed partial class CommandLineSpecs
+public sealed class CommandLineSpecs
 {
     private static readonly string[] Verbs =
         [.. Raft.Host.Cli.CommandLine.Root().Subcommands.Select(verb => verb.Name)];
@@ -116,26 +116,6 @@ public sealed partial class CommandLineSpecs
     {
         Assert.Equal(new Cli(2, "", $"raft: {message}\nTry: raft {verb} --help\n"), await Cli.Run(line));
     }
-
-    [Theory]
-    [InlineData("simulate", Raft.Specs.Verbs.SimulateOptions.Usage)]
-    [InlineData("chaos", Raft.Specs.Chaos.ChaosPlan.Usage)]
-    [InlineData("fuzz", Raft.Specs.Chaos.Fuzz.FuzzPlan.Usage)]
-    [InlineData("measure", Raft.Specs.Measure.MeasureVerb.Usage)]
-    [InlineData("test", Raft.Specs.Verbs.TestVerb.Usage)]
-    [InlineData("check-history", Raft.Specs.Simulation.Linearizability.CheckHistory.Usage)]
-    public async Task The_help_of_a_verb_of_the_clone_has_its_options_and_no_others(string verb, string usage)
-    {
-        var help = await Cli.Run("help", verb);
-
-        Assert.Equal(
-            Option().Matches(usage).Select(found => found.Value).Order(),
-            Option().Matches(help.Output.Split("Options:")[1].Split("Examples:")[0]).Select(found => found.Value)
-                .Except(["--help"]).Order());
-    }
-
-    [System.Text.RegularExpressions.GeneratedRegex("--[a-z-]+")]
-    private static partial System.Text.RegularExpressions.Regex Option();
 
     [Fact]
     public async Task Help_is_also_a_verb()

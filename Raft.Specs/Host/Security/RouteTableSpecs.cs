@@ -2,7 +2,6 @@ using System.Net;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
-using Raft.Host.Http;
 using Raft.Host.Live;
 using Raft.Host.Security;
 

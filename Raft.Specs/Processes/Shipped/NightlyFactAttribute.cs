@@ -7,6 +7,7 @@ public sealed class NightlyFactAttribute : FactAttribute
     public NightlyFactAttribute(params string[] programs)
     {
         if (Environment.GetEnvironmentVariable("RAFT_NIGHTLY") != "1")
-            Skip = $"It takes minutes, so it runs only with RAFT_NIGHTLY=1. It needs {string.Join(", ", programs)}.";
+            Skip = SpecRun.ByDesign
+                + $"it takes minutes, so it runs only with RAFT_NIGHTLY=1. It needs {string.Join(", ", programs)}.";
     }
 }

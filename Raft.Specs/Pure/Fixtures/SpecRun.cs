@@ -21,6 +21,9 @@ internal static class SpecRun
     /// </summary>
     public const string Quick = $"{Trait}!={All}&FullyQualifiedName!~Shop.BankSpecs";
 
+    /// <summary>Begins the reason of a skip that no installed program would avoid. Any other skip fails CI.</summary>
+    public const string ByDesign = "By design: ";
+
     /// <summary>Whether this is a run with <c>--all</c>.</summary>
     public static bool IsWhole { get; set; } = Environment.GetEnvironmentVariable(Variable) == "1";
 

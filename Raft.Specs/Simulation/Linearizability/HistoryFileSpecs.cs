@@ -93,7 +93,7 @@ public sealed class HistoryFileSpecs : IDisposable
     public void The_verb_reports_an_invalid_argument()
     {
         Assert.Equal(2, Run(out _).ExitCode);
-        Assert.Contains("usage", Run(out _, "--html").Errors, StringComparison.Ordinal);
+        Assert.Contains("--help", Run(out _, "--html").Errors, StringComparison.Ordinal);
         Assert.Contains("nowhere", Run(out _, Path.Combine(_folder, "nowhere")).Errors, StringComparison.Ordinal);
         Assert.Contains("line 1", Run(out _, Save("broken", "{")).Errors, StringComparison.Ordinal);
     }
@@ -119,7 +119,9 @@ public sealed class HistoryFileSpecs : IDisposable
     {
         using var text = new StringWriter();
         using var complained = new StringWriter();
-        var exitCode = CheckHistory.Run(arguments, text, complained);
+        var exitCode = Verbs.ToolVerb.Run(
+            [CheckHistory.Create()], ["check-history", .. arguments], new() { Output = text, Error = complained })
+            .GetAwaiter().GetResult();
         output = text.ToString();
         return (exitCode, complained.ToString());
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Raft.Host.Output;
 using Raft.Specs.Chaos.Operator;
 using Raft.Specs.Verbs;
@@ -10,23 +9,34 @@ namespace Raft.Specs.Chaos;
 internal static class ChaosVerb
 {
     /// <summary>Exit code 0: no error. 1: an error. 2: invalid arguments. 3: unknown. 130: interrupted.</summary>
-    public static int Run(string[] arguments)
+    public static ToolVerb Create()
     {
-        CultureInfo.CurrentCulture = CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
-        if (ChaosPlan.Parse(arguments, out var problem) is not { } plan)
+        var verb = ToolVerb.Listed(
+            "chaos", "raft chaos", "raft chaos --minutes 10 --nodes 5 --seed 4711 --history chaos.jsonl");
+        var minutes = verb.Number("--minutes", "M", "How long", 0.001, 24 * 60, usual: 1);
+        var nodes = verb.Number("--nodes", "N", "How many nodes, 1 to 7", 1, 7, usual: 3);
+        var seed = verb.RandomSeed("Selects the faults and the requests");
+        var history = verb.Text("--history", "FILE", "Write all operations to this file, for check-history");
+        var splits = verb.Number("--splits", "K", "Instead, split an Akka.Cluster with a Raft lease K times", 1, 1000);
+        var restarts = verb.Number("--restarts", "R", "Instead, restart each node R times, under load", 1, 1000);
+        var steps = verb.Number("--operations", "P", "Instead, run P operations and mistakes of an operator", 1, 1000);
+        return verb.Runs(line => Run(new ChaosPlan(
+            TimeSpan.FromMinutes(minutes(line)), nodes(line), seed(line),
+            history(line) is { Length: > 0 } file ? Path.GetFullPath(file) : null)
         {
-            Console.Error.WriteLine($"raft: chaos: {problem}");
-            return 2;
-        }
-
-        return LongRun.Run("chaos", stop => plan switch
-        {
-            { Splits: > 0 } => Split(plan, stop),
-            { Restarts: > 0 } => Restart(plan, stop),
-            { Operations: > 0 } => Operate(plan, stop),
-            _ => Show(plan, stop),
-        });
+            Splits = splits(line) ?? 0,
+            Restarts = restarts(line) ?? 0,
+            Operations = steps(line) ?? 0,
+        }));
     }
+
+    private static int Run(ChaosPlan plan) => LongRun.Run("chaos", stop => plan switch
+    {
+        { Splits: > 0 } => Split(plan, stop),
+        { Restarts: > 0 } => Restart(plan, stop),
+        { Operations: > 0 } => Operate(plan, stop),
+        _ => Show(plan, stop),
+    });
 
     private static async Task<int> Show(ChaosPlan plan, CancellationToken stop)
     {

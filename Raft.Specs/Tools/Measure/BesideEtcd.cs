@@ -11,9 +11,6 @@ namespace Raft.Specs.Measure;
 /// </summary>
 internal static class BesideEtcd
 {
-    public const string Usage =
-        "etcd [start|rates|http|get|pages|watchers|memory|zones|regions…]: three nodes beside three members of etcd";
-
     private const int Rounds = 5;
     private const int Keys = GrpcLoad.Keys;
 
@@ -34,15 +31,11 @@ internal static class BesideEtcd
         ["regions"] = () => ShowApart(roundTripMs: 60, fsyncMs: 2),
     };
 
+    public static string[] Names => [.. Parts.Keys];
+
     /// <summary>Measures some parts, or all. Returns the exit code.</summary>
     public static async Task<int> Run(string[] parts)
     {
-        if (parts.Except(Parts.Keys).Any())
-        {
-            Console.Error.WriteLine($"raft: measure {Usage}");
-            return 2;
-        }
-
         try
         {
             foreach (var part in parts.Length > 0 ? parts : [.. Parts.Keys])

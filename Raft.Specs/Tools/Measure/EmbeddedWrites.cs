@@ -11,8 +11,6 @@ namespace Raft.Specs.Measure;
 /// </summary>
 internal static class EmbeddedWrites
 {
-    public const string Usage = "embedded [dotnext] [kommander]: writes without HTTP, also beside other libraries";
-
     private const int Rounds = 3;
     private const int Seconds = 2;
     private const int WarmUpSeconds = 8;
@@ -20,12 +18,6 @@ internal static class EmbeddedWrites
     /// <summary>Measures this library, and the named ones. Returns the exit code.</summary>
     public static async Task<int> Run(string[] libraries)
     {
-        if (libraries.Except(["dotnext", "kommander"]).Any())
-        {
-            Console.Error.WriteLine($"raft: measure {Usage}");
-            return 2;
-        }
-
         var program = libraries.Length > 0 ? await BuildOthers() : "";
         List<(string Name, GroupProcesses Processes)> groups =
         [

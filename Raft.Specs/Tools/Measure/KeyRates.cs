@@ -7,9 +7,6 @@ namespace Raft.Specs.Measure;
 /// <summary>Compares the store with the last version without a history, or with itself without hashes.</summary>
 internal static class KeyRates
 {
-    public const string Usage = $"rates: writes and reads of 100,000 keys, beside {Version}; "
-        + "hashing: the same writes with and without the comparison of states";
-
     private const string Version = "0.0.2";
 
     private static readonly BenchPlan Writes = new()

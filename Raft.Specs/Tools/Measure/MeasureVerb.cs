@@ -1,79 +1,17 @@
-using System.Globalization;
 using Raft.Host.Output;
-using Raft.Specs.Processes;
-using Raft.Specs.Released;
 using Spectre.Console;
 
 namespace Raft.Specs.Measure;
 
-/// <summary><c>./raft measure</c>: measures the figures of Raft.Host/Bench/README.md on this machine.</summary>
+/// <summary>Runs <see cref="Measurements"/>, and prints the figures of Raft.Host/Bench/README.md.</summary>
 internal static class MeasureVerb
 {
-    public const string Usage =
-        "start-up|catch-up|far-behind|large-state|compaction|groups|store [--entries N] [--value-bytes B] [--groups N] "
-        + "[--memory MIB]: what a restart, a long absence, a large state, a long history and many groups cost, and the "
-        + "key-value store alone; growth: writes to larger clusters and of larger values; "
-        + EmbeddedWrites.Usage + "; " + BesideEtcd.Usage + "; " + ReleasedVerb.Usage
-        + "; " + KeyRates.Usage + "; steps [NAME…]: time and garbage of each step of a write. "
-        + "--program FILE at the end: a native program, which must exist";
-
     private const int FullLoad = 64;
     private const double MostTimesAsLong = 2;
 
     private static readonly TimeSpan MostTimeUntilLevel = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// Returns the exit code: 0 after a measurement, 1 if its result is not correct, 2 for wrong arguments.
-    /// </summary>
-    public static int Run(string[] arguments)
-    {
-        CultureInfo.CurrentCulture = CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
-        if (arguments is [.. var others, "--program", var program] && File.Exists(program))
-        {
-            Environment.SetEnvironmentVariable(TestedProgram.Variable, program);
-            arguments = others;
-        }
-
-        if (arguments is ["steps", .. var names])
-            return WriteStepsRun.Run(names);
-        if (arguments is ["released", .. var versions])
-            return ReleasedVerb.Run(versions).GetAwaiter().GetResult();
-        if (arguments is ["rates"])
-            return Judge(_ => KeyRates.Run()).GetAwaiter().GetResult();
-        if (arguments is ["hashing"])
-            return Judge(_ => KeyRates.RunHashing()).GetAwaiter().GetResult();
-        if (arguments is ["store", .. var size] && TryRead(size, out var keys, out var bytes, out _, out var memory))
-        {
-            using var rates = new StoreRates(keys ?? 100_000, bytes ?? 128, (memory ?? 256L) << 20);
-            return Show(rates);
-        }
-        if (arguments is ["etcd", .. var parts])
-            return BesideEtcd.Run(parts).GetAwaiter().GetResult();
-        if (arguments is ["embedded", .. var libraries])
-            return EmbeddedWrites.Run(libraries).GetAwaiter().GetResult();
-        if (arguments is ["growth"])
-            return ShowGrowth().GetAwaiter().GetResult();
-        if (arguments is not [
-                "start-up" or "catch-up" or "far-behind" or "large-state" or "compaction" or "groups", .. var options]
-            || !TryRead(options, out var entries, out var valueBytes, out var groups, out var limit))
-        {
-            Console.Error.WriteLine($"raft: measure {Usage}");
-            return 2;
-        }
-
-        var shown = arguments[0] switch
-        {
-            "start-up" => Show(new StartUp(entries ?? 1_000_000, valueBytes ?? 16)),
-            "catch-up" => Show(new CatchUp(entries ?? 200_000, valueBytes ?? 512)),
-            "far-behind" => ShowFarBehind(new CatchUp(entries ?? 260_000, valueBytes ?? 512)),
-            "groups" => Show(new ManyGroups(groups ?? 500)),
-            "compaction" => Judge(new Compaction(entries ?? 10_000_000, valueBytes ?? 128).Run),
-            _ => Judge(new LargeState(entries ?? 131_072, valueBytes ?? 16_384, (limit ?? 1024L) << 20).Run),
-        };
-        return shown.GetAwaiter().GetResult();
-    }
-
-    private static int Show(StoreRates plan)
+    public static int Show(StoreRates plan)
     {
         Terminal.Out.WriteLine($"{plan.Keys:N0} keys with {plan.ValueBytes} bytes, {MiB(plan.MemoryBytes)} of memory");
         foreach (var line in plan.Run())
@@ -81,7 +19,7 @@ internal static class MeasureVerb
         return 0;
     }
 
-    private static async Task<int> Show(StartUp plan)
+    public static async Task<int> Show(StartUp plan)
     {
         var seen = await WithProgress(plan.Run);
         Terminal.Out.WriteLine($"{plan.Entries:N0} entries of {plan.ValueBytes} bytes, no snapshot; "
@@ -95,7 +33,7 @@ internal static class MeasureVerb
     }
 
     /// <summary>Measures without load, and then while clients write without pauses.</summary>
-    private static async Task<int> Show(CatchUp plan)
+    public static async Task<int> Show(CatchUp plan)
     {
         Terminal.Out.WriteLine($"{plan.Entries:N0} entries, {MiB((long)plan.Entries * plan.ValueBytes)} of values, "
             + "written while a node was down");
@@ -109,7 +47,7 @@ internal static class MeasureVerb
     /// <summary>
     /// Measures until the node is level with a leader that takes snapshots often and sends them in small chunks.
     /// </summary>
-    private static async Task<int> ShowFarBehind(CatchUp plan)
+    public static async Task<int> ShowFarBehind(CatchUp plan)
     {
         var seen = await Show($"while {FullLoad} clients write", plan with
         {
@@ -134,10 +72,10 @@ internal static class MeasureVerb
         seen is { Elections: 0, Alike: true } && seen.TermBefore == seen.TermAfter;
 
     /// <summary>Runs a measurement that prints a line for each of its steps, and returns whether all is well.</summary>
-    private static async Task<int> Judge(Func<Action<string>, Task<bool>> run) =>
+    public static async Task<int> Judge(Func<Action<string>, Task<bool>> run) =>
         await run(Console.WriteLine) ? 0 : 1;
 
-    private static async Task<int> Show(ManyGroups plan)
+    public static async Task<int> Show(ManyGroups plan)
     {
         var seen = await WithProgress(plan.Run);
         Terminal.Out.WriteLine($"{plan.Groups:N0} groups, a node of each in three processes; every group had a leader "
@@ -149,7 +87,7 @@ internal static class MeasureVerb
         return 0;
     }
 
-    private static async Task<int> ShowGrowth()
+    public static async Task<int> ShowGrowth()
     {
         foreach (var plan in Growth.All)
         {
@@ -179,27 +117,6 @@ internal static class MeasureVerb
                 }
             });
         });
-
-    private static bool TryRead(
-        string[] options, out int? entries, out int? valueBytes, out int? groups, out int? memory)
-    {
-        (entries, valueBytes, groups, memory) = (null, null, null, null);
-        for (var i = 0; i < options.Length; i += 2)
-        {
-            if (i + 1 == options.Length || !int.TryParse(options[i + 1], CultureInfo.InvariantCulture, out var number)
-                || number < 0)
-                return false;
-            switch (options[i])
-            {
-                case "--memory": memory = number; break;
-                case "--entries" when number > 0: entries = number; break;
-                case "--groups" when number is > 0 and <= 10_000: groups = number; break;
-                case "--value-bytes" when number is > 0 and <= 1 << 20: valueBytes = number; break;
-                default: return false;
-            }
-        }
-        return true;
-    }
 
     public static string MiB(long bytes) => $"{bytes / 1048576.0:F0} MiB";
 }

@@ -10,21 +10,13 @@ namespace Raft.Specs.Released;
 /// </summary>
 internal static class ReleasedVerb
 {
-    public const string Usage = "released [VERSION…]: clients of released versions";
-
     private const double LeastRate = 0.9;
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Returns 0 if all promises are kept, 1 if not, and 2 for an unknown version.</summary>
+    /// <summary>Returns 0 if all promises are kept, and 1 if not.</summary>
     public static async Task<int> Run(string[] versions)
     {
-        if (versions.Except(Release.All.Select(release => release.Version)).FirstOrDefault() is { } unknown)
-        {
-            Console.Error.WriteLine($"raft: measure released: {unknown} is not a released version");
-            return 2;
-        }
-
         var isGood = true;
         foreach (var release in Release.All.Where(one => versions.Length == 0 || versions.Contains(one.Version)))
         {

@@ -1,4 +1,5 @@
-using System.Globalization;
+using System.CommandLine;
+using Raft.Host.Configuration;
 using Raft.Specs.Simulation.Store;
 using Raft.Testing.Simulation;
 
@@ -7,9 +8,7 @@ namespace Raft.Specs.Verbs;
 /// <summary>The options of <c>./raft simulate</c>.</summary>
 internal sealed record SimulateOptions
 {
-    public const string Usage =
-        "[--seeds N] [--seed S] [--nodes K] [--minutes M] [--trace] [--record FILE] [--mutants | --mutant NAME,…]"
-        + " [--store | --operator] [--only Kind,…] [--without Kind,…] [--clients C] [--for TICKS]";
+    public const int DefaultSeeds = 2000;
 
     public int? Seeds { get; private init; }
 
@@ -43,17 +42,40 @@ internal sealed record SimulateOptions
     /// <summary>Parts of the names of the selected mutants, with commas between them, or null for all.</summary>
     public string? Mutant { get; private init; }
 
-    /// <exception cref="FormatException">An argument is wrong. The message names it.</exception>
-    public static SimulateOptions Parse(string[] args)
+    /// <summary>Adds the options to their command, and returns their reader.</summary>
+    public static Func<ParseResult, SimulateOptions> Declare(ToolVerb verb)
     {
-        var options = new SimulateOptions();
-        for (var i = 0; i < args.Length; i++)
-            options = options.With(
-                args[i], () => ++i < args.Length ? args[i] : throw new FormatException($"{args[i - 1]} needs a value"));
-        var others = options with { Seeds = null, Seed = null, Minutes = null, Trace = false, Operator = false };
-        return options.Operator && others != new SimulateOptions()
-            ? throw new FormatException("--operator takes only --seeds, --seed, --minutes and --trace")
-            : options;
+        var seeds = verb.Number("--seeds", "N", $"How many seeds (default: {DefaultSeeds})", 1, int.MaxValue);
+        var seed = verb.Number("--seed", "S", "The first seed, or the only one", 0, int.MaxValue);
+        var minutes = verb.Number("--minutes", "M", "For how long, instead of a number of seeds", 0, 1e6);
+        var nodes = verb.Number("--nodes", "K", "Only clusters of this size, 1 to 7", 1, 7);
+        var clients = verb.Number("--clients", "C", "How many clients", 0, 100);
+        var ticks = verb.Number("--for", "TICKS", "How long faults occur, in ticks of 100 ns", 0, long.MaxValue);
+        var only = Kinds(verb, "--only", "Only these kinds of faults");
+        var without = Kinds(verb, "--without", "All but these kinds of faults");
+        var store = verb.Flag("--store", "With the state machine of the program, on real files");
+        var operated = verb.Flag("--operator", "With an operator who changes and repairs nodes, and makes mistakes");
+        var trace = verb.Flag("--trace", "Print every event of one seed");
+        var record = verb.Text("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it");
+        var mutants = verb.Flag("--mutants", "Break the source in known ways, and show which faults are found");
+        var mutant = verb.Text("--mutant", "NAME,…", "Only the mutants with one of these texts in their name");
+        return line => new SimulateOptions
+        {
+            Seeds = seeds(line),
+            Seed = seed(line),
+            Minutes = minutes(line),
+            Nodes = nodes(line),
+            Clients = clients(line),
+            ForTicks = ticks(line),
+            Only = only(line),
+            Without = without(line) ?? default,
+            Store = store(line),
+            Operator = operated(line),
+            Trace = trace(line),
+            Record = record(line),
+            Mutants = mutants(line) || mutant(line) is not null,
+            Mutant = mutant(line),
+        }.Checked();
     }
 
     /// <summary>Applies the options to the plan of a seed.</summary>
@@ -67,31 +89,16 @@ internal sealed record SimulateOptions
         Kinds = (Only ?? plan.Kinds) & ~Without,
     };
 
-    private SimulateOptions With(string name, Func<string> value) => name switch
+    private SimulateOptions Checked()
     {
-        "--seeds" => this with { Seeds = Number(name, value(), 1, int.MaxValue) },
-        "--seed" => this with { Seed = Number(name, value(), 0, int.MaxValue) },
-        "--nodes" => this with { Nodes = Number(name, value(), 1, 7) },
-        "--minutes" => this with { Minutes = double.Parse(value(), CultureInfo.InvariantCulture) },
-        "--clients" => this with { Clients = Number(name, value(), 0, 100) },
-        "--for" => this with { ForTicks = long.Parse(value(), CultureInfo.InvariantCulture) },
-        "--only" => this with { Only = Kinds(value()) },
-        "--without" => this with { Without = Kinds(value()) },
-        "--store" => this with { Store = true },
-        "--operator" => this with { Operator = true },
-        "--trace" => this with { Trace = true },
-        "--record" => this with { Record = value() },
-        "--mutants" => this with { Mutants = true },
-        "--mutant" => this with { Mutants = true, Mutant = value() },
-        _ => throw new FormatException($"unknown option: {name}"),
-    };
+        var others = this with { Seeds = null, Seed = null, Minutes = null, Trace = false, Operator = false };
+        return Operator && others != new SimulateOptions()
+            ? throw new UsageException("--operator takes only --seeds, --seed, --minutes and --trace")
+            : this;
+    }
 
-    private static int Number(string name, string text, int least, int most) =>
-        int.TryParse(text, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most
-            ? number
-            : throw new FormatException($"{name} must be a number from {least} to {most}, and not {text}");
-
-    private static FaultKinds Kinds(string text) => Enum.TryParse<FaultKinds>(text, ignoreCase: true, out var kinds)
-        ? kinds
-        : throw new FormatException($"{text} is not one of {string.Join(", ", Enum.GetNames<FaultKinds>())}");
+    private static Func<ParseResult, FaultKinds?> Kinds(ToolVerb verb, string option, string what) =>
+        verb.Parsed<FaultKinds>(
+            option, "KIND,…", what, $"some of {string.Join(", ", Enum.GetNames<FaultKinds>())}",
+            text => Enum.TryParse<FaultKinds>(text, ignoreCase: true, out var kinds) ? kinds : null);
 }

@@ -9,25 +9,21 @@ namespace Raft.Specs.Verbs;
 /// <summary><c>./raft simulate</c>: runs many seeds, or prints the trace of one.</summary>
 internal static class SimulateVerb
 {
-    private const int DefaultSeeds = 2000;
     private const int LinesOfTrace = 60;
 
     private static string Command => Environment.GetEnvironmentVariable("RAFT_COMMAND") ?? "./raft";
 
-    public static int Run(string[] args)
+    public static ToolVerb Create()
     {
-        SimulateOptions options;
-        try
-        {
-            options = SimulateOptions.Parse(args);
-        }
-        catch (FormatException e)
-        {
-            Console.Error.WriteLine($"simulate: {e.Message}");
-            Console.Error.WriteLine($"usage: {Command} simulate {SimulateOptions.Usage}");
-            return 2;
-        }
+        var verb = ToolVerb.Listed(
+            "simulate", "raft simulate", "raft simulate --seeds 100000", "raft simulate --seed 4711 --trace",
+            "raft simulate --seed 4711 --record film.jsonl");
+        var options = SimulateOptions.Declare(verb);
+        return verb.Runs(line => Run(options(line)));
+    }
 
+    private static int Run(SimulateOptions options)
+    {
         if (options.Mutants)
             return MutantsTable.Run(options);
         if (options.Record is { } file)
@@ -62,7 +58,7 @@ internal static class SimulateVerb
     {
         var batch = new SimulationBatch(options.Seed ?? 1, options.Narrow);
         var seeds = options.Seeds
-            ?? (options.Seed is not null ? 1 : options.Minutes is null ? DefaultSeeds : int.MaxValue);
+            ?? (options.Seed is not null ? 1 : options.Minutes is null ? SimulateOptions.DefaultSeeds : int.MaxValue);
         var limit = options.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : (TimeSpan?)null;
         if (options.Operator)
             return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command);

@@ -10,15 +10,12 @@ namespace Raft.Specs.Chaos.Fuzz;
 internal static class FuzzVerb
 {
     /// <summary>Exit code 0: no error. 1: an error. 2: invalid arguments. 3: unknown. 130: interrupted.</summary>
-    public static int Run(string[] arguments)
+    public static ToolVerb Create()
     {
-        if (FuzzPlan.Parse(arguments, out var problem) is not { } plan)
-        {
-            Console.Error.WriteLine($"raft: fuzz: {problem}");
-            return 2;
-        }
-
-        return LongRun.Run("fuzz", stop => Show(plan, stop));
+        var verb = ToolVerb.Listed("fuzz", "raft fuzz --requests 10000 --seed 2026");
+        var requests = verb.Number("--requests", "N", "How many", 1, 100_000_000, usual: 100_000);
+        var seed = verb.RandomSeed("Selects the requests");
+        return verb.Runs(line => LongRun.Run("fuzz", stop => Show(new FuzzPlan(requests(line), seed(line)), stop)));
     }
 
     private static async Task<int> Show(FuzzPlan plan, CancellationToken stop)

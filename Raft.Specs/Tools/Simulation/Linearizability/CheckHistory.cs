@@ -1,4 +1,6 @@
 using System.Globalization;
+using Raft.Host.Configuration;
+using Raft.Specs.Verbs;
 using Raft.Testing.Linearizability;
 
 namespace Raft.Specs.Simulation.Linearizability;
@@ -6,24 +8,19 @@ namespace Raft.Specs.Simulation.Linearizability;
 /// <summary><c>check-history FILE [--html OUT]</c>: checks whether a recorded history is linearizable.</summary>
 internal static class CheckHistory
 {
-    public const string Usage =
-        "FILE [--html OUT]: check whether a history in JSON lines is linearizable, and draw the error";
-
     /// <summary>
-    /// Returns the exit code: 0 linearizable, 1 not linearizable, 2 wrong arguments or file, 3 no result within the
-    /// budget.
+    /// Exit codes: 0 linearizable, 1 not linearizable, 2 wrong arguments or file, 3 no result within the budget.
     /// </summary>
-    public static int Run(IReadOnlyList<string> arguments, TextWriter output, TextWriter errors)
+    public static ToolVerb Create()
     {
-        var (file, html) = arguments switch
-        {
-            [var one] => (one, null),
-            [var one, "--html", var two] => (one, two),
-            ["--html", var two, var one] => (one, two),
-            _ => ((string?)null, (string?)null),
-        };
-        if (file is null || file.StartsWith('-'))
-            return Fail(errors, $"usage: check-history {Usage}");
+        var verb = ToolVerb.Listed("check-history", "raft check-history chaos.jsonl --html chaos.html");
+        var file = verb.Word<string>("FILE", "The history, in JSON lines");
+        var html = verb.Text("--html", "OUT", "Draw the place where it is not linearizable");
+        return verb.Runs(line => Run(file(line), html(line), line.InvocationConfiguration.Output));
+    }
+
+    private static int Run(string file, string? html, TextWriter output)
+    {
         try
         {
             using var lines = File.OpenText(file);
@@ -31,7 +28,7 @@ internal static class CheckHistory
         }
         catch (Exception wrong) when (wrong is IOException or UnauthorizedAccessException or HistoryFormatException)
         {
-            return Fail(errors, $"check-history: {file}: {wrong.Message}");
+            throw new UsageException($"check-history: {file}: {wrong.Message}");
         }
     }
 
@@ -71,11 +68,5 @@ internal static class CheckHistory
             + KeyValueModel.Model.Describe(operation.What)
             + $" (called at {operation.CallNs} ns, answered at {operation.ReturnNs} ns);"
             + $" one order of all before it leaves {KeyValueModel.Model.DescribeState(state)}";
-    }
-
-    private static int Fail(TextWriter errors, string what)
-    {
-        errors.WriteLine(what);
-        return 2;
     }
 }

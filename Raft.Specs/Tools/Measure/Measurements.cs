@@ -1,0 +1,106 @@
+using System.CommandLine;
+using Raft.Host.Configuration;
+using Raft.Specs.Processes;
+using Raft.Specs.Released;
+using Raft.Specs.Verbs;
+using static Raft.Specs.Measure.MeasureVerb;
+
+namespace Raft.Specs.Measure;
+
+/// <summary>
+/// The commands of <c>./raft measure</c>, with their options. Each ends with exit code 1 if its result is not correct.
+/// </summary>
+internal static class Measurements
+{
+    public static ToolVerb Create()
+    {
+        var measure = ToolVerb.Listed(
+            "measure", "raft measure start-up", "raft measure catch-up --entries 200000",
+            "raft measure etcd --program artifacts/raft");
+        foreach (var one in All())
+            measure.Add(one);
+        var names = string.Join(", ", measure.Subcommands.Select(one => one.Name));
+        return measure.Runs(int (_) => throw new UsageException($"measure: name one of {names}"));
+    }
+
+    private static ToolVerb[] All() =>
+    [
+        Sized("start-up", "Restart a node with a long log.", 1_000_000, 16, (n, size) => Show(new StartUp(n, size))),
+        Sized("catch-up", "Bring back a node that was down.", 200_000, 512, (n, size) => Show(new CatchUp(n, size))),
+        Sized("far-behind", "Catch up with a busy leader that often takes snapshots.", 260_000, 512,
+            (n, size) => ShowFarBehind(new CatchUp(n, size))),
+        Sized("compaction", "Write and compact a long history.", 10_000_000, 128,
+            (n, size) => Judge(new Compaction(n, size).Run)),
+        With("large-state", "Run a state that is larger than the memory.", verb =>
+        {
+            var (entries, bytes, memory) = (Entries(verb, 131_072), ValueBytes(verb, 16_384), Memory(verb, 1024));
+            return line => Judge(new LargeState(entries(line), bytes(line), memory(line) << 20).Run);
+        }),
+        With("store", "Run the key-value store without a cluster.", verb =>
+        {
+            var (entries, bytes, memory) = (Entries(verb, 100_000), ValueBytes(verb, 128), Memory(verb, 256));
+            return line =>
+            {
+                using var rates = new StoreRates(entries(line), bytes(line), memory(line) << 20);
+                return Task.FromResult(Show(rates));
+            };
+        }),
+        With("groups", "Run many groups in three processes.", verb =>
+        {
+            var groups = verb.Number("--groups", "N", "How many groups", 1, 10_000, usual: 500);
+            return line => Show(new ManyGroups(groups(line)));
+        }),
+        Plain("growth", "Write to larger clusters, and write larger values.", ShowGrowth),
+        Plain("rates", "Write and read 100,000 keys, beside an earlier release.", () => Judge(_ => KeyRates.Run())),
+        Plain("hashing", "Write with and without the comparison of states.", () => Judge(_ => KeyRates.RunHashing())),
+        Named("etcd", "Run three nodes beside three members of etcd.", "PART", BesideEtcd.Names, BesideEtcd.Run),
+        Named("embedded", "Write without HTTP, also beside other libraries.", "LIBRARY", ["dotnext", "kommander"],
+            EmbeddedWrites.Run),
+        Named("released", "Upgrade from released versions, and run their clients.", "VERSION",
+            [.. Release.All.Select(release => release.Version)], ReleasedVerb.Run),
+        Named("steps", "Measure the time and garbage of each step of a write.", "NAME", [],
+            names => Task.FromResult(WriteStepsRun.Run(names))),
+    ];
+
+    private static ToolVerb Plain(string name, string what, Func<Task<int>> run) => With(name, what, _ => _ => run());
+
+    private static ToolVerb Sized(string name, string what, int entries, int bytes, Func<int, int, Task<int>> run) =>
+        With(name, what, verb =>
+        {
+            var (count, size) = (Entries(verb, entries), ValueBytes(verb, bytes));
+            return line => run(count(line), size(line));
+        });
+
+    private static ToolVerb Named(
+        string name, string what, string argument, string[] choices, Func<string[], Task<int>> run) =>
+        With(name, what, verb =>
+        {
+            var words = verb.Words(argument, "Which ones to measure", choices);
+            return line => run(words(line));
+        });
+
+    /// <summary>A measurement. Its function declares the options, and returns the code that runs with them.</summary>
+    private static ToolVerb With(string name, string what, Func<ToolVerb, Func<ParseResult, Task<int>>> declare)
+    {
+        var verb = new ToolVerb(name, what, $"raft measure {name}");
+        var run = declare(verb);
+        var program = verb.Text("--program", "FILE", "The native program to measure (default: the JIT build)");
+        return verb.Runs(line =>
+        {
+            if (program(line) is { } file)
+                Environment.SetEnvironmentVariable(TestedProgram.Variable, File.Exists(file)
+                    ? file
+                    : throw new UsageException($"--program {file}: there is no such file; ./raft publish builds one"));
+            return run(line);
+        });
+    }
+
+    private static Func<ParseResult, int> Entries(ToolVerb verb, int usual) =>
+        verb.Number("--entries", "N", "How many entries", 1, int.MaxValue, usual);
+
+    private static Func<ParseResult, int> ValueBytes(ToolVerb verb, int usual) =>
+        verb.Number("--value-bytes", "B", "The size of each value", 1, 1 << 20, usual);
+
+    private static Func<ParseResult, long> Memory(ToolVerb verb, long usual) =>
+        verb.Number("--memory", "MIB", "The memory of the store, or of a node", 0, int.MaxValue, usual);
+}
