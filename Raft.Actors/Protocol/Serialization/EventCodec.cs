@@ -244,7 +244,7 @@ internal static class EventCodec
             LogCodec.Write(to, 1, header);
         to.Number(2, part.Offset);
         to.Fixed32(3, part.Checksum);
-        to.LastBytes(4, part.Data);
+        to.Bytes(4, part.Data);
     }
 
     private static ImagePart ReadImagePart(WireReader from)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Raft.Actors.Protocol.Serialization;
@@ -13,9 +14,11 @@ internal sealed class WireWriter : IDisposable
     // The pool would keep the buffers of a large snapshot record in memory.
     private const int LargestPooled = 4 << 20;
 
+    private const int LargeBytes = 2048;
+
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(512);
     private int _length;
-    private ReadOnlyMemory<byte> _last;
+    private List<(int At, ReadOnlyMemory<byte> Bytes)>? _large;     // fields that belong between the buffer's bytes
 
     /// <summary>Writes the fields 1, 2, 3 … of a message that has only numbers.</summary>
     public void Numbers(params ReadOnlySpan<long> values)
@@ -81,23 +84,14 @@ internal sealed class WireWriter : IDisposable
         Text(field, node.Value);
     }
 
-    /// <summary>Writes bytes.</summary>
+    /// <summary>Writes bytes. They must not change until <see cref="ToArray"/>, which copies large ones.</summary>
     public void Bytes(int field, ReadOnlyMemory<byte> value)
     {
-        if (value.IsEmpty)
-            return;
-        Tag(field, WireKind.Delimited);
-        Write(value.Length);
-        value.Span.CopyTo(Take(value.Length));
-    }
-
-    /// <summary>
-    /// Writes the bytes at the end of the whole message. They can be large, so they are copied only once.
-    /// </summary>
-    public void LastBytes(int field, ReadOnlyMemory<byte> value)
-    {
         HeadOfBytes(field, value.Length);
-        _last = value;
+        if (value.Length < LargeBytes)
+            value.Span.CopyTo(Take(value.Length));
+        else
+            (_large ??= []).Add((_length, value));
     }
 
     /// <summary>Writes what comes before bytes of a given length.</summary>
@@ -121,12 +115,17 @@ internal sealed class WireWriter : IDisposable
     /// <summary>Ends a message within the message, and writes its length before it.</summary>
     public void Close(int start)
     {
-        var length = _length - start;
+        var large = CollectionsMarshal.AsSpan(_large);
+        var (buffered, length, first) = (_length - start, _length - start, large.Length);
+        while (first > 0 && large[first - 1].At > start)
+            length = checked(length + large[--first].Bytes.Length);
         var more = Varint.SizeOf(length) - 1;
         if (more > 0)
         {
             Take(more);
-            _buffer.AsSpan(start, length).CopyTo(_buffer.AsSpan(start + more));
+            _buffer.AsSpan(start, buffered).CopyTo(_buffer.AsSpan(start + more));
+            foreach (ref var inside in large[first..])
+                inside.At += more;
         }
 
         Varint.Write(_buffer.AsSpan(start - 1), length);
@@ -135,9 +134,17 @@ internal sealed class WireWriter : IDisposable
     /// <summary>Returns the written bytes, after <paramref name="room"/> free bytes for a header.</summary>
     public byte[] ToArray(int room = 0)
     {
-        var bytes = GC.AllocateUninitializedArray<byte>(checked(room + _length + _last.Length));
-        _buffer.AsSpan(0, _length).CopyTo(bytes.AsSpan(room));
-        _last.Span.CopyTo(bytes.AsSpan(room + _length));
+        var bytes = GC.AllocateUninitializedArray<byte>(
+            checked(room + _length + (_large?.Sum(static one => one.Bytes.Length) ?? 0)));
+        var from = 0;
+        foreach (var (at, large) in CollectionsMarshal.AsSpan(_large))
+        {
+            _buffer.AsSpan(from..at).CopyTo(bytes.AsSpan(room + from));
+            large.Span.CopyTo(bytes.AsSpan(room + at));
+            (from, room) = (at, room + large.Length);
+        }
+
+        _buffer.AsSpan(from.._length).CopyTo(bytes.AsSpan(room + from));
         return bytes;
     }
 

@@ -15,7 +15,7 @@ public class Crc32CSpecs
     [Fact]
     public void The_checksum_can_be_computed_in_parts()
     {
-        var bytes = new byte[100];
+        var bytes = new byte[5000];
         new Random(3).NextBytes(bytes);
         for (var cut = 0; cut <= bytes.Length; cut++)
             Assert.Equal(Crc32C.Of(bytes), Crc32C.Append(Crc32C.Of(bytes.AsSpan(0, cut)), bytes.AsSpan(cut)));
