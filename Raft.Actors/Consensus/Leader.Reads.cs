@@ -2,11 +2,36 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Consensus;
 
-/// <summary>The leader confirms reads with rounds of heartbeats, also while its journal writes a batch.</summary>
+/// <summary>
+/// The leader confirms reads with rounds of heartbeats. While its journal writes a batch it goes on doing so, and
+/// commits the batches before it.
+/// </summary>
 internal sealed partial class Leader
 {
-    /// <summary>The commit index does not change during the write, and the state machine has reached it.</summary>
+    /// <summary>The state machine has reached the commit index, also during the write.</summary>
     public override bool ServesDuringWrite(ClientRead read) => true;
+
+    /// <summary>
+    /// This commits only commands that the leader's own disk has. The commit of its first entry, of a configuration or
+    /// of the history's identity leads to more events, so those wait for the end of the write.
+    /// </summary>
+    public override Turn? CommitDuringWrite(Received received, TimeSpan now)
+    {
+        if (received.Message is not AppendReply { Success: true } reply || reply.Term != Ledger.Term
+            || received.Incarnation != _replication.IncarnationOf(received.From)
+            || received.Incarnation != IncarnationOf(received.From)
+            || !_change.IsCommitted || _change.IsInProgress || Ledger.History is null)
+            return null;
+        var reached = _replication.DurableWith(received.From, reply, now);
+        if (reached <= Replica.CommitIndex)
+            return null;
+        var turn = new Turn(this, now) { IsWritingBatch = true };
+        Replica.CommitTo(reached, turn, _proposals);
+        _reads.Release(turn);
+        if (_commitIndexDueAt == TimeSpan.MaxValue)
+            _commitIndexDueAt = now + CommitIndexDelay;
+        return turn;
+    }
 
     protected override bool ConcernsReads(Received received) => received.Message switch
     {

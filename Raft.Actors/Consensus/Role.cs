@@ -99,6 +99,13 @@ internal abstract class Role(Replica replica)
         return turn;
     }
 
+    /// <summary>
+    /// Commits earlier batches while the journal writes a later one. Like <see cref="DuringWrite"/> the turn has no
+    /// events, and the message needs <see cref="On"/> after the write too.
+    /// </summary>
+    /// <returns>The turn, or null if the message commits nothing now.</returns>
+    public virtual Turn? CommitDuringWrite(Received received, TimeSpan now) => null;
+
     /// <summary>Whether a message of the current term is a request for a read, or belongs to a round.</summary>
     protected virtual bool ConcernsReads(Received received) => false;
 

@@ -182,6 +182,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             return;
         if (!LetsReadsPass || !PassWrite(input))
             _inputs.Add(input);
+        if (input.Signal is Received { Message: AppendReply } reply && LetsReadsPass)
+            CommitDuringWrite(reply);
         Work();
     }
 
@@ -206,6 +208,22 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _observer.PassedWrite(signal, turn);
         _isWorking = false;
         return signal is Read or Received { Message: ReadIndexRequest };
+    }
+
+    /// <summary>No snapshot can begin during a write, so the entries that make one due wait for its end.</summary>
+    private void CommitDuringWrite(Received reply)
+    {
+        if (_snapshots.IsDueSoon || !Gate.Admits(reply) || Role.CommitDuringWrite(reply, Now) is not { } turn)
+            return;
+        _isWorking = true;
+        Send(turn.Promises);
+        if (Apply(turn.Committed))
+        {
+            Answer(turn);
+            _observer.PassedWrite(reply, turn);
+        }
+
+        _isWorking = false;
     }
 
     private void Work()
@@ -360,6 +378,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             at = Earlier(at, Role.Wake.At);
         at = Earlier(at, Earlier(_snapshots.DueAt, _mark.DueAt));
         at = _isSuspended ? at : Earlier(at, _scrubber.DueAt);
+        // A timer can be several milliseconds late, and a batch that is due should not wait for it.
+        if (at > TimeSpan.Zero && at <= Now)
+            at = TimeSpan.Zero;
         if (at >= _wakeAt || _isStopped)
             return;
         _wakeAt = at;

@@ -145,7 +145,12 @@ internal sealed class NodeTelemetry : TurnObserver
         Draw(turn);
     }
 
-    public override void PassedWrite(Signal signal, Turn turn) => Draw(turn);
+    public override void PassedWrite(Signal signal, Turn turn)
+    {
+        if (_applyTimes.End() is { } applied)
+            ReportApplied(applied.Took, applied.SlowestIndex, applied.Slowest);
+        Draw(turn);
+    }
 
     public override void Admitted(long ticket, ClientCall call) => _traces.Admitted(ticket, call);
 

@@ -10,8 +10,8 @@ internal sealed class Overlap(Distance distance)
 {
     private const int MostInFlight = 16;
 
-    /// <summary>With so many in a round trip, a request waits for about 4 % of it.</summary>
-    private const int PerRoundTrip = 12;
+    /// <summary>Under load so many are evenly spread over a round trip. Fewer follow each other more closely.</summary>
+    private const double PerRoundTrip = 14;
 
     /// <summary>Below this round trip a second batch would cost more time than it saves.</summary>
     private static readonly TimeSpan Near = TimeSpan.FromMilliseconds(3);
@@ -29,7 +29,8 @@ internal sealed class Overlap(Distance distance)
     {
         if (inFlight >= MostInFlight || !(isFull ? distance.RoundTrip >= Near : IsUseful))
             return TimeSpan.MaxValue;
-        var (work, share) = (isFull ? _work / 2 : _work, distance.RoundTrip / PerRoundTrip);
+        var load = inFlight / PerRoundTrip;
+        var (work, share) = (isFull ? TimeSpan.Zero : _work, distance.RoundTrip * (load * load / PerRoundTrip));
         return _beganAt + (work > share ? work : share);
     }
 

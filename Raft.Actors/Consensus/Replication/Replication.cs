@@ -48,6 +48,21 @@ internal sealed class Replication
     public void OwnCopyIsDurable() => _durableIndex = Log.LastIndex;
 
     /// <summary>
+    /// Counts an acknowledgement, and returns the last entry that a majority and this leader have on their disks.
+    /// </summary>
+    public long DurableWith(NodeId from, AppendReply reply, TimeSpan now)
+    {
+        if (_peers.GetValueOrDefault(from) is { State: ProgressState.Replicate } progress
+            && reply.Round >= progress.FirstRound && reply.MatchIndex > progress.Match)
+        {
+            progress.Contact.Moved(now);
+            progress.Matches(reply.MatchIndex);
+        }
+
+        return Math.Min(HeldByMajority, _durableIndex);
+    }
+
+    /// <summary>
     /// Adds the new members of the latest configuration. Their answers count from the next round on. Returns whether
     /// there are new members.
     /// </summary>

@@ -71,6 +71,9 @@ internal sealed class SnapshotManager
         : _stage != SnapshotStage.Idle && _node.Memory.IsLogFull ? _pace.HeldBytes
         : _pace.BytesAheadOfTheDisk(_changes.IsBusy);
 
+    /// <summary>See <see cref="SnapshotPace.IsDueSoon"/>.</summary>
+    public bool IsDueSoon => _pace.IsDueSoon;
+
     /// <summary>Whether the last snapshot was not saved.</summary>
     public bool HasFailed => _retryAt != TimeSpan.MinValue;
 

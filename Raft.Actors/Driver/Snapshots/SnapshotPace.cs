@@ -24,6 +24,12 @@ internal sealed class SnapshotPace(INodeState node)
     /// <summary>Whether that is more than the memory plan allows. Other groups can cause this too.</summary>
     public bool IsOverPlan => HeldBytes > node.Memory.LogBytes;
 
+    /// <summary>Whether an entry in the log that is not applied yet may make a snapshot due.</summary>
+    public bool IsDueSoon => node.Applier.AppliedIndex is var applied
+        && (_entries + Log.LastIndex - applied >= Settings.SnapshotEveryEntries
+            || _bytes + Log.MemoryUpTo(Log.LastIndex) - Log.MemoryUpTo(applied) >= Settings.SnapshotEveryBytes
+            || node.Applier.UncommittedBytes >= Settings.SnapshotEveryBytes);
+
     /// <summary>Counts from here to the next snapshot.</summary>
     public void Begin() => (_entries, _bytes, _bytesSinceCapture) = (0, 0, 0);
 

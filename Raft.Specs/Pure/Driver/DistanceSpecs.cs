@@ -20,6 +20,10 @@ public sealed class DistanceSpecs
     }
 
     [Fact]
+    public void Between_zones_an_acknowledgement_does_not_wait_for_the_next_write_of_the_leader() =>
+        Assert.InRange(Measure(Cluster(5, 4)).WriteMs / 9, 1, 1.25);
+
+    [Fact]
     public void An_explicit_limit_of_one_batch_costs_half_a_round_trip() =>
         Assert.InRange(Measure(Cluster(60, 2, batches: 1)).WriteMs / 62, 1.4, 1.6);
 

@@ -27,6 +27,12 @@ internal static partial class MutantList
             "> Account.Allowance(MemoryShare.Log);", "< 0;") { Spec = nameof(MemoryPlanSpecs) },
         new("forgets the memory of pending commands", nameof(Requests), "Cost += cost;", "")
         { Spec = nameof(MemoryPlanSpecs) },
+        new("skips a snapshot that becomes due during a write", nameof(NodeDriver), "_snapshots.IsDueSoon || ", "")
+        { Spec = nameof(CommitsDuringAWriteSpecs) },
+        new("commits the batch that its journal still writes", nameof(Replication),
+            "Math.Min(HeldByMajority, _durableIndex)", "HeldByMajority") { Spec = nameof(CommitsDuringAWriteSpecs) },
+        new("commits during a write with an answer from another term", nameof(Leader),
+            " || reply.Term != Ledger.Term", "") { Spec = nameof(CommitsDuringAWriteSpecs) },
         new("keeps any archive for a follower", nameof(LogArchive), " && bytes < most;", ";")
         { Spec = nameof(LogArchiveSpecs) },
         new("sends a damaged archive for ever", nameof(LogArchive),
