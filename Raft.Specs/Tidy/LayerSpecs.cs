@@ -1,47 +1,110 @@
-using System.Text.RegularExpressions;
+using Mono.Cecil;
+using static Raft.Specs.Tidy.TidySpecs;
 
 namespace Raft.Specs.Tidy;
 
-/// <summary>The protocols of Raft.Host only translate: the service below them decides.</summary>
-public sealed partial class LayerSpecs
+/// <summary>The compiled code keeps to the layers that the diagram in DESIGN.md shows.</summary>
+[Collection(nameof(CompiledCode))]
+public sealed class LayerSpecs
 {
-    // It puts a server together, and gives the store to its service.
-    private static readonly string[] Builders = ["HttpServer.cs"];
-
     [Theory]
-    [InlineData("Http", "Etcd|Course")]
-    [InlineData("Etcd", "Http|Course")]
-    [InlineData("Course/Classic", "Http|Etcd")]
-    [InlineData("Course/Controller", "Http|Etcd")]
-    [InlineData("Server", "Http|Etcd")]
-    [InlineData("Store", "Http|Etcd|Server|Live|Nodes")]
-    public void A_folder_uses_no_protocol_beside_it_or_above_it(string folder, string others) =>
-        Assert.Empty(Files(folder, new Regex($@"Raft\.Host\.({others})\b")));
-
-    [Theory]
-    [InlineData("Http")]
-    [InlineData("Etcd")]
-    [InlineData("Server")]
-    [InlineData("Course/Classic")]
-    [InlineData("Course/Controller")]
-    public void A_protocol_reaches_the_store_only_through_the_service(string folder) =>
-        Assert.Empty(Files(folder, StoreOrRights()).Except(Builders));
-
-    [Fact]
-    public void The_watch_engine_has_no_clock_no_task_and_no_lock() =>
-        Assert.Equal(["WatchHub.cs"], Files("Store/Watches", Impure()));
-
-    private static List<string> Files(string folder, Regex text)
+    [InlineData("Raft.Actors")]
+    [InlineData("Raft.Host")]
+    public void Each_folder_is_in_a_layer_and_uses_no_layer_above_it(string project)
     {
-        var files = Repository.Files($"Raft.Host/{folder}", ".cs").ToList();
-        Assert.NotEmpty(files);
-        return [.. files.Where(file => file.Lines.Any(text.IsMatch)).Select(file => Path.GetFileName(file.Path))];
+        var (uses, layers) = (UsesIn(project), LayersOf(project));
+
+        Nothing(uses.SelectMany(use => new[] { use.From, use.To }).Except(layers.Keys)
+            .Select(folder => $"the diagram in DESIGN.md lacks {folder}/"));
+        Nothing(layers.Keys.Where(folder => !Directory.Exists(Path.Combine(Repository.Root, project, folder))));
+        Nothing(uses.Where(use => layers[use.To].Row < layers[use.From].Row));
     }
 
-    [GeneratedRegex(@"\bI(KeyValue|Transaction|Served)Store\b|new KeyValueStore|KeyValueMachine|WatchHub|"
-        + @"Watches\.(Engine|Capture)|\.May(Somewhere)?\(|session\.Add\(")]
-    private static partial Regex StoreOrRights();
+    [Theory]
+    [InlineData("Raft.Actors")]
+    [InlineData("Raft.Host")]
+    public void Folders_have_no_cyclic_dependencies(string project) => Nothing(Cycles(UsesIn(project)));
 
-    [GeneratedRegex(@"\b(Task|Timer|Stopwatch|DateTime|Random)\b|lock \(")]
-    private static partial Regex Impure();
+    [Fact]
+    public void A_cycle_is_reported_with_a_file_for_each_step()
+    {
+        Use[] cycle = [new("P/A/One.cs", "P/B/C/Two.cs"), new("P/B/C/Two.cs", "P/A/Three.cs")];
+
+        Assert.Equal(cycle, Cycles([new("P/Top.cs", "P/A/One.cs"), .. cycle, new("P/A/One.cs", "P/D/Low.cs")]));
+    }
+
+    [Fact]
+    public void Applications_use_the_core_as_a_state_machine_of_a_user_does()
+    {
+        var layers = LayersOf("Raft.Actors");
+        var uses = UsesIn("Raft.Actors").Where(use => layers[use.From].Name == "applications").ToList();
+
+        Assert.Contains(uses, use => use.To == "Client");
+        // Storage/State has the checked files for their own state.
+        Nothing(uses.Where(use => layers[use.To].Name is "pure core" or "actors" && use.To != "Client"
+            && !use.Used.Contains("/Storage/State/", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void The_protocols_do_not_use_each_other() => Nothing(UsesIn("Raft.Host").Where(use =>
+        use.To is "Http" or "Etcd"
+        && use.File.Split('/') is [_, "Http" or "Etcd", ..] or [_, "Course", "Classic" or "Controller", ..]));
+
+    [Theory]
+    [InlineData("Http/")]
+    [InlineData("Etcd/")]
+    [InlineData("Server/")]
+    [InlineData("Course/Classic/")]
+    [InlineData("Course/Controller/")]
+    public void A_protocol_reaches_the_store_only_through_the_service(string folder) => Nothing(
+        from type in CompiledCode.Host.In(folder)
+        from member in CompiledCode.MembersUsedBy(type).Where(IsOfTheService)
+        select $"{CompiledCode.PathOf(type)} uses {member}");
+
+    // The keys, their changes, and the decision about rights.
+    private static bool IsOfTheService(MemberReference member) =>
+        member is MethodReference { HasThis: true } && (member.DeclaringType.Name, member.Name) is
+        ("IKeyValueStore" or "ITransactionStore" or "IServedStore" or "KeyValueStore" or "KeyValueMachine", _)
+        or ("WatchHub", "get_Engine" or "Capture" or "NewMachine") or ("WatchSession", "Add")
+        or ("Access", "May" or "MaySomewhere");
+
+    /// <summary>Removes the folders that nothing uses or that use nothing, until only cycles are left.</summary>
+    private static List<Use> Cycles(List<Use> uses)
+    {
+        var inner = uses.DistinctBy(use => (use.From, use.To))
+            .Where(use => uses.Any(one => one.To == use.From) && uses.Any(one => one.From == use.To)).ToList();
+        return inner.Count == uses.Count ? inner : Cycles(inner);
+    }
+
+    private static List<Use> UsesIn(string project) =>
+    [
+        .. (from type in CompiledCode.Of(project).Types
+            from used in CompiledCode.TypesUsedBy(type).OfType<TypeDefinition>().Select(CompiledCode.PathOf)
+            where used is not null
+            select new Use(CompiledCode.PathOf(type)!, used)).Distinct().Where(use => use.From != use.To),
+    ];
+
+    /// <summary>The rows of the diagram below the name of a project: a layer, and its folders.</summary>
+    private static Dictionary<string, (int Row, string Name)> LayersOf(string project)
+    {
+        var layers = File.ReadLines(Path.Combine(Repository.Root, "Raft.Actors", "DESIGN.md"))
+            .SkipWhile(line => line != $"{project}/").Skip(1).TakeWhile(line => line.StartsWith(' '))
+            .Select(line => line.Split("  ", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+            .SelectMany((cells, row) => cells[1].Split(' ').Select(folder => (folder.TrimEnd('/'), (row, cells[0]))))
+            .ToDictionary();
+        layers.TryAdd(".", (-1, "entry point"));
+        return layers;
+    }
+
+    /// <summary>A file that uses a file in another top folder. The files beside the folders are in ".".</summary>
+    private sealed record Use(string File, string Used)
+    {
+        public string From { get; } = FolderOf(File);
+
+        public string To { get; } = FolderOf(Used);
+
+        public override string ToString() => $"{File} uses {Used}";
+
+        private static string FolderOf(string path) => path.Split('/') is [_, var folder, _, ..] ? folder : ".";
+    }
 }

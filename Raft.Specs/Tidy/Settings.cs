@@ -16,9 +16,6 @@ internal sealed record Setting(string Path, string Default, string Comment)
 /// <summary>Reads the settings of <c>raft</c> with their comments from our own configuration files.</summary>
 internal static class Settings
 {
-    /// <summary>The settings of Raft.Actors in order.</summary>
-    public static IEnumerable<Setting> OfTheProduct() => Of("Raft.Actors").Where(s => s.Default != "{}");
-
     /// <summary>The settings in the reference.conf of a project, in order.</summary>
     public static IEnumerable<Setting> Of(string project) =>
         In(Repository.Files(project, ".conf").Single(f => f.Path == $"{project}/reference.conf"));

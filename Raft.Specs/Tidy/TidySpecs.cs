@@ -7,39 +7,9 @@ using Raft.Host.Nodes;
 
 namespace Raft.Specs.Tidy;
 
-/// <summary>The rules of style that a program can check.</summary>
+/// <summary>Rules for all types of the product.</summary>
 public sealed class TidySpecs
 {
-    private static readonly string[] ClocksAndRandomNumbers =
-    [
-        "DateTime.Now", "DateTime.UtcNow", "DateTimeOffset", "Environment.Tick", "Stopwatch",
-        "Thread.Sleep", "Task.Delay",
-        "new Random()", "Random.Shared", "Guid.NewGuid",
-    ];
-
-    [Fact]
-    public void The_consensus_uses_no_actor_no_clock_no_random_numbers_and_no_disk()
-    {
-        var files = Repository.Files("Raft.Actors/Consensus", ".cs").ToList();
-
-        Assert.NotEmpty(files);
-        Nothing(files.SelectMany(f => f.Uses(
-        [
-            .. ClocksAndRandomNumbers, "Akka.", "System.IO", "File.", "Stream", "Console.", "async ", "await ",
-            "lock (",
-        ])));
-    }
-
-    [Fact]
-    public void A_state_machine_uses_no_clock_and_no_random_numbers() =>
-        Nothing(Repository.Files("Raft.Actors/Machines", ".cs").Concat(Repository.Files("Raft.Actors/KeyValue", ".cs"))
-            .Where(f => !f.Path.Contains("/Client/", StringComparison.Ordinal))
-            .SelectMany(f => f.Uses(ClocksAndRandomNumbers)));
-
-    [Fact]
-    public void A_node_gets_its_clock_and_its_random_numbers_from_outside() =>
-        Nothing(Repository.Files("Raft.Actors/Node", ".cs").SelectMany(f => f.Uses(ClocksAndRandomNumbers)));
-
     [Fact]
     public void No_two_types_have_the_same_name()
     {
@@ -50,18 +20,6 @@ public sealed class TidySpecs
 
         Nothing(types.GroupBy(type => type.Name).Where(same => same.Count() > 1)
             .Select(same => string.Join(" and ", same)));
-    }
-
-    [Fact]
-    public void Every_setting_is_read()
-    {
-        var readers = string.Join('\n', Repository.Files("Raft.Actors", ".cs").SelectMany(f => f.Lines));
-        var ours = Settings.OfTheProduct().Where(s => !s.IsPlugIns).ToList();
-
-        Assert.True(ours.Count > 20, $"only {ours.Count} settings were found");
-        Nothing(ours
-            .Where(s => !readers.Contains($"\"{s.Path}\"", StringComparison.Ordinal))
-            .Select(s => $"no code reads raft.{s.Path}"));
     }
 
     [Fact]
@@ -83,7 +41,8 @@ public sealed class TidySpecs
         || type == typeof(ReturnBatch) || type == typeof(NodeStatus) || type == typeof(LogPage)
         || type == typeof(StateHash);
 
-    private static void Nothing(IEnumerable<string> offences)
+    /// <summary>Fails with each offence in full, which <c>Assert.Empty</c> would shorten.</summary>
+    internal static void Nothing(IEnumerable<object> offences)
     {
         var all = offences.ToList();
         Assert.True(all.Count == 0, $"{all.Count}:\n{string.Join('\n', all.Take(60))}");

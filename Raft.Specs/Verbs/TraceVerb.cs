@@ -23,7 +23,7 @@ internal static class TraceVerb
         var verb = ToolVerb.Listed("trace", "raft trace faults 7");
         var scenario = verb.Word<string>("SCENARIO", "What to run", [.. Scenarios.Keys]);
         var seed = verb.Word<int>("SEED", "Selects the order of the work, and the faults");
-        var modes = verb.Words("MODE", "lines: also print the trace; fifo: do not shuffle the work", "lines", "fifo");
+        var modes = verb.Words("MODE", "Also print the trace, or do not shuffle the work", "lines", "fifo");
         return verb.Runs(line => Run(Scenarios[scenario(line)], seed(line), modes(line)));
     }
 

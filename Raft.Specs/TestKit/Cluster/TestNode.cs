@@ -38,10 +38,6 @@ public sealed class TestNode
     /// <summary>The virtual time, for <c>Task.Delay</c> and <c>PeriodicTimer</c>. A crash ends its timers.</summary>
     public TimeProvider Time => SystemTime.Of(System);
 
-    /// <summary>The groups that the process has started since its last start, also those that have stopped.</summary>
-    internal IEnumerable<RaftGroup> Groups =>
-        _system is null ? [] : _groups.Select(RaftGroups.Get(_system).Latest).OfType<RaftGroup>();
-
     /// <summary>Starts a group. <c>RaftGroups.Get(node.System).Start</c> does the same.</summary>
     /// <param name="group">The group's name.</param>
     /// <param name="machine">Creates the state machine.</param>

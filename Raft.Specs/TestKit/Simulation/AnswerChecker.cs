@@ -17,9 +17,6 @@ internal sealed class AnswerChecker(Agreement agreement, IUserMachine? user)
     /// <summary>A new request must see at least this index.</summary>
     public long Floor => _answeredUpTo;
 
-    /// <summary>The number of acknowledged writes.</summary>
-    public int Acknowledged => _acknowledged.Count;
-
     /// <summary>A client got the acknowledgement of its write.</summary>
     public void Wrote(long operation, long floor, CommandAnswer.Committed answer)
     {

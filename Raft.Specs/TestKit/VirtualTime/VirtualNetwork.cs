@@ -73,9 +73,6 @@ internal sealed class VirtualNetwork
         _endpoints[name] = new Endpoint(system, actor);
     }
 
-    /// <summary>Removes a name from the network.</summary>
-    public void Unregister(string name) => _endpoints.Remove(name);
-
     /// <summary>
     /// Sends a message. It can be lost. If there is a sender, the receiver's answers use the same network.
     /// </summary>

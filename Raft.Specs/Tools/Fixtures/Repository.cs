@@ -43,12 +43,4 @@ internal static class Repository
 }
 
 /// <summary>A source file. Its path begins at the root of the repository.</summary>
-internal sealed record Source(string Path, string[] Lines)
-{
-    /// <summary>The lines of code with one of these texts. Comments do not count.</summary>
-    public IEnumerable<string> Uses(params string[] texts) =>
-        from line in Lines.Select((text, i) => (Code: text.Split("//")[0], Number: i + 1))
-        from text in texts
-        where line.Code.Contains(text)
-        select $"{Path}:{line.Number}: {text}";
-}
+internal sealed record Source(string Path, string[] Lines);

@@ -74,7 +74,11 @@ internal sealed class ToolVerb(string name, string description, params string[] 
     /// <summary>Adds a required argument. If there are choices, it must be one of them.</summary>
     public Func<ParseResult, T> Word<T>(string argument, string what, params string[] choices)
     {
-        var added = new Argument<T>(argument) { Description = what };
+        var added = new Argument<T>(argument)
+        {
+            Description = choices.Length > 0 ? $"{what}: {string.Join(", ", choices)}" : what,
+            HelpName = argument,
+        };
         if (choices.Length > 0)
             added.AcceptOnlyFromAmong(choices);
         Add(added);
