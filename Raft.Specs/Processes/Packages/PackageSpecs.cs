@@ -44,7 +44,7 @@ public sealed class PackageSpecs : IDisposable
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task The_test_kit_is_a_package_whose_readme_links_to_the_repository()
+    public async Task The_test_kit_pins_the_library_and_its_readme_links_to_the_repository()
     {
         const string repository = "https://example.com/raft";
         var version = typeof(PackageSpecs).Assembly.GetName().Version!.ToString(3);
@@ -56,7 +56,7 @@ public sealed class PackageSpecs : IDisposable
         Assert.Contains($"]({repository}/blob/v{version}/Raft.Actors/README.md#", readme, StringComparison.Ordinal);
         Assert.DoesNotMatch(RelativeLink, readme);
         Assert.Contains(
-            "<dependency id=\"RaftAkka.Actors\"",
+            $"<dependency id=\"RaftAkka.Actors\" version=\"[{version}]\"",
             TextOf(package, "RaftAkka.TestKit.nuspec"),
             StringComparison.Ordinal);
     }
