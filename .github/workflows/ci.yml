@@ -1,4 +1,4 @@
-# Checks every change on all systems, with the usual commands (see .ci/run).
+# Checks every change: on Linux with .ci/run, where a skipped spec fails, and on the other systems.
 name: ci
 
 on:
@@ -14,7 +14,20 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  specs:
+  linux:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          # The specs build the released versions from the history.
+          fetch-depth: 0
+      - uses: ./.github/actions/as-root
+        with:
+          command: .ci/run
+
+  # Here the specs that need Linux are skipped.
+  others:
     name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
@@ -22,7 +35,7 @@ jobs:
       # After a failure on one system the results of the others are still useful.
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, windows-latest, macos-latest]
+        os: [windows-latest, macos-latest]
         include:
           - raft: ./raft
           - os: windows-latest
@@ -30,14 +43,9 @@ jobs:
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
-          # The specs build the released versions from the history.
           fetch-depth: 0
       - uses: actions/setup-dotnet@67a3573c9a986a3f9c594539f4ab511d57bb3ce9 # v4.3.1
         with:
           global-json-file: global.json
-      - name: Build
-        run: ${{ matrix.raft }} build
-      - name: Check the format
-        run: ${{ matrix.raft }} format --check
       - name: Run the specs
         run: ${{ matrix.raft }} test --all

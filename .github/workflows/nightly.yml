@@ -41,7 +41,6 @@ jobs:
           - name: the same responses as etcd
             verb: test EtcdComparisonSpecs
             seeds: 100
-            etcd: true
           - name: watches under faults
             verb: test WatchGuaranteeSpecs
             seeds: 20
@@ -51,45 +50,36 @@ jobs:
           - name: all specs with the native program
             verb: test --all
             program: artifacts/raft
-            clients: true
+          - name: all specs with the newest Akka.NET
+            verb: test --all
+            newest: true
+          - name: a full cluster
+            verb: measure fill --program artifacts/raft
+            program: artifacts/raft
           - name: upgrades
             verb: measure released
           - name: Kubernetes
             verb: test ControlPlaneSpecs
-            clients: true
           - name: Kubernetes moves from etcd
             verb: test ControlPlaneMoveSpecs EtcdMoveSpecs
-            clients: true
           - name: snapshots of etcd
             verb: test EtcdSnapshotSpecs
             snapshots: 10000
           - name: Patroni
             verb: test PatroniSpecs
-            clients: true
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           # The released versions are built from the history.
           fetch-depth: 0
-      - uses: actions/setup-dotnet@67a3573c9a986a3f9c594539f4ab511d57bb3ce9 # v4.3.1
-        with:
-          global-json-file: global.json
-      - name: Install the programs that use the cluster
-        if: matrix.clients
-        run: |
-          sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends patroni postgresql
-          "$CONDA/bin/conda" create -y -q -p "$HOME/clients" -c conda-forge kubernetes-server etcd
-          ls -d /usr/lib/postgresql/*/bin "$HOME/clients/bin" >> "$GITHUB_PATH"
-      - name: Install the etcd to compare with
-        if: matrix.etcd
-        run: |
-          "$CONDA/bin/conda" create -y -q -p "$HOME/compared" -c conda-forge etcd
-          echo "$HOME/compared/bin" >> "$GITHUB_PATH"
       - if: matrix.program
-        run: ./raft publish
+        uses: ./.github/actions/as-root
+        with:
+          command: ./raft publish
       - name: ./raft ${{ matrix.verb }}
-        run: ./raft ${{ matrix.verb }}
+        uses: ./.github/actions/as-root
+        with:
+          command: .ci/with-tools ./raft ${{ matrix.verb }}
         env:
           RAFT_FLIPS: ${{ matrix.flips }}
           RAFT_ETCD_SEED: ${{ github.run_number }}000
@@ -98,6 +88,7 @@ jobs:
           RAFT_SNAPSHOT_SEEDS: ${{ matrix.snapshots }}
           RAFT_PROGRAM: ${{ matrix.program }}
           RAFT_NIGHTLY: 1
+          NewestAkka: ${{ matrix.newest }}
       - name: Keep the history
         if: failure() && hashFiles('history.jsonl') != ''
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2

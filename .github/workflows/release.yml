@@ -9,14 +9,23 @@ permissions:
   contents: read
 
 jobs:
-  packages:
+  specs:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           # The specs build the released versions from the history.
           fetch-depth: 0
+      - uses: ./.github/actions/as-root
+        with:
+          command: .ci/run
+
+  packages:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
       - uses: actions/setup-dotnet@67a3573c9a986a3f9c594539f4ab511d57bb3ce9 # v4.3.1
         with:
           global-json-file: global.json
@@ -26,16 +35,14 @@ jobs:
           grep -qF "<Version>$version</Version>" Directory.Build.props || { echo "Directory.Build.props has another version"; exit 1; }
           awk -v heading="## $version" 'index($0, heading) == 1 { found = 1; next } /^## / { found = 0 } found' CHANGELOG.md > notes.md
           [ -s notes.md ] || { echo "CHANGELOG.md has no section $version"; exit 1; }
-      - name: Run all specs
-        run: ./raft test --all
       - name: Pack
         env:
           # The links on the pages of the packages lead there: see Directory.Build.props.
           RepositoryUrl: ${{ github.server_url }}/${{ github.repository }}
         run: |
-          dotnet pack Raft.Actors -c Release -o packages -p:ContinuousIntegrationBuild=true
-          dotnet pack Raft.Specs/TestKit -c Release -o packages -p:ContinuousIntegrationBuild=true
-          dotnet pack Raft.Host -c Release -o packages -p:ContinuousIntegrationBuild=true -p:PackForEachSystem=true
+          git grep -lF '<IsPackable>true' -- '*.csproj' | while read -r project; do
+            dotnet pack "$project" -c Release -o packages -p:ContinuousIntegrationBuild=true -p:PackForEachSystem=true </dev/null
+          done
       - name: Publish the JIT build for machines without .NET
         run: |
           for system in linux-x64 linux-arm64 osx-arm64 win-x64; do
@@ -66,7 +73,13 @@ jobs:
         with:
           global-json-file: global.json
       - run: ./raft publish
-      - run: RAFT_PROGRAM=artifacts/raft ./raft test Raft.Specs.Processes
+      - if: matrix.system == 'linux-x64'
+        uses: ./.github/actions/as-root
+        with:
+          command: RAFT_PROGRAM=artifacts/raft .ci/with-tools ./raft test Raft.Specs.Processes
+      # .ci/with-tools is not written for Arm, so the specs of other programs are skipped there.
+      - if: matrix.system != 'linux-x64'
+        run: RAFT_PROGRAM=artifacts/raft ./raft test Raft.Specs.Processes
       - run: tar -czf raft-native-${{ matrix.system }}.tar.gz -C artifacts raft
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
@@ -74,7 +87,7 @@ jobs:
           path: raft-native-*.tar.gz
 
   publish:
-    needs: [packages, native]
+    needs: [specs, packages, native]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     # The maintainers approve this step. Only this step has the key for the registry.

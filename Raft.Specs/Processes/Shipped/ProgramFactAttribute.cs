@@ -1,6 +1,6 @@
 namespace Raft.Specs.Processes.Shipped;
 
-/// <summary>A spec that runs other programs. It is skipped if one is missing. <c>.ci/run</c> installs them.</summary>
+/// <summary>A spec that runs other programs. Add a new one to <c>.ci/with-tools</c>: a skip fails CI.</summary>
 public sealed class ProgramFactAttribute : FactAttribute
 {
     /// <param name="programs">Their names, as in a shell.</param>
