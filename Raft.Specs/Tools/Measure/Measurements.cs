@@ -36,6 +36,11 @@ internal static class Measurements
             var (entries, bytes, memory) = (Entries(verb, 131_072), ValueBytes(verb, 16_384), Memory(verb, 1024));
             return line => Judge(new LargeState(entries(line), bytes(line), memory(line) << 20).Run);
         }),
+        With("fill", "Fill three nodes with each kind of data, under a heap limit.", verb =>
+        {
+            var (kinds, memory) = (verb.Words("KIND", "Which ones to write", Fill.Names), Memory(verb, 512));
+            return line => Judge(new Fill(memory(line) << 20, kinds(line)).Run);
+        }),
         With("store", "Run the key-value store without a cluster.", verb =>
         {
             var (entries, bytes, memory) = (Entries(verb, 100_000), ValueBytes(verb, 128), Memory(verb, 256));
