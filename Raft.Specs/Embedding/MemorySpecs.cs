@@ -78,7 +78,7 @@ public sealed class MemorySpecs : IDisposable
     }
 
     [Fact]
-    public void A_node_counts_the_same_state_after_a_restart_from_a_snapshot()
+    public void A_node_counts_the_same_state_after_a_restart()
     {
         FillDictionary(TimeSpan.FromDays(1));
         var (node, before) = (_cluster.Nodes[1], Most(MemoryShare.State));

@@ -80,6 +80,23 @@ tests:
               summary: "The state of kv is full: writes are refused"
               action: "Delete keys, or raise raft.max-state-size on all nodes."
 
+  - name: Leases fill their memory, and a full log is no problem
+    interval: 1m
+    input_series:
+      - { series: 'raft_memory_used_bytes{job="raft",share="leases"}', values: "500x2 950x3" }
+      - { series: 'raft_memory_limit_bytes{job="raft",share="leases"}', values: "1000x6" }
+      - { series: 'raft_memory_used_bytes{job="raft",share="log"}', values: "1000x6" }
+      - { series: 'raft_memory_limit_bytes{job="raft",share="log"}', values: "1000x6" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: RaftMemoryAlmostFull }
+      - eval_time: 5m
+        alertname: RaftMemoryAlmostFull
+        exp_alerts:
+          - exp_labels: { severity: warning, job: raft, share: leases }
+            exp_annotations:
+              summary: "The memory for leases is 95% full"
+              action: "Delete data, or give all nodes more memory."
+
   - name: One node differs from the others after a minute
     interval: 5s
     input_series:

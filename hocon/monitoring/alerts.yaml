@@ -43,6 +43,14 @@ groups:
           summary: "The state of {{ $labels.group }} is full: writes are refused"
           action: "Delete keys, or raise raft.max-state-size on all nodes."
 
+      - alert: RaftMemoryAlmostFull
+        expr: max by (job, share) (raft_memory_used_bytes{share=~"state|leases"} / raft_memory_limit_bytes) > 0.9
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The memory for {{ $labels.share }} is {{ $value | humanizePercentage }} full"
+          action: "Delete data, or give all nodes more memory."
+
       - alert: RaftStateAlmostFull
         expr: max by (job, group) (raft_state_size_bytes / ignoring (group) group_left raft_state_quota_bytes) > 0.8
         for: 1m

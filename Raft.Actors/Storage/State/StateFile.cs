@@ -105,6 +105,7 @@ internal sealed class StateFile : IDisposable
             Shrink();
         else
             Writer.Checkpoint();
+        Writer.Run("PRAGMA shrink_memory");     // the caches of many idle groups would add up
     }
 
     /// <summary>Returns all unused space to the file system.</summary>
