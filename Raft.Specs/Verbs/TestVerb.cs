@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Raft.Host.Output;
 using Raft.Specs.Processes;
+using Raft.Specs.Tidy;
 using Spectre.Console;
 
 namespace Raft.Specs.Verbs;
@@ -13,6 +14,11 @@ internal static class TestVerb
 
     private const string AddedByAll =
         "./raft test --all adds every mutant and document, more chaos, more seeds and more clusters of processes";
+
+    // The copy beside this assembly lacks the packages that this project gets from ASP.NET Core.
+    private static string PureSpecs => Path.Combine(
+        Repository.Root, "Raft.Specs", "Pure",
+        Path.GetRelativePath(Path.Combine(Repository.Root, "Raft.Specs"), typeof(SpecRun).Assembly.Location));
 
     /// <summary>The exit code is 0 if at least one spec ran and none failed.</summary>
     public static ToolVerb Create()
@@ -62,7 +68,7 @@ internal static class TestVerb
     {
         var start = new ProcessStartInfo("dotnet",
         [
-            "test", typeof(SpecRun).Assembly.Location, typeof(TestVerb).Assembly.Location, .. selection, "--nologo",
+            "test", PureSpecs, typeof(TestVerb).Assembly.Location, .. selection, "--nologo",
             "--logger", "console;verbosity=minimal",
             "--logger", "trx;LogFileName=specs.trx", "--results-directory", results,
         ])
