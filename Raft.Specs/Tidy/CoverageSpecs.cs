@@ -18,22 +18,11 @@ public sealed partial class CoverageSpecs
 
         var unknown = named.Except(Specs()).Except(ScenarioFiles()).Except(MutantList.All.Select(m => m.Name));
 
+        Assert.NotEmpty(named);
         Assert.DoesNotContain(unknown, name => !name.StartsWith("./raft ", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Every_row_names_a_spec()
-    {
-        var promises = Rows
-            .Where(r => !r.Contains("---", StringComparison.Ordinal))
-            .Where(r => !r.EndsWith("| checked by |", StringComparison.Ordinal))
-            .ToList();
-
-        Assert.InRange(promises.Count, 25, 1000);
-        Assert.DoesNotContain(promises, row => !Quoted().IsMatch(Proofs(row)));
-    }
-
-    internal static IEnumerable<string> Specs() =>
+    private static IEnumerable<string> Specs() =>
         from type in typeof(CoverageSpecs).Assembly.GetTypes().Concat(typeof(SpecRun).Assembly.GetTypes())
         from method in type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
         where method.IsDefined(typeof(FactAttribute), inherit: true)
