@@ -1,15 +1,14 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
+using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Actors.Security;
 using Raft.Actors.Timing;
 
 namespace Raft.Actors;
@@ -37,13 +36,16 @@ public sealed class RaftGroupsExtension : IExtension
     internal static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(3);
 
     private readonly ExtendedActorSystem _system;
+    private readonly NodeLauncher _launcher;
+    private readonly ShardCounts _counts;
+    private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TaskCompletionSource<RaftGroup>> _starts = new(StringComparer.Ordinal);
 
     internal RaftGroupsExtension(ExtendedActorSystem system)
     {
-        _system = system;
+        (_system, _launcher, _counts) = (system, new(system), new(system));
         SystemDefaults.AddTo(system);
         LostMessages.Watch(system);
 
@@ -95,7 +97,7 @@ public sealed class RaftGroupsExtension : IExtension
     /// </summary>
     /// <param name="group">The group's name.</param>
     public RaftClient ClientOf(string group) => _clients.GetOrAdd(group, name => new(() => RaftClient.Through(
-        _system, [_system.ActorOf(NodeRelay.Props(() => Find(name)?.Node))]))).Value;
+        _system, name, [_system.ActorOf(NodeRelay.Props(() => Find(name)?.Node))]))).Value;
 
     /// <summary>
     /// Starts this process's node of a group with the settings below <c>raft</c> in the configuration of the actor
@@ -139,24 +141,71 @@ public sealed class RaftGroupsExtension : IExtension
     /// </summary>
     /// <param name="name">The name before the group's number.</param>
     /// <param name="count">
-    /// The number of groups, at least 1. Choose more than nodes: it cannot change later.
+    /// The number of groups, at least 1. It is stored, and cannot change later.
     /// </param>
     /// <param name="settings">The settings of each node.</param>
     /// <param name="machine">Creates the state machine of a group.</param>
     /// <exception cref="ArgumentException">A group's name is not valid.</exception>
     /// <exception cref="InvalidOperationException">One of the groups runs already.</exception>
+    /// <exception cref="RaftConfigException">
+    /// The data has another number of shards. The call waits up to <c>raft.journal-deadline</c> for the disk, and not
+    /// in virtual time. After that, <see cref="RaftGroup.Stopped"/> of each group has the refusal.
+    /// </exception>
     public IReadOnlyList<RaftGroup> StartShards(
         string name, int count, RaftSettings settings, Func<IStateMachine> machine)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
-        return
-        [
-            .. Enumerable.Range(0, count).Select(shard => Start(
-                $"{name}-{shard + 1}",
-                settings with { InitialConfiguration = settings.InitialConfiguration.PreferLeader(shard) },
-                machine)),
-        ];
+        var shards = Enumerable.Range(0, count).Select(index => new ShardPlace(name, index, count)).ToList();
+        shards.ForEach(shard => CheckIsFree(shard.Group));
+        return shards.ConvertAll(shard => StartShard(name, shard.Index + 1, count, settings, machine));
     }
+
+    /// <summary>
+    /// Starts one of the groups of <see cref="StartShards(string, int, RaftSettings, Func{IStateMachine})"/>, in a
+    /// process that has only some of them. It throws the same exceptions.
+    /// </summary>
+    /// <param name="name">The name before the group's number.</param>
+    /// <param name="number">The group's number, from 1.</param>
+    /// <param name="count">The number of all groups.</param>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="machine">Creates the state machine.</param>
+    public RaftGroup StartShard(string name, int number, int count, RaftSettings settings, Func<IStateMachine> machine)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(number, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(number, count);
+        var shard = new ShardPlace(name, number - 1, count);
+        return Start(shard.Group, settings, machine, setup => setup, shard: shard);
+    }
+
+    /// <summary>
+    /// Deletes all data of this process's stopped replica, after a majority of its group has confirmed that it is no
+    /// member. A tombstone stays, so a node with this name never starts in this group from these files again. After a
+    /// crash or a failure, call it again.
+    /// </summary>
+    /// <param name="group">The group's name.</param>
+    /// <param name="timeout">The time limit for each of the two requests to the group.</param>
+    /// <param name="through">A client of the group, or null to ask the members that the replica knows.</param>
+    /// <param name="settings">
+    /// The replica's settings. Null for those of its last start in this actor system, or else those below <c>raft</c>.
+    /// </param>
+    /// <param name="cancel">Cancels the deletion unless it has begun.</param>
+    /// <returns>True if the replica is deleted, now or earlier; false if there has never been one.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The node runs, or its removal is not confirmed. Nothing has changed.
+    /// </exception>
+    /// <exception cref="TimeoutException">The group has stopped responding. Nothing has changed.</exception>
+    /// <exception cref="IOException">The disk has failed.</exception>
+    public Task<bool> Delete(
+        string group, TimeSpan timeout, RaftClient? through = null, RaftSettings? settings = null,
+        CancellationToken cancel = default) => DeleteReplica(group, settings, (through, timeout), cancel);
+
+    /// <summary>
+    /// As <see cref="Delete"/>, but it does not ask the group. Use it on each host to end a whole group. For a group
+    /// that still counts on the replica, this is the loss of a disk.
+    /// </summary>
+    /// <inheritdoc cref="Delete"/>
+    public Task<bool> Destroy(string group, RaftSettings? settings = null, CancellationToken cancel = default) =>
+        DeleteReplica(group, settings, null, cancel);
 
     /// <summary>
     /// Starts this process's node of a group with other dependencies, such as a clock, a network or an observer.
@@ -166,6 +215,7 @@ public sealed class RaftGroupsExtension : IExtension
     /// <param name="machine">Creates the state machine.</param>
     /// <param name="adjust">Changes the node's dependencies.</param>
     /// <param name="config">The whole configuration of the group, or null for that of the actor system.</param>
+    /// <param name="shard">Its place if it is a shard. A shard that starts again keeps its place.</param>
     /// <exception cref="ArgumentException">The group's name is not valid.</exception>
     /// <exception cref="InvalidOperationException">The group runs already.</exception>
     /// <exception cref="RaftConfigException">
@@ -174,20 +224,23 @@ public sealed class RaftGroupsExtension : IExtension
     /// </exception>
     internal RaftGroup Start(
         string group, RaftSettings settings, Func<IStateMachine> machine, Func<NodeSetup, NodeSetup> adjust,
-        Config? config = null)
+        Config? config = null, ShardPlace? shard = null)
     {
-        if (!NodeId.IsValid(group))
-            throw new ArgumentException(
-                $"'{group}' is not a valid name of a group: use {MemberRules.NameRule}", nameof(group));
+        CheckIsFree(group);
+        shard ??= Latest(group)?.Link.Shard;
         if (Threads.NodeThreads.DispatcherOf(_system) is var path && !_system.Dispatchers.HasDispatcher(path))
             throw new RaftConfigException("raft.use-dispatcher", path, "the actor system has no such dispatcher");
         var autopilot = AutopilotSettings.Create(config ?? Config);
         var setup = new NodeSetup
         {
             Group = group,
-            Settings = autopilot is null
-                ? settings
-                : settings with { InitialConfiguration = ClusterConfiguration.Empty },
+            Settings = settings with
+            {
+                Shard = shard,
+                InitialConfiguration = autopilot is not null ? ClusterConfiguration.Empty
+                    : shard is null ? settings.InitialConfiguration
+                    : settings.InitialConfiguration.PreferLeader(shard.Index),
+            },
             Machine = machine,
             Peers = new RemotePeers(_system, group),
             Clock = MachineClock.Of(_system),
@@ -205,87 +258,70 @@ public sealed class RaftGroupsExtension : IExtension
                 + "node in akka.remote.dot-netty.tcp. In a host, call AddAkka before AddRaftGroup");
         if (setup.Peers is RemotePeers && isRemote && _system.Settings.Config.GetByteSize(frame) is { } bytes)
             settings.CheckFrame(bytes);
+        if (shard is not null)
+            setup = setup with { Permit = PermitOf(shard, settings) };
         var started = Start(setup, settings);
         if (autopilot is not null)
-            StartAutopilot(started, autopilot);
+            _launcher.StartAutopilot(started, autopilot);
         return started;
     }
 
     private RaftSettings Settings() => RaftSettings.Create(Config.GetConfig("raft"));
 
-    private void StartAutopilot(RaftGroup group, AutopilotSettings settings)
-    {
-        _ = group.Leadership;                   // starts to observe the node
-        group.ShutdownTransferLimit = StopLimit;
-        var actor = AutopilotActor.Props(
-            group.Name, group.Settings.Node, group.Node, group.Client,
-            MemberHealth.LimitOf(group.Settings.Consensus), settings, reason => group.Autopilot = reason);
-        _system.ActorOf(actor);
-    }
-
     internal RaftGroup Start(NodeSetup setup, RaftSettings settings)
     {
-        if (Find(setup.Group) is not null)
-            throw new InvalidOperationException($"the group {setup.Group} already runs in this system");
-        Keyring.Of(_system).Adopt(settings.Secret);
-        foreach (var warning in settings.Warnings)
-            _system.Log.Warning("{0}", warning);
-        var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var name = RaftGuardian.NameOf(setup.Group);
-        // The name of a stopped node becomes free a moment after the node has stopped.
-        SpinWait.SpinUntil(() => _system.Provider.Guardian.GetSingleChild(name).IsNobody(), StopLimit);
-        var plan = MemoryPlans.Of(_system).For(settings.MemoryBytes);
-        setup = setup with { Settings = setup.Settings with { Plan = plan } };
-        var time = SystemTime.Of(_system);
-        var link = new NodeLink(time) { Factory = FactoryOf(setup.Group, settings, setup.Machine) };
-        setup = setup with { Link = link, Machine = link.Create };
-        var guardian = _system.ActorOf(RaftGuardian.Props(setup, stopped), name);
-        var client = new GatewaySetup
-        {
-            Nodes = [guardian],
-            Clock = setup.Clock,
-            Overdue = setup.Settings.Consensus.ElectionTimeoutMax * 2,
-            SessionIdleLimit = setup.Settings.SessionIdleLimit / 2,
-            Local = (setup.Group, setup.Settings.Node),
-            NodeStopped = stopped.Task,
-        };
-        var gateway = _system.ActorOf(ClientGateway.Props(client));
-        var group = new RaftGroup(
-            _system, setup.Group, settings, guardian,
-            new RaftClient(gateway, client.Ended.Task) { Time = time, Link = link }, stopped.Task);
-        link.Runner = handlers => AgendaRunner.Props(group.Name, settings.Node, group.Client, handlers);
-        link.Front = GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership);
         lock (_starts)
         {
+            CheckIsFree(setup.Group);
+            var group = _launcher.Start(setup, settings, Latest(setup.Group)?.Link.Work ?? new());
             _groups[setup.Group] = group;
             if (_starts.Remove(setup.Group, out var awaited))
                 awaited.SetResult(group);
+            return group;
         }
-
-        return group;
     }
 
-    // A method of its own, so that no other closure keeps the user's function, which can hold a state machine.
-    private Func<IStateMachine> FactoryOf(string group, RaftSettings settings, Func<IStateMachine> create) =>
-        () => Announce(group, settings, create());
-
-    private IStateMachine Announce(string group, RaftSettings settings, IStateMachine machine)
+    private void CheckIsFree(string group)
     {
-        if (machine is IObjectMachine typed)
+        if (!NodeId.IsValid(group))
+            throw new ArgumentException(
+                $"'{group}' is not a valid name of a group: use {MemberRules.NameRule}", nameof(group));
+        if (Find(group) is not null)
+            throw new InvalidOperationException($"the group {group} already runs in this system");
+        if (_deleting.ContainsKey(group))
+            throw new InvalidOperationException($"the replica of the group {group} is being deleted");
+    }
+
+    private Task PermitOf(ShardPlace shard, NodeSettings settings) =>
+        _groups.Values.Where(group => !group.Stopped.IsCompleted).Select(group => group.Link.Shard)
+            .FirstOrDefault(other => other?.Name == shard.Name && other.Differs(shard.Count)) is { } running
+            ? throw ShardCounts.Refusal(shard, running.Count)
+            : _counts.Permit(shard, settings);
+
+    private async Task<bool> DeleteReplica(
+        string group, RaftSettings? settings, (RaftClient?, TimeSpan)? ask, CancellationToken cancel)
+    {
+        lock (_starts)
         {
-            typed.Start(problem => _system.Log.Warning("The state machine of group {0}: {1}", group, problem));
-            if (settings.MaxStateBytes < SettingsReader.Defaults().GetByteSize("raft.max-state-size")
-                && !typed.HasSize && machine.StateBytes == 0)
-                _system.Log.Warning(
-                    "raft.max-state-size has no effect on group {0}, because {1} does not report the size of its "
-                    + "state. Override EstimatedBytes", group, machine.GetType().Name);
+            if (Find(group) is not null)
+                throw new InvalidOperationException($"the group {group} runs in this system: stop it first");
+            CheckIsFree(group);
+            _deleting[group] = true;
         }
 
-        if (Driver.ImageCheck.SkipsRestoreOf(machine))
-            _system.Log.Info(
-                "Group {0} does not check that {1} can restore its snapshots, before they replace the log. Override "
-                + "CreateEmpty to turn the check on", group, machine.GetType().Name);
-        return machine;
+        try
+        {
+            var last = Latest(group);
+            var isDeleted = await new ReplicaDeletion(_system, group, settings ?? last?.Settings ?? Settings())
+                .Run(last?.Link.Work, ask, cancel).ConfigureAwait(false);
+            if (isDeleted)
+                _groups.TryRemove(group, out _);
+            return isDeleted;
+        }
+        finally
+        {
+            _deleting.TryRemove(group, out _);
+        }
     }
 
     private async Task<Akka.Done> ForEachRunning(Func<RaftGroup, Task> action)

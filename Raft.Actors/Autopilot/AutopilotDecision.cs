@@ -64,6 +64,9 @@ internal enum AutopilotAction
 
     /// <summary>Aborts a membership change that waits for a failed learner.</summary>
     Abort,
+
+    /// <summary>Gives another voter of a shard the higher priority.</summary>
+    Prefer,
 }
 
 /// <summary>An order of autopilot.</summary>

@@ -68,12 +68,15 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         if (Continue(own) is { } underWay)
             return [underWay];
         var plan = new VoterPlan(settings, ClusterMembers, _health, own, now);
-        return Move(own).Concat(Remove(own, plan, now)).Concat(Add(own)).Concat(Fill(plan));
+        return Move(own).Concat(Remove(own, plan, now)).Concat(Add(own)).Concat(Fill(own, plan));
     }
 
-    private static IEnumerable<AutopilotDecision> Fill(VoterPlan plan)
+    private IEnumerable<AutopilotDecision> Fill(NodeStatus own, VoterPlan plan)
     {
-        yield return plan.Next();
+        var next = plan.Next();
+        yield return next.State == AutopilotState.Settled && settings.Shard is { } shard
+            ? LeaderSpread.Next(own, shard) ?? next
+            : next;
     }
 
     /// <summary>

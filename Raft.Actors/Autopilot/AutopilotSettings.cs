@@ -6,6 +6,9 @@ namespace Raft.Actors.Autopilot;
 /// <summary>The settings of autopilot, <c>raft.autopilot</c>.</summary>
 internal sealed record AutopilotSettings
 {
+    /// <summary>The group's position among its shards, from 0; null if it is no shard.</summary>
+    internal int? Shard { get; init; }
+
     /// <summary>The role of the Akka.Cluster members that run a node of the group.</summary>
     public string Role { get; init; } = "raft";
 

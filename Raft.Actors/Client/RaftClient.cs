@@ -22,6 +22,7 @@ public sealed class RaftClient : IDisposable
 
     private readonly Task<string> _ended;
     private readonly CancellationToken _ending;     // cancelled with _ended, and cheaper to wait for
+    private int _shards;
 
     /// <param name="gateway">A <see cref="ClientGateway"/>.</param>
     /// <param name="ended">Completes when the gateway has stopped. The result is the reason, as a sentence.</param>
@@ -44,6 +45,9 @@ public sealed class RaftClient : IDisposable
 
     /// <summary>The node in this process, or null for a remote client.</summary>
     internal NodeLink? Link { get; init; }
+
+    /// <summary>The group's name.</summary>
+    internal string Group { get; init; } = "";
 
     /// <summary>Ends a remote client; null for one that belongs to a group.</summary>
     private TaskCompletionSource<string>? End { get; init; }
@@ -71,7 +75,7 @@ public sealed class RaftClient : IDisposable
     {
         var given = nodes.ToList();
         return given.Count > 0
-            ? Through(system, [], new RemoteNodes(system, group, () => given))
+            ? Through(system, group, [], new RemoteNodes(system, group, () => given))
             : throw new ArgumentException("a client needs the address of a node", nameof(nodes));
     }
 
@@ -82,7 +86,7 @@ public sealed class RaftClient : IDisposable
     public static RaftClient ConnectToRole(ActorSystem system, string group, string role = "raft")
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
-        return Through(system, [], new RemoteNodes(system, group, () =>
+        return Through(system, group, [], new RemoteNodes(system, group, () =>
             [.. cluster.State.Members.Where(member => member.HasRole(role)).Select(member => member.Address)]));
     }
 
@@ -96,8 +100,25 @@ public sealed class RaftClient : IDisposable
             Gateway.Tell(PoisonPill.Instance);
     }
 
+    /// <summary>Whether both are the same client. A <see cref="ShardedClient"/> can have copies of it.</summary>
+    public override bool Equals(object? obj) => obj is RaftClient other && other._ended == _ended;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => _ended.GetHashCode();
+
+    /// <summary>This client, for requests that a shard refuses unless there are so many shards.</summary>
+    internal RaftClient AsOneOf(int shards)
+    {
+        if (Link is not null && Link.Shard?.Differs(shards) != true)
+            return this;
+        var copy = (RaftClient)MemberwiseClone();
+        copy._shards = shards;
+        return copy;
+    }
+
     /// <summary>Creates a client that sends its requests to these actors.</summary>
-    internal static RaftClient Through(ActorSystem system, IReadOnlyList<IActorRef> nodes, RemoteNodes? remote = null)
+    internal static RaftClient Through(
+        ActorSystem system, string group, IReadOnlyList<IActorRef> nodes, RemoteNodes? remote = null)
     {
         SystemDefaults.AddTo(system);
         var setup = new GatewaySetup
@@ -111,6 +132,7 @@ public sealed class RaftClient : IDisposable
         return new RaftClient(system.ActorOf(ClientGateway.Props(setup)), setup.Ended.Task)
         {
             Time = SystemTime.Of(system),
+            Group = group,
             End = remote is null ? null : setup.Ended,
         };
     }
@@ -264,7 +286,7 @@ public sealed class RaftClient : IDisposable
 
         var waiting = Time.NewSource<ClientAnswer>();
         using var traced = RaftTracing.HasListeners ? RaftTracing.StartRequest(request.GetType().Name) : null;
-        var submit = new ClientGateway.Submit(request, timeout, waiting, RaftTracing.ParentOf(traced));
+        var submit = new ClientGateway.Submit(request, timeout, waiting, RaftTracing.ParentOf(traced), _shards);
         Gateway.Tell(submit, ActorRefs.NoSender);
         // Ends the wait if the gateway stops or the caller cancels.
         using var ended = _ending.UnsafeRegister(static s => ((ClientGateway.Submit)s!).Abandon(), submit);

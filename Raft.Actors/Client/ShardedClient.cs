@@ -1,22 +1,36 @@
 using System.Text;
+using Akka.Actor;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Client;
 
 /// <summary>
-/// Distributes keys over several groups, so that they write in parallel. Each key always belongs to the same group. A
-/// command or a query can use only the keys of one group.
+/// Distributes keys over several groups. Each key always belongs to the same group. A command or a query can use only
+/// the keys of one group.
 /// </summary>
 /// <param name="shards">
-/// A client for each group, in the same order everywhere. Their number cannot change later, because the groups already
-/// have the data of their keys.
+/// A client for each group, in the same order everywhere. Groups that were started as shards refuse the commands and
+/// queries of a client with another number of groups.
 /// </param>
 public sealed class ShardedClient(IReadOnlyList<RaftClient> shards)
 {
     /// <summary>The clients of all groups, for example to read all of them.</summary>
     public IReadOnlyList<RaftClient> Shards { get; } = shards.Count > 0
-        ? shards
+        ? [.. shards.Select(shard => shard.AsOneOf(shards.Count))]
         : throw new ArgumentException("a sharded client needs at least one group", nameof(shards));
+
+    /// <summary>Connects to shards in other processes: see <see cref="RaftClient.Connect"/>.</summary>
+    /// <param name="system">An actor system with Akka.Remote.</param>
+    /// <param name="name">The name before a group's number.</param>
+    /// <param name="count">The number of groups, at least 1.</param>
+    /// <param name="nodes">The addresses of hosts. Each shard needs a node at one of them.</param>
+    /// <returns>The client. To end it, dispose of each of its <see cref="Shards"/>.</returns>
+    public static ShardedClient Connect(ActorSystem system, string name, int count, params IEnumerable<Address> nodes)
+    {
+        var given = nodes.ToList();
+        var groups = Enumerable.Range(0, count).Select(index => new Driver.ShardPlace(name, index, count).Group);
+        return new([.. groups.Select(group => RaftClient.Connect(system, group, given))]);
+    }
 
     /// <summary>The client of the group that has a key.</summary>
     public RaftClient For(string key) => Shards[ShardOf(key, Shards.Count)];

@@ -27,6 +27,9 @@ public record NodeSettings
     /// <summary>Whether autopilot manages the members. The settings then need to list only this node.</summary>
     internal bool HasAutopilot { get; init; }
 
+    /// <summary>The group's place if it is a shard, or null.</summary>
+    internal ShardPlace? Shard { get; init; }
+
     /// <summary>The settings of the consensus.</summary>
     public ConsensusSettings Consensus { get; init; } = new();
 

@@ -40,11 +40,13 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             Epoch = Ledger.DataEpoch,
             Level = node.Applier.MachineLevel,
             History = Replica.History.ClaimFor(to),
+            Shards = node.Settings.Shard?.Count ?? 0,
         };
 
     /// <summary>Whether an envelope has the right address. Only then is it opened.</summary>
     public bool IsForThisNode(PeerEnvelope envelope) => envelope.ClusterId == node.Settings.ClusterId
-        && envelope.To == node.Settings.Node && envelope.From != node.Settings.Node;
+        && envelope.To == node.Settings.Node && envelope.From != node.Settings.Node
+        && node.Settings.Shard?.Differs(envelope.Shards) != true;
 
     /// <summary>Whether the node may handle a message. A stranger is reported, and is told so.</summary>
     public bool Admits(Received received)

@@ -34,6 +34,9 @@ internal sealed class HostedGroup(
     /// <summary>The options of all groups of <c>AddAkka</c>, or null if the group was not added there.</summary>
     public IReadOnlyList<RaftGroupOptions>? Neighbours { get; set; }
 
+    /// <summary>The group's place if it is a shard, or null.</summary>
+    public Driver.ShardPlace? Shard { get; init; }
+
     /// <summary>The group, or null before its start.</summary>
     public RaftGroup? Group => _group;
 
@@ -50,7 +53,10 @@ internal sealed class HostedGroup(
         await (await Task.WhenAny(_group!.Link.Started, _group.Stopped).ConfigureAwait(false)).ConfigureAwait(false);
 
     /// <summary>Whether the node runs.</summary>
-    public HealthCheckResult Live() => _group switch
+    public HealthCheckResult Live() => Live(_group);
+
+    /// <summary>Whether a node runs.</summary>
+    public static HealthCheckResult Live(RaftGroup? group) => group switch
     {
         null => HealthCheckResult.Unhealthy("the node has not started"),
         { Stopped: { IsFaulted: true } end } => HealthCheckResult.Unhealthy(end.Exception!.GetBaseException().Message),
@@ -94,8 +100,11 @@ internal sealed class HostedGroup(
             JournalPluginId = PluginFor(settings.JournalPluginId, config, system),
             SnapshotPluginId = PluginFor(settings.SnapshotPluginId, config, system),
         };
-        CheckPort(system);
-        var group = groups.Start(name, settings, () => Create(system), setup => setup, config);
+        if (Shard is not null && !own.HasPath("raft.idle-pause") && settings.Consensus.IdlePause == TimeSpan.Zero)
+            settings = settings with { Consensus = settings.Consensus with { IdlePause = TimeSpan.FromSeconds(2) } };
+        if (Shard is not { Index: > 0 })
+            CheckPort(system);
+        var group = groups.Start(name, settings, () => Create(system), setup => setup, config, Shard);
         group.Link.Release = () => Replace(null, system);
         group.ShutdownTransferLimit = options.TransferTimeout;
         _ = group.Leadership;                   // the health checks need the leader

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Remoting;
@@ -76,13 +77,8 @@ public static class RaftAkkaHosting
         this AkkaConfigurationBuilder akka, string group, RaftGroupOptions options)
         where TMachine : class, IStateMachine
     {
-        var node = new HostedGroup(
-            group, options,
-            system => Akka.DependencyInjection.DependencyResolver.For(system).Resolver.GetService<IServiceProvider>(),
-            MachineServices.Create<TMachine>);
-        return akka.With<TMachine>(node)
-            .WithHealthCheck($"raft-{group}-live", (_, _, _) => Task.FromResult(node.Live()), tags: ["live"])
-            .WithHealthCheck($"raft-{group}-ready", (_, _, _) => Task.FromResult(node.Ready()), tags: ["ready"]);
+        var node = new HostedGroup(group, options, ServicesOf, MachineServices.Create<TMachine>);
+        return akka.With<TMachine>(node).WithChecks(group, node.Live, node.Ready);
     }
 
     /// <summary>
@@ -116,7 +112,20 @@ public static class RaftAkkaHosting
 
     /// <summary>Adds a node, and the settings that it needs when the actor system starts.</summary>
     internal static AkkaConfigurationBuilder With<TMachine>(this AkkaConfigurationBuilder akka, HostedGroup node)
-        where TMachine : class, IStateMachine
+        where TMachine : class, IStateMachine => akka.WithSettingsOf(node)
+            // Of several groups with the same state machine, the first one is in the registry.
+            .WithActors((system, registry) => registry.TryRegister<TMachine>(node.StartIn(system).Node))
+            .AddStartup((_, _) => node.WhenRecovered());
+
+    internal static IServiceProvider ServicesOf(Akka.Actor.ActorSystem system) =>
+        Akka.DependencyInjection.DependencyResolver.For(system).Resolver.GetService<IServiceProvider>();
+
+    internal static AkkaConfigurationBuilder WithChecks(
+        this AkkaConfigurationBuilder akka, string name, Func<HealthCheckResult> live, Func<HealthCheckResult> ready) =>
+        akka.WithHealthCheck($"raft-{name}-live", (_, _, _) => Task.FromResult(live()), tags: ["live"])
+            .WithHealthCheck($"raft-{name}-ready", (_, _, _) => Task.FromResult(ready()), tags: ["ready"]);
+
+    internal static AkkaConfigurationBuilder WithSettingsOf(this AkkaConfigurationBuilder akka, HostedGroup node)
     {
         var all = Groups.GetOrCreateValue(akka);
         var isFirst = !all.Exists(other => other.IsDefaultOfSystem);
@@ -126,9 +135,6 @@ public static class RaftAkkaHosting
             .AddHocon(node.Options.ToSystemConfig(isFirst), HoconAddMode.Prepend)
             .AddHocon(node.Options.ToRemoteConfig(), HoconAddMode.Append)
             .AddHocon(new RaftLeaseOption().ToConfig(), HoconAddMode.Append)
-            .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append)
-            // Of several groups with the same state machine, the first one is in the registry.
-            .WithActors((system, registry) => registry.TryRegister<TMachine>(node.StartIn(system).Node))
-            .AddStartup((_, _) => node.WhenRecovered());
+            .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append);
     }
 }

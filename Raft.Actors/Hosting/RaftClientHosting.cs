@@ -55,7 +55,7 @@ public static class RaftClientHosting
         {
             throw new InvalidOperationException(
                 $"This process has not started a node of the group {group}. Add one with WithRaftGroup, or pass the "
-                + "addresses of the nodes to AddRaftClient");
+                + "addresses of the nodes to AddRaftClient. For shards, use GetShardsClient");
         }
     }
 }

@@ -22,6 +22,12 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>The JSON options of a typed machine, once <see cref="Machine"/> has completed.</summary>
     public System.Text.Json.JsonSerializerOptions? Json { get; private set; }
 
+    /// <summary>The work of this node and of the earlier nodes of its group.</summary>
+    public BackgroundWork Work { get; init; } = new();
+
+    /// <summary>The group's place if it is a shard, or null.</summary>
+    public Driver.ShardPlace? Shard { get; init; }
+
     /// <summary>Creates a state machine; null after the stop.</summary>
     public Func<IStateMachine>? Factory { private get; set; }
 

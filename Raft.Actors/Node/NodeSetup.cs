@@ -43,6 +43,9 @@ internal sealed record NodeSetup
     /// <summary>What the node shows to its process.</summary>
     public NodeLink Link { get; init; } = new(TimeProvider.System);
 
+    /// <summary>The node writes nothing before this completes, and stops if it fails.</summary>
+    public Task Permit { get; init; } = Task.CompletedTask;
+
     /// <summary>The repairs of the node. They outlive its actor.</summary>
     public Repairs Repairs { get; } = new();
 

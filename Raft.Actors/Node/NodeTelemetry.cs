@@ -265,11 +265,18 @@ internal sealed class NodeTelemetry : TurnObserver
                 hasTag ? "raft.secret does not match" : "they have no tag");
     }
 
-    /// <summary>Reports a message that is for another node or from another cluster.</summary>
+    /// <summary>Reports a message that is for another node, cluster or number of shards.</summary>
     public void WrongAddress(Address from, PeerEnvelope envelope)
     {
         _metrics.Refused();
-        if (_throttle.Allows(from))
+        if (!_throttle.Allows(from))
+            return;
+        if (_setup.Settings.Shard is { } shard && shard.Differs(envelope.Shards))
+            _log.Error(
+                "Group {0} ignores {1}, which has {2} shards of {3}, and this node has {4}. Start each host with the "
+                + "number that the data was written with", _setup.Group, envelope.From, envelope.Shards, shard.Name,
+                shard.Count);
+        else
             _log.Warning(
                 "Ignores messages from {0}: they are for {1} of cluster {2}, and this is {3} of cluster {4}. "
                 + "Check the addresses in raft.members", from, envelope.To, envelope.ClusterId, _setup.Settings.Node,

@@ -146,6 +146,21 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         });
     }
 
+    /// <summary>Continues when a task has succeeded. If it fails, the node stops.</summary>
+    private void After(Task task, Action next)
+    {
+        if (task.IsCompletedSuccessfully)
+            next();
+        else if (task.Exception?.InnerException is { } failure)
+            Stop(failure.Message, failure);
+        else
+        {
+            _pendingEffects++;
+            var ended = new Finished(_ => After(task, next), null);
+            task.PipeTo(Self, success: () => ended, failure: _ => ended);
+        }
+    }
+
     private void Finish(Finished finished)
     {
         _pendingEffects--;

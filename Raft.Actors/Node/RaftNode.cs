@@ -25,7 +25,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly Transport _transport = Transport.Of(Context.System);
     private readonly NodeAnswers _answers;
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
-    private JournalReplay? _replay;                   // null after recovery
+    private JournalReplay? _replay;                   // null after recovery, or after a tombstone
     private int _pendingEffects;                      // effects whose results will still arrive
     private bool _isResuming;
     private bool _isExpiryTimed;
@@ -95,11 +95,18 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             case SnapshotOffer { Snapshot: LedgerSnapshot snapshot } offer:
                 _driver.Recover(snapshot, offer.Metadata.SequenceNr);
                 break;
+            case ReplicaDeleted: _replay = null; break;
+            case RecoveryCompleted when _replay is null:
+                // A crash may have interrupted the deletion.
+                After(
+                    ReplicaEraser.Erase(Context.System, _setup.Settings, PersistenceId, LastSequenceNr),
+                    () => Stop(ReplicaDeleted.Reason, null));
+                break;
             case RaftEvent happened: _replay!.Add(happened, LastSequenceNr); break;
             case RecoveryCompleted:
                 _replay!.End(LastSequenceNr);
                 _replay = null;
-                _driver.Start(_setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs);
+                After(_setup.Permit, () => _driver.Start(_setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs));
                 break;
             default:
                 throw new InvalidDataException(

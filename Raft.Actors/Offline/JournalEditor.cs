@@ -46,6 +46,7 @@ internal sealed class JournalEditor : UntypedPersistentActor
         switch (message)
         {
             case SnapshotOffer { Snapshot: LedgerSnapshot snapshot }: Take(new JournalRecord(0, snapshot)); break;
+            case ReplicaDeleted: throw new InvalidDataException(ReplicaDeleted.Reason);
             case RaftEvent happened: Take(new JournalRecord(LastSequenceNr, happened)); break;
             case RecoveryCompleted: Write(); break;
             default:

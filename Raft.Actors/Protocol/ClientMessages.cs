@@ -76,6 +76,9 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
 
     /// <summary>The name of the history that the client or the forwarding node expects, or 0.</summary>
     public long History { get; init; }
+
+    /// <summary>The number of shards among which the client has chosen this group, or 0.</summary>
+    public int Shards { get; init; }
 }
 
 /// <summary>The answer to a <see cref="ClientCall"/>.</summary>

@@ -87,6 +87,9 @@ public sealed record NodeStatus : ClientAnswer
     internal const string CutOffProblem = "The node has had no recent round trip to its leader, or as the leader to a "
         + "majority. Check that the nodes can connect to each other in both directions.";
 
+    /// <summary>Whether the node knows that its configuration is committed. False from earlier versions.</summary>
+    internal bool AreMembersCommitted { get; init; }
+
     /// <summary>The problems that an operator must know of, as sentences, or null.</summary>
     public string? Alarm() => OtherHistories is null
         ? StateAlarm()

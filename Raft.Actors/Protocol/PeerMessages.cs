@@ -31,6 +31,9 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
 
     /// <summary>The sender's history; null from a version without identities.</summary>
     public HistoryClaim? History { get; init; }
+
+    /// <summary>The sender's number of shards; 0 if its group is no shard, and from earlier versions.</summary>
+    public int Shards { get; init; }
 }
 
 /// <summary>Requests a vote (§5.2) or a pre-vote (§9.6 of the thesis).</summary>

@@ -85,6 +85,18 @@ public sealed record RecoveryForced(ClusterConfiguration Configuration, string N
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntrySkipped(long Index, string Note) : RaftEvent;
 
+/// <summary>The tombstone of a replica. Earlier versions cannot read it, so they do not start either.</summary>
+internal sealed record ReplicaDeleted : RaftEvent
+{
+    /// <summary>Why the node does not start.</summary>
+    public const string Reason = "this replica was deleted, and with an empty log it could start a second group. To "
+        + "have a replica here again, give it another raft.node and raft.join = on, and add it to the group";
+}
+
+/// <summary>The number of shards of a name. It has its own persistence id, and is in no node's ledger.</summary>
+/// <param name="Count">The number.</param>
+internal sealed record ShardsCounted(int Count) : RaftEvent;
+
 /// <summary>
 /// A snapshot of the ledger, which replaces all earlier events. The snapshot plug-in stores it. A small image of the
 /// state machine is in this record; a large one is stored in parts.

@@ -51,6 +51,10 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
             : new PluginImages(system, store, owner, patience) { Journal = settings.JournalPluginId };
     }
 
+    /// <summary>All persistence ids under which a node can have snapshots.</summary>
+    public static IEnumerable<string> NamesOf(string owner) =>
+        [.. Enumerable.Range(1, SnapshotManager.MostImages).Select(n => NameOf(owner, n)), owner + MarkEnding, owner];
+
     public virtual Stream Create(long image, SnapshotHeader? header)
     {
         var path = Path.Combine(Temporary, Path.GetRandomFileName());
@@ -154,5 +158,7 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
 
     private string NameOfMark => owner + MarkEnding;
 
-    private string NameOf(long? image) => $"{owner}/image{image}";
+    private string NameOf(long? image) => NameOf(owner, image);
+
+    private static string NameOf(string owner, long? image) => $"{owner}/image{image}";
 }

@@ -90,6 +90,17 @@ internal sealed class SnapshotCopies(string database)
             File.Delete(PathOf(owner));
     }
 
+    /// <summary>Deletes all files of an owner.</summary>
+    public void Erase(string owner)
+    {
+        string[] files = [PathOf(owner), VerdictOf(owner)];
+        foreach (var file in files.Concat(files.Select(one => one + DurableFile.Unfinished)).Where(File.Exists))
+        {
+            File.Delete(file);
+            DurableFile.SyncFolderOf(file);
+        }
+    }
+
     /// <summary>Copies the high-water mark of an outvoted node, or deletes that copy if it has no verdict.</summary>
     public void WriteVerdict(string owner, HighWaterMark mark)
     {

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Specs.Embedding;
 
@@ -11,7 +12,7 @@ public sealed class OtherPluginSpecs
     private static readonly string Large = new('x', 600 * 1024);
 
     [Fact]
-    public async Task A_group_keeps_its_data_in_the_SQL_plug_ins_of_Akka()
+    public async Task A_group_keeps_and_deletes_its_data_in_the_SQL_plug_ins_of_Akka()
     {
         await using var group = new LoopbackGroup(folder => ConfigurationFactory.ParseString($$"""
             raft {
@@ -34,5 +35,13 @@ public sealed class OtherPluginSpecs
 
         Assert.Equal(Large, await group.Read(0));
         Assert.Equal("after the restart", await group.Write(1, "after the restart"));
+
+        var groups = RaftGroups.Get(group[2].System);
+        await group[2].Stop();
+        await group[0].Client.Members.Remove(group[2].Settings.Node, LoopbackGroup.MaxWait);
+        Assert.True(await groups.Delete("kv", LoopbackGroup.MaxWait));
+        await group.Restart(2);
+        var refused = await Record.ExceptionAsync(() => group[2].Stopped.WaitAsync(LoopbackGroup.MaxWait));
+        Assert.Equal(ReplicaDeleted.Reason, refused?.Message);
     }
 }

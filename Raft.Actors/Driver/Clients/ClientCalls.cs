@@ -273,6 +273,7 @@ internal sealed partial class ClientCalls(
                 TraceParent = call.TraceParent,
                 Version = CallerVersion.Present,
                 FrameBytes = settings.FrameBytes,
+                Shards = call.Waiter?.Shards ?? 0,
             });
     }
 

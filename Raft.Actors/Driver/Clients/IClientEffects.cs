@@ -20,6 +20,9 @@ internal interface IClientEffects
 /// <summary>Waits for the answer to one request.</summary>
 internal interface IWaiter
 {
+    /// <inheritdoc cref="ClientCall.Shards"/>
+    int Shards => 0;
+
     /// <summary>Gets the answer. Called once.</summary>
     void Complete(ClientAnswer answer);
 }

@@ -31,6 +31,7 @@ internal static class NodeReport
             History = HistoryIdentity.TextOf(ledger),
             OtherHistories = node.Gate.Strangers,
             Configuration = configuration,
+            AreMembersCommitted = ledger.ConfigurationIndex <= replica.CommitIndex,
             Peers = [.. configuration.Members.Values.Where(m => m.Node != node.Settings.Node).Select(Peer)],
         };
 

@@ -91,12 +91,13 @@ internal static class ClientCodec
         to.Number(7, call.Version);
         to.Number(8, call.FrameBytes);
         to.Fixed64(9, call.History);
+        to.Number(10, call.Shards);
     }
 
     private static ClientCall ReadCall(WireReader from)
     {
         long call = 0, history = 0;
-        var (timeoutMs, version, frameBytes) = (0, 0, 0);
+        var (timeoutMs, version, frameBytes, shards) = (0, 0, 0, 0);
         var isForwarded = false;
         string? traceParent = null;
         var manifest = "";
@@ -112,6 +113,7 @@ internal static class ClientCodec
                 case 7: version = from.SmallNumber(); break;
                 case 8: frameBytes = from.SmallNumber(); break;
                 case 9: history = from.Fixed64(); break;
+                case 10: shards = from.SmallNumber(); break;
                 case 4: manifest = from.Text(); break;
                 case 5: body = from.Message(); break;
                 default: from.Skip(); break;
@@ -125,6 +127,7 @@ internal static class ClientCodec
             Version = version,
             FrameBytes = frameBytes,
             History = history,
+            Shards = shards,
         };
     }
 

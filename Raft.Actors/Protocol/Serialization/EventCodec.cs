@@ -14,7 +14,23 @@ internal static class EventCodec
         Format.Record<LedgerSnapshot>("LS", Write, ReadLedgerSnapshot),
         Format.Record<ImagePart>("IP", Write, ReadImagePart),
         Format.Record<HighWaterMark>("HW", Write, ReadHighWaterMark),
+        Format.Record<ReplicaDeleted>("XD", (_, _) => { }, ReadReplicaDeleted),
+        Format.Record<ShardsCounted>("XS", (to, e) => to.Numbers(e.Count), ReadShardsCounted),
     ];
+
+    private static ReplicaDeleted ReadReplicaDeleted(WireReader from)
+    {
+        while (from.Next())
+            from.Skip();
+        return new ReplicaDeleted();
+    }
+
+    private static ShardsCounted ReadShardsCounted(WireReader from)
+    {
+        Span<long> field = stackalloc long[2];
+        from.Numbers(field);
+        return new ShardsCounted((int)field[1]);
+    }
 
     private static void Write(WireWriter to, NodeBootstrapped bootstrap)
     {

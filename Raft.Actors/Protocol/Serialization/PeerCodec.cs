@@ -53,6 +53,7 @@ internal static class PeerCodec
         to.NumberOrNull(6, envelope.Epoch);
         to.NumberOrNull(7, envelope.Level);
         HistoryCodec.Write(to, 8, envelope.History);
+        to.Number(9, envelope.Shards);
         var start = to.Open(field);
         Messages[field - FirstMessageField].Write(to, envelope.Message);
         to.Close(start);
@@ -66,6 +67,7 @@ internal static class PeerCodec
         string? traceParent = null;
         long? epoch = null, level = null;
         HistoryClaim? history = null;
+        var shards = 0;
         PeerMessage? message = null;
         while (from.Next())
         {
@@ -79,6 +81,7 @@ internal static class PeerCodec
                 case 6: epoch = from.Number(); break;
                 case 7: level = from.SmallNumber(); break;
                 case 8: history = HistoryCodec.ReadClaim(from.Message()); break;
+                case 9: shards = from.SmallNumber(); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
                     break;
@@ -97,6 +100,7 @@ internal static class PeerCodec
             Epoch = epoch,
             Level = (int?)level,
             History = history,
+            Shards = shards,
         };
     }
 

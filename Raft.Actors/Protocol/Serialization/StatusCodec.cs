@@ -28,6 +28,7 @@ internal static class StatusCodec
         to.Text(16, status.History ?? "");
         foreach (var other in status.OtherHistories ?? [])
             to.Node(17, other);
+        to.Number(18, status.AreMembersCommitted ? 1 : 0);
         HashCodec.Write(to, status.Divergence);
         to.Number(30, status.IsCutOff ? 1 : 0);
         to.Number(31, status.IsMemoryFull ? 1 : 0);
@@ -40,7 +41,7 @@ internal static class StatusCodec
         long term = 0, commitIndex = 0, appliedIndex = 0, lastIndex = 0, snapshotIndex = 0;
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
-        bool awaitsRepair = false, isCutOff = false, isMemoryFull = false;
+        bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
         string? history = null;
         List<NodeId>? otherHistories = null;
         List<PeerStatus> peers = [];
@@ -68,6 +69,7 @@ internal static class StatusCodec
                 case 17: (otherHistories ??= []).Add(from.Node()); break;
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
                 case 30: isCutOff = from.Flag(); break;
+                case 18: areMembersCommitted = from.Flag(); break;
                 case 31: isMemoryFull = from.Flag(); break;
                 default: from.Skip(); break;
             }
@@ -90,6 +92,7 @@ internal static class StatusCodec
             Divergence = divergence,
             AwaitsRepair = awaitsRepair,
             IsCutOff = isCutOff,
+            AreMembersCommitted = areMembersCommitted,
             IsMemoryFull = isMemoryFull,
             History = history,
             OtherHistories = otherHistories,

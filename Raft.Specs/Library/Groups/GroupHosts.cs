@@ -14,7 +14,7 @@ internal sealed class GroupHosts : IAsyncDisposable
     /// <summary>The limit for a busy machine.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("raft-groups-").FullName;
+    private readonly TempFolder _folder = TempFolder.Create("groups");
     private readonly int[] _ports;
     private readonly int _voters;
     private readonly string _hocon;
@@ -36,6 +36,15 @@ internal sealed class GroupHosts : IAsyncDisposable
     public static async Task Write(RaftClient client, int bytes = 1) =>
         Assert.IsType<CommandAnswer.Committed>(await client.Execute(BitConverter.GetBytes(bytes), MaxWait));
 
+    /// <summary>Gives a node a state, a snapshot, and entries after it.</summary>
+    public static async Task Fill(RaftGroup group, int bytes = 1 << 20)
+    {
+        await Write(group.Client, bytes);
+        Assert.Equal(bytes, await Read(group.Client));
+        Assert.IsType<CommandAnswer.Committed>(await group.Client.TakeSnapshot(MaxWait));
+        await Write(group.Client, bytes);
+    }
+
     public static async Task<int> Read(RaftClient client) => BitConverter.ToInt32(Assert.IsType<ReadAnswer.Value>(
         await client.Read(new byte[1], ReadConsistency.Linearizable, MaxWait)).Result.Span);
 
@@ -54,7 +63,7 @@ internal sealed class GroupHosts : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(Systems.Select(system => system.Terminate()));
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     private ActorSystem Create(int host)

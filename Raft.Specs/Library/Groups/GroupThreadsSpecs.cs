@@ -103,7 +103,7 @@ public sealed class GroupThreadsSpecs
         await group.Stop();
 
         // The thread that has stopped the node may still be in its last method.
-        Assert.True(SpinWait.SpinUntil(IsCollected, MaxWait));
+        await Wait.Until("the state machine is collected", IsCollected, limit: MaxWait);
         GC.KeepAlive(group);
 
         bool IsCollected()

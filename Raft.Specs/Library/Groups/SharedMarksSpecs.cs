@@ -53,10 +53,9 @@ public sealed class SharedMarksSpecs
             var last = (await group.Client.Status(MaxWait)).LastIndex;
 
             file.Open();
-            Assert.True(SpinWait.SpinUntil(
-                () => read.With($"raft-{group.Name}-h0/mark").ExecuteScalar() is byte[] row
-                    && ((HighWaterMark)Actors.Protocol.Serialization.RaftCodec.Decode("HW", row)).LastLogIndex >= last,
-                MaxWait));
+            await Wait.Until($"{group.Name} has marked entry {last}", () =>
+                read.With($"raft-{group.Name}-h0/mark").ExecuteScalar() is byte[] row
+                && ((HighWaterMark)Actors.Protocol.Serialization.RaftCodec.Decode("HW", row)).LastLogIndex >= last);
         }
     }
 

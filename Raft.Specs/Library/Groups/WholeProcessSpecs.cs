@@ -16,10 +16,50 @@ public sealed class WholeProcessSpecs(ITestOutputHelper output)
     [Fact]
     public Task A_group_keeps_its_leader_and_commits_while_the_thread_pool_is_blocked() => InProcess("pool");
 
+    [Fact]
+    public Task After_100_rounds_of_start_stop_and_delete_heap_and_disk_are_within_10_MiB() => InProcess("rounds");
+
     internal static int Run(string[] args)
     {
-        BlockPool();
+        if (args is ["pool"])
+            BlockPool();
+        else
+            Rounds().Wait();
         return 0;
+    }
+
+    /// <summary>In each round a state of 1 MiB and a log of 256 KiB move to another host, and end there.</summary>
+    private static async Task Rounds()
+    {
+        await using var hosts = new GroupHosts(others: 1, hocon: "raft.heartbeat-interval = 20ms");
+        (long Heap, long Disk) before = default;
+        // Round 0 opens the connections, with the buffers of the transport.
+        for (var round = 0; round <= 100; round++)
+        {
+            var name = $"g{round}";
+            var (old, next) = (hosts[0].Start(name, Ballast.Create), hosts[1].Start(name, Ballast.Create));
+            old.Campaign();
+            await old.Client.Execute(new byte[256 << 10], MaxWait);
+            await Fill(old);
+            await old.Client.Members.AddVoter(hosts.MemberOf(1), MaxWait);
+            await next.Client.Members.Remove(old.Settings.Node, MaxWait);
+            await old.Stop();
+            Assert.True(await hosts[0].Delete(name, MaxWait));
+            await next.Stop();
+            Assert.True(await hosts[1].Destroy(name));
+            before = round == 0 ? Sizes() : before;
+        }
+
+        // ArrayPool keeps a buffer for each thread, until a collection finds it unused for 30 s.
+        var after = Sizes();
+        for (var second = 0; second < 90 && after.Heap - before.Heap >= 10 << 10; second++, after = Sizes())
+            await Task.Delay(TimeSpan.FromSeconds(1));
+        Console.WriteLine($"KiB of heap and disk: {before} before, {after} after");
+        Assert.True(after.Heap - before.Heap < 10 << 10 && after.Disk - before.Disk < 10 << 10);
+
+        (long Heap, long Disk) Sizes() => (
+            GC.GetTotalMemory(forceFullCollection: true) >> 10,
+            hosts.FolderOf(0).GetFiles("*", SearchOption.AllDirectories).Sum(file => file.Length) >> 10);
     }
 
     private static void BlockPool()

@@ -31,7 +31,8 @@ internal static class Structure
         nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes), nameof(SnapshotHeader.LastChange),
         nameof(AppendEntries.Hashes), nameof(NodeStatus.Divergence), nameof(StateHash.State),
         nameof(VoteReply.LacksState), nameof(LedgerSnapshot.Lost), nameof(HighWaterMark.DivergedAt),
-        nameof(HighWaterMark.IsCopy), nameof(LedgerSnapshot.IsFromLeader),
+        nameof(HighWaterMark.IsCopy), nameof(LedgerSnapshot.IsFromLeader), nameof(PeerEnvelope.Shards),
+        nameof(NodeStatus.AreMembersCommitted),
     ];
 
     /// <summary>The newer parts of a type.</summary>

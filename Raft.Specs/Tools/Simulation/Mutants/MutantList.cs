@@ -11,6 +11,7 @@ internal static partial class MutantList
         .. OfTheConsensus, .. OfTheDriver, .. OfTheHashes, .. HistoryMutants.All,
         .. ForSpecs.Select(mutant => mutant with { IsForSpecs = true }),
         .. ContactMutants.All,
+        .. GroupsMutants.All,
     ];
 
     private static readonly IReadOnlyList<Mutant> OfTheConsensus =

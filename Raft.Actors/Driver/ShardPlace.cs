@@ -1,0 +1,45 @@
+namespace Raft.Actors.Driver;
+
+/// <summary>What a disk has of a replica.</summary>
+internal enum ReplicaData
+{
+    None,
+
+    /// <summary>The node has started, and has never voted or got an entry.</summary>
+    Unused,
+    Used,
+    Deleted,
+}
+
+/// <summary>The place of a group among the shards of a name. Their number decides which of them has a key.</summary>
+/// <param name="Name">The name of the shards.</param>
+/// <param name="Index">The group's position, from 0.</param>
+/// <param name="Count">The number of shards.</param>
+internal sealed record ShardPlace(string Name, int Index, int Count)
+{
+    /// <summary>The group's name.</summary>
+    public string Group => FormattableString.Invariant($"{Name}-{Index + 1}");
+
+    /// <summary>Whether a peer or a client has another number. Earlier versions tell none, which is 0.</summary>
+    public bool Differs(int told) => told != 0 && told != Count;
+
+    /// <summary>Why a client with another number is refused, or null.</summary>
+    public string? RefusalOf(int told) => Differs(told)
+        ? $"{Name} has {Count} shards, and the client has {told}, so it looks for keys in the wrong groups. Give the "
+            + $"ShardedClient all {Count} groups"
+        : null;
+
+    /// <summary>The number of shards that a disk demands. It is <see cref="Count"/> if that fits.</summary>
+    /// <param name="stored">The number that the disk has stored; null for data of 0.2.0, or from backups.</param>
+    /// <param name="replicas">What the disk has of the first shards.</param>
+    public int CountOn(int? stored, List<ReplicaData> replicas)
+    {
+        // The peers of a new host ignore it if its number is wrong. The operator must be able to correct that.
+        if (replicas.TrueForAll(data => data is ReplicaData.None or ReplicaData.Unused))
+            return Count;
+        var least = replicas.FindLastIndex(data => data is ReplicaData.Unused or ReplicaData.Used) + 1;
+        var most = replicas.FindLastIndex(data => data is not ReplicaData.None) + 1;
+        var hasOnlySome = replicas.Take(most).Contains(ReplicaData.None);
+        return stored ?? Math.Clamp(Count, least, hasOnlySome ? int.MaxValue : most);
+    }
+}

@@ -1,0 +1,76 @@
+using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
+using Raft.Actors.Configuration;
+using Raft.Actors.Driver;
+using Raft.Actors.Machines;
+
+namespace Raft.Actors.Hosting;
+
+/// <summary>
+/// Shards in Akka.Hosting: <c>akka.WithRaftShards&lt;Bank&gt;("bank", 8, section, request =&gt;
+/// ((IHasAccount)request).Account)</c>.
+/// </summary>
+public static class RaftShardsHosting
+{
+    /// <summary>
+    /// Adds this process's nodes of several groups that share the keys. Each is like one of <c>WithRaftGroup</c>, but
+    /// <c>idlePause</c> is 2 s by default. <c>IRequiredActor&lt;TMachine&gt;</c> is <see cref="RaftShards.Router"/>.
+    /// The health checks <c>raft-NAME-live</c> and <c>raft-NAME-ready</c> each cover all shards.
+    /// </summary>
+    /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
+    /// <param name="akka">The configuration of the actor system.</param>
+    /// <param name="name">The name before a group's number.</param>
+    /// <param name="count">The number of groups, at least 1. With another one later, the host does not start.</param>
+    /// <param name="settings">The section with the settings of each node.</param>
+    /// <param name="keyOf">Returns the key of a command or a query. A key must never change.</param>
+    /// <param name="configure">Changes the options afterwards, or null.</param>
+    /// <exception cref="RaftConfigException">The section is missing, or has an unknown key.</exception>
+    public static AkkaConfigurationBuilder WithRaftShards<TMachine>(
+        this AkkaConfigurationBuilder akka, string name, int count, IConfigurationSection settings,
+        Func<object, string> keyOf, Action<RaftGroupOptions>? configure = null)
+        where TMachine : class, IStateMachine
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
+        ArgumentNullException.ThrowIfNull(keyOf);
+        var options = new RaftGroupOptions();
+        SettingsSection.Read(settings, options);
+        configure?.Invoke(options);
+        var nodes = Enumerable.Range(0, count).Select(index => new ShardPlace(name, index, count)).Select(
+            shard => new HostedGroup(shard.Group, options, RaftAkkaHosting.ServicesOf, MachineServices.Create<TMachine>)
+            {
+                Shard = shard,
+            }).ToList();
+        RaftShards? shards = null;
+        return akka.WithSettingsOf(nodes[0])
+            .WithActors((system, registry) =>
+            {
+                shards = new RaftShards(nodes.ConvertAll(node => node.StartIn(system)), keyOf);
+                registry.Register<TMachine>(shards.Router);
+            })
+            .AddStartup((_, _) => Task.WhenAll(nodes.Select(node => node.WhenRecovered())))
+            .WithChecks(
+                name, () => ShardsHealth.Of(shards, HostedGroup.Live),
+                () => ShardsHealth.Of(shards, HostedGroup.Ready));
+    }
+
+    /// <summary>Waits until the shards have started, and returns them.</summary>
+    /// <typeparam name="TMachine">Their state machine.</typeparam>
+    /// <param name="router">Their router.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public static async Task<RaftShards> GetRaftShards<TMachine>(
+        this IRequiredActor<TMachine> router, CancellationToken cancel = default) =>
+        RaftShards.Of(await router.GetAsync(cancel).ConfigureAwait(false));
+
+    /// <summary>
+    /// Waits until the shards have started. Returns a client that sends each request to the shard of its key. It has no
+    /// change feed, because each shard has its own.
+    /// </summary>
+    /// <typeparam name="TMachine">Their state machine.</typeparam>
+    /// <param name="router">Their router.</param>
+    /// <param name="timeout">The time limit of each request; 30 s by default.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public static async Task<IRaftClient<TMachine>> GetShardsClient<TMachine>(
+        this IRequiredActor<TMachine> router, TimeSpan? timeout = null, CancellationToken cancel = default)
+        where TMachine : RaftMachine =>
+        new RoutedClient<TMachine>(await router.GetRaftShards(cancel).ConfigureAwait(false), timeout);
+}

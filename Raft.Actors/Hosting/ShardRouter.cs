@@ -1,0 +1,54 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Client;
+using Raft.Actors.Node;
+using Raft.Actors.Timing;
+
+namespace Raft.Actors.Hosting;
+
+/// <summary>See <see cref="RaftShards.Router"/>.</summary>
+internal sealed class ShardRouter(RaftShards shards) : UntypedActor
+{
+    private readonly LogThrottle _throttle = new(MachineClock.Of(Context.System));
+
+    public static Props Props(RaftShards shards) => Akka.Actor.Props.Create(() => new ShardRouter(shards));
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Status: Unhandled(message); break;     // two actors must not send failures to and fro
+            case SubscribeToChanges or SubscribeToLeadership or UnsubscribeFromGroup: Broadcast(message); break;
+            default: Route(message, TypedRequests.ContentOf(message)); break;
+        }
+    }
+
+    private void Broadcast(object message)
+    {
+        foreach (var group in shards.Groups)
+            group.Node.Forward(message);
+    }
+
+    private void Route(object message, object request)
+    {
+        try
+        {
+            var group = shards.ForRequest(request);
+            if (group.Stopped.IsCompleted)
+                Refuse(new InvalidOperationException($"this process's node of {group.Name} has stopped"));
+            else
+                group.Node.Forward(message);
+        }
+        catch (Exception broken)
+        {
+            Refuse(new ArgumentException($"keyOf has no key for a {request.GetType().Name}: {broken.Message}"));
+        }
+    }
+
+    private void Refuse(Exception problem)
+    {
+        if (_throttle.Allows(problem.GetType()))
+            Context.GetLogger().Warning("A message from {0} is refused: {1}", Sender.Path, problem.Message);
+        Sender.Tell(new Status.Failure(problem));
+    }
+}

@@ -1,0 +1,119 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Raft.Actors.Client;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Specs.Host;
+using Shop;
+using static Raft.Specs.Library.Groups.GroupHosts;
+using Mutable = Shop.Mutable;
+
+namespace Raft.Specs.Library.Groups;
+
+/// <summary>Typed shards in Akka.Hosting.</summary>
+public sealed class HostedShardsSpecs : IDisposable
+{
+    private static readonly string[] Accounts = ["ana", "bob", "eve", "joe"];
+
+    private readonly TempFolder _folder = TempFolder.Create("shards");
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_client_and_the_router_find_the_shard_of_each_key_and_another_number_fails_the_start()
+    {
+        using var host = await Start<Bank>(3);
+        var required = host.Services.GetRequiredService<IRequiredActor<Bank>>();
+        var (bank, shards) = (await required.GetShardsClient(), await required.GetRaftShards());
+
+        foreach (var account in Accounts)
+        {
+            await bank.Send(new Deposit(account, 3));
+            await required.ActorRef.Ask<TypedAnswer<long>>(new Deposit(account, 4), MaxWait);
+
+            Assert.Equal(7, await bank.Read(new BalanceOf(account)));
+            foreach (var one in shards.Groups)
+                Assert.Equal(
+                    one == shards.For(account) ? 7 : 0, await one.Client.For<Bank>().Read(new BalanceOf(account)));
+        }
+
+        Assert.Equal(TimeSpan.FromSeconds(2), shards.Groups[0].Settings.Consensus.IdlePause);
+        await host.StopAsync();
+        Assert.Equal("count", (await Assert.ThrowsAsync<RaftConfigException>(() => Start<Bank>(4))).Key);
+    }
+
+    [Fact]
+    public async Task The_router_serves_a_mutable_machine_and_refuses_a_message_without_a_key()
+    {
+        using var host = await Start<Mutable.Bank>(3);
+        var shards = await host.Services.GetRequiredService<IRequiredActor<Mutable.Bank>>().GetRaftShards();
+
+        await Assert.ThrowsAsync<ArgumentException>(() => shards.Router.Ask<string>("what", MaxWait));
+        foreach (var account in Accounts)
+        {
+            await shards.Router.Ask(new TypedCommand(new Mutable.Deposit(account, 3)), MaxWait);
+            var client = new TypedClient<Mutable.Deposit, Mutable.BalanceOf, Mutable.Balance>(shards.For(account));
+            Assert.Equal(7, (await client.Execute(new(account, 4), MaxWait)).Value!.Amount);
+        }
+
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task One_check_covers_all_shards_and_a_stopped_shard_only_degrades_it()
+    {
+        using var host = await Start<Bank>(2);
+        var groups = (await host.Services.GetRequiredService<IRequiredActor<Bank>>().GetRaftShards()).Groups;
+        await Task.WhenAll(groups.Select(group => group.Leadership.WaitUntilLeader(MaxWait)));
+        await Task.WhenAll(groups.Select(group => group.Client.For<Bank>().Send(new Deposit("ana", 1))));
+
+        await Expect(HealthStatus.Healthy, "2 of 2");
+        await groups[1].Stop();
+        await Expect(HealthStatus.Degraded, "1 of 2 shards are healthy; bank-2: the node has stopped");
+        await groups[0].Stop();
+        await Expect(HealthStatus.Unhealthy, "0 of 2");
+        await host.StopAsync();
+
+        async Task Expect(HealthStatus status, string text)
+        {
+            var checks = (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries;
+            Assert.Equal(["raft-bank-live", "raft-bank-ready"], checks.Keys.Order());
+            Assert.All(
+                checks.Values, one => Assert.Equal((status, text), (one.Status, one.Description![..text.Length])));
+        }
+    }
+
+    private async Task<IHost> Start<TMachine>(int count)
+        where TMachine : class, IStateMachine
+    {
+        var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings
+        {
+            DisableDefaults = true,
+            Args = ["--raft:node=a", $"--raft:members:a=127.0.0.1:{FreePort.Next()}", $"--raft:dataFolder={_folder}"],
+        });
+        builder.Services.AddHealthChecks();
+        builder.Services.AddAkka("shop", akka => akka
+            .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
+            .WithRaftShards<TMachine>("bank", count, builder.Configuration.GetSection("raft"), request => request switch
+            {
+                Deposit deposit => deposit.Account,
+                BalanceOf query => query.Account,
+                _ => ((Mutable.Deposit)request).Account,
+            }));
+        var host = builder.Build();
+        try
+        {
+            await host.StartAsync();
+            return host;
+        }
+        catch (RaftConfigException)
+        {
+            host.Dispose();
+            throw;
+        }
+    }
+}
