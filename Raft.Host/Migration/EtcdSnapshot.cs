@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Raft.Actors;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;
 using Raft.Actors.Store;
@@ -35,8 +36,10 @@ internal sealed class EtcdSnapshot : IDisposable
                 yield return "the file has no hash, so damage in keys and values cannot be found";
             if (Keys.WithLostLease > 0)
                 yield return $"{Keys.WithLostLease} keys have a lease that does not exist: they will not expire";
-            foreach (var role in Users.WithEmptyKey)
-                yield return $"role '{role}' has a permission with an empty key, which allows nothing: it is left out";
+            foreach (var (role, flaw) in Users.LeftOut)
+                yield return $"role '{role}' has a permission with {flaw}, which allows nothing: it is left out";
+            foreach (var name in Users.WithEmptyPassword)
+                yield return $"user '{name}' has an empty password and cannot log in: set one with etcdctl user passwd";
             foreach (var name in Users.LockedOut)
                 yield return $"the password of user '{name}' has no hash of bcrypt with a cost up to "
                     + $"{Password.MaxBcryptCost}: set it again with etcdctl user passwd";
@@ -66,6 +69,13 @@ internal sealed class EtcdSnapshot : IDisposable
                 ? $"the store needs {bytes} bytes, and raft.max-state-size is {state}. Raise it on all nodes"
                 : null;
     }
+
+    /// <summary>What a node with these settings will refuse after the restore, or null.</summary>
+    public string? WarningFor(RaftSettings settings) =>
+        MemoryShare.Leases.Of(settings.MemoryBytes) / LeaseTable.BytesOfLease is var most && Keys.Leases.Count > most
+            ? $"the snapshot has {Keys.Leases.Count} leases, and raft.memory has room for {most}: give the nodes more "
+                + "memory, or they refuse new leases and may not start"
+            : null;
 
     /// <summary>The record of a backup with this state. A restore of it begins above etcd's revision.</summary>
     public LedgerSnapshot Record(RaftSettings settings)

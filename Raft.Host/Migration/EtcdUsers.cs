@@ -14,12 +14,12 @@ namespace Raft.Host.Migration;
 internal sealed class EtcdUsers
 {
     private const string Root = "root";
-    private const int MaxRecordBytes = 1 << 20, MaxNameBytes = 256, SaltBytes = 16;
+    private const int MaxRecordBytes = 1 << 20, MaxNameBytes = User.MaxEtcdNameBytes, SaltBytes = 16;
 
     private readonly SortedDictionary<string, UserRole> _roles = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, (User User, string? Bcrypt)> _users = new(StringComparer.Ordinal);
     private readonly List<string> _lockedOut = [];
-    private readonly SortedSet<string> _withEmptyKey = new(StringComparer.Ordinal);
+    private readonly List<(string Role, string Flaw)> _leftOut = [];
     private long _permissionBytes;
 
     /// <summary>Reads and checks all records.</summary>
@@ -42,8 +42,12 @@ internal sealed class EtcdUsers
     /// <summary>The users whose password has a hash that a node does not check.</summary>
     public IReadOnlyList<string> LockedOut => _lockedOut;
 
-    /// <summary>The roles that had a permission for the empty key. In etcd it allows nothing.</summary>
-    public IReadOnlySet<string> WithEmptyKey => _withEmptyKey;
+    /// <summary>The roles that had a permission that allows nothing in etcd, and what it had.</summary>
+    public IEnumerable<(string Role, string Flaw)> LeftOut => _leftOut.Distinct();
+
+    /// <summary>The users with the empty password, which a node never accepts. This takes a hash for each.</summary>
+    public IEnumerable<string> WithEmptyPassword =>
+        _users.Values.Where(one => one.Bcrypt is { } hash && Password.IsOfEmpty(hash)).Select(one => one.User.Name);
 
     /// <summary>Whether a user keeps a password.</summary>
     public bool HasPasswords => _users.Values.Any(one => one.Bcrypt is not null);
@@ -90,11 +94,9 @@ internal sealed class EtcdUsers
         Limit(count, UserRole.MaxPermissions, $"role '{role.Name}' has {count} permissions");
         foreach (var one in record.Permissions)
         {
-            if (!Enum.IsDefined(one.PermType))
-                throw BoltFile.Damaged($"a permission of role '{role.Name}' is not valid");
-            if (one.Key.IsEmpty)
+            if (one.Key.IsEmpty || !Enum.IsDefined(one.PermType))
             {
-                _withEmptyKey.Add(role.Name);
+                _leftOut.Add((role.Name, one.Key.IsEmpty ? "an empty key" : "an unknown type"));
                 continue;
             }
 

@@ -23,6 +23,10 @@ internal sealed record KeyPermission(bool Read, bool Write, byte[] Key, byte[]? 
     [JsonIgnore]
     public KeyRange Keys => End is null ? KeyRange.Of(Key) : KeyRange.Between(Key, End);
 
+    /// <summary>Whether etcd takes this for a range with keys. Otherwise it allows nothing in a role.</summary>
+    [JsonIgnore]
+    public bool HasKeys => Key.Length > 0 && Keys.Contains(Key);
+
     public override string ToString() => $"{(Read ? "read " : "")}{(Write ? "write " : "")}'{Keys}'";
 
     /// <summary>Whether two permissions are for the same range.</summary>

@@ -27,7 +27,7 @@ internal sealed partial record Password(byte[] Salt, int Rounds, string TokenHas
     public const int MaxBcryptCost = 16;
 
     private const int SaltBytes = 16, TokenBytes = 32;
-    private const int Bcrypt = 0, MinBcryptCost = 4, BcryptStart = 29;
+    private const int Bcrypt = 0, MinBcryptCost = 4, UsualBcryptCost = 10, BcryptStart = 29;
 
     /// <summary>A random salt.</summary>
     public static byte[] NewSalt() => RandomNumberGenerator.GetBytes(SaltBytes);
@@ -41,6 +41,11 @@ internal sealed partial record Password(byte[] Salt, int Rounds, string TokenHas
     /// <summary>Whether a text is a hash of bcrypt that a node checks.</summary>
     public static bool IsBcrypt(string hash) => BcryptHash().IsMatch(hash)
         && int.Parse(hash.AsSpan(4, 2), CultureInfo.InvariantCulture) is >= MinBcryptCost and <= MaxBcryptCost;
+
+    /// <summary>Whether a hash of bcrypt is that of the empty password. It skips those that take long.</summary>
+    public static bool IsOfEmpty(string hash) =>
+        int.Parse(hash.AsSpan(4, 2), CultureInfo.InvariantCulture) <= UsualBcryptCost
+        && BCrypt.Net.BCrypt.HashPassword("", hash[..BcryptStart]) == hash;
 
     /// <summary>The password of which etcd has stored a hash.</summary>
     /// <param name="hash">The hash: see <see cref="IsBcrypt"/>.</param>

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Serialization;
 using Raft.Host.Security;
 
@@ -19,11 +20,18 @@ internal sealed record User(
     /// <summary>The longest name, and the most rights that one user has.</summary>
     public const int MaxNameLength = 64, MaxGrants = 32;
 
+    /// <summary>The longest name in etcd's API.</summary>
+    public const int MaxEtcdNameBytes = 256;
+
     /// <summary>Whether the user may administer the cluster.</summary>
     [JsonIgnore]
     public bool IsAdmin => Grants.Any(grant => grant.Right == Right.Admin);
 
-    /// <summary>Whether a text is a valid name.</summary>
+    /// <summary>Whether a client of etcd, or a snapshot of it, may give this name to a user or a role.</summary>
+    public static bool IsEtcdName(string name) =>
+        Encoding.UTF8.GetByteCount(name) is > 0 and <= MaxEtcdNameBytes && !name.Any(char.IsControl);
+
+    /// <summary>Whether a text is a valid name for <c>raft user add</c> and for a certificate's file.</summary>
     public static bool IsName(string? name) =>
         name is { Length: > 0 and <= MaxNameLength }
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or '@');

@@ -56,6 +56,14 @@ internal sealed class UserAdministration(
         return token is null ? null : () => new NewPassword(HashToken(token, null), salt, Password.DefaultRounds);
     }
 
+    /// <summary>A password for the log, of which the client has sent a hash of bcrypt.</summary>
+    public Func<NewPassword> PasswordOfBcrypt(string hash) => () =>
+    {
+        var salt = view.List.Salt ?? RandomNumberGenerator.GetBytes(SaltBytes);
+        var password = Password.OfBcrypt(hash, Password.NewSalt(), salt);
+        return new NewPassword(new NewToken(salt, password.TokenHash), password.Salt, password.Rounds);
+    };
+
     /// <summary>
     /// The token that a password gives, right or wrong. It takes the same time for a user that does not exist.
     /// </summary>

@@ -25,7 +25,8 @@ internal sealed partial class UserList
         {
             // A change of users runs on the node's thread, so the first request of a user builds its rights.
             var access = new Lazy<Access>(() => new Access(
-                user.Name, user.Grants, [.. (user.Roles ?? []).SelectMany(role => state.Roles[role].Permissions)])
+                user.Name, user.Grants,
+                [.. (user.Roles ?? []).SelectMany(role => state.Roles[role].Permissions).Where(one => one.HasKeys)])
             {
                 IsUser = true,
             });

@@ -77,6 +77,8 @@ internal sealed class RestoreVerb : Verb
         await Write(plan, snapshot.Users.NeedsTokens, node => node.Restore(
             snapshot.Record(plan.Raft), (image, header) => snapshot.WriteImage(image, header, secret), members,
             line.GetValue(_at)));
+        if (snapshot.WarningFor(plan.Raft) is { } warning)
+            WriteError(line, warning);
         if (secret is null && snapshot.Users.HasPasswords)
             WriteError(line, "the nodes have no raft.secret, so whoever has this snapshot can act as its users until "
                 + "their passwords are set again");

@@ -193,8 +193,13 @@ internal sealed class UsersApi(
         user.TokenEndsMs is { } end ? Math.Max(0, (end - users.View.NowMs) / 1000) : null,
         HasPassword: user.Password is null ? null : true, Roles: user.Roles);
 
+    // Routing leaves %2F as it is and decodes %25, so its value is ambiguous for a name with a slash.
     private static string Name(HttpContext context) =>
-        context.Request.RouteValues["name"] as string ?? (string)context.Items[nameof(UsersApi)]!;
+        context.Request.RouteValues["name"] is not string routed ? (string)context.Items[nameof(UsersApi)]!
+        : RequestReader.Target(context).RawPath.Split('/') is ["", "v1", "users", var sent, ..]
+            && RequestTarget.Decode(sent) is { } name && name.Replace("/", "%2F", StringComparison.Ordinal)
+                .Equals(routed, StringComparison.OrdinalIgnoreCase) ? name
+        : routed;
 
     private static Task Write<T>(HttpContext context, T body, JsonTypeInfo<T> type)
     {

@@ -56,9 +56,21 @@ public sealed class EtcdUsersSpecs
     }
 
     [Fact]
-    public void A_permission_with_an_empty_key_is_left_out_with_a_warning()
+    public void An_empty_password_gets_a_warning()
     {
-        var model = new EtcdModel { Users = { User("ana", Hash, "r") }, Roles = { Role("r", (Kind.Read, "", "\0")) } };
+        var model = new EtcdModel { Users = { User("ana", Hash), User("bob", BCrypt.Net.BCrypt.HashPassword("", 4)) } };
+        using var snapshot = EtcdSnapshotSpecs.Open(model.Snapshot());
+
+        Assert.Contains("'bob' has an empty password", Assert.Single(snapshot.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, "")]
+    [InlineData(3, "a")]
+    public void A_permission_with_an_empty_key_or_an_unknown_type_is_left_out_with_a_warning(int type, string key)
+    {
+        var role = Role("r", ((Kind)type, key, "\0"));
+        var model = new EtcdModel { Users = { User("ana", Hash, "r") }, Roles = { role } };
         using var snapshot = EtcdSnapshotSpecs.Open(model.Snapshot());
 
         Assert.False(LogIn(UsersOf(model), "ana", "sésame")!.May(Right.Read, KeyRange.Of("secret")));
