@@ -54,7 +54,11 @@ public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMac
         Apply(context, command, quotas: null);
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => new StoreQueries(_store).Answer(query);
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+    {
+        _store.Pins.MaxBytes = MaxPinnedBytes;
+        return new StoreQueries(_store).Answer(query);
+    }
 
     /// <inheritdoc/>
     /// <remarks>
@@ -133,6 +137,9 @@ public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMac
 
     /// <summary>The limits at a feature level. They must be the same on all nodes.</summary>
     internal Func<int, StoreLimits> LimitsOf { get; init; } = StoreLimits.Of;
+
+    /// <summary>The most memory of the old items that reads in progress keep beyond the history.</summary>
+    internal long MaxPinnedBytes { get; init; } = 16 << 20;
 
     /// <summary>The number of leases. Any thread may read it.</summary>
     internal int LeaseCount => _store.Leases.Count;

@@ -21,6 +21,8 @@ internal readonly struct StoreQueries(VersionedStore store)
             KeyValueQuery.List list => List(list),
             KeyValueQuery.Range range => (KeyValueAnswer?)Refuse(range.Read) ?? Range(range.Read),
             KeyValueQuery.Page page => (KeyValueAnswer?)Refuse(page.Read) ?? Page(page, needsItem: false),
+            KeyValueQuery.PinnedPage page => Pinned(page),
+            KeyValueQuery.Unpin unpin => Unpin(unpin.Read),
             KeyValueQuery.Transact read => Transact(read.Transaction),
             KeyValueQuery.Lease lease => LeaseOf(lease.Id, withKeys: true),
             KeyValueQuery.LeaseTime lease => LeaseOf(lease.Id, lease.WithKeys) switch
@@ -49,25 +51,55 @@ internal readonly struct StoreQueries(VersionedStore store)
         return new(page.Result with { More = page.Result.More || !page.Last.IsEmpty }, page.Revision);
     }
 
-    private KeyValueAnswer.Paged Page(KeyValueQuery.Page query, bool needsItem)
+    private KeyValueAnswer Pinned(KeyValueQuery.PinnedPage query)
+    {
+        var (read, id, keys) = (query.Wanted.Read, query.Pin.Read, query.Pin.Keys ?? query.Wanted.Read.Keys);
+        var revision = query.Pin.Revision == 0 ? store.Revision : query.Pin.Revision;
+        var pin = store.Pins.Find(id, revision, keys);
+        var source = store.Pins.Find(id, read.Revision, read.Keys);
+        if (source is null && Refuse(read) is { } refused)
+            return refused;
+        var page = Page(query.Wanted, needsItem: false, query.Bytes, source);
+        // The keys of this page stay: its answer may get lost.
+        pin?.Narrow(keys);
+        if (query.Pin.Keys is null && page.Last.IsEmpty)
+            store.Pins.Release(id);
+        else if (pin is not null || store.ProblemOf(revision, store.OldestReadable) is null)
+            store.Pins.Keep(pin ?? new ReadPin(id, revision, keys));
+        return page;
+    }
+
+    private KeyValueAnswer.Done Unpin(long read)
+    {
+        store.Pins.Release(read);
+        return new KeyValueAnswer.Done(store.Revision);
+    }
+
+    private KeyValueAnswer.Paged Page(
+        KeyValueQuery.Page query, bool needsItem, long mostBytes = Budget.PageBytes, ReadPin? pin = null)
     {
         if (query is { Unless: null, Read: { Keys.End: null, Revision: 0, IsPlain: true, CountOnly: false } })
             return PageOfOne(query.Read);
-        var (read, budget, items) = (query.Read, Budget.OfPage(), new RangeCollector(query.Read));
+        var (read, budget, items) = (query.Read, Budget.OfPage(mostBytes), new RangeCollector(query.Read));
         var isWhole = !read.CountOnly || read.Keys.End is null;
         var (count, keys, bytes) = (0L, 0L, 0L);
         StoredItem? previous = null, last = null;
-        foreach (var (visited, item) in isWhole ? store.Scan(read.Keys, read.Revision, read.IsBackwards) : [])
+        var scan = !isWhole ? []
+            : pin is null ? store.Scan(read.Keys, read.Revision, read.IsBackwards)
+            : store.Scan(read.Keys, pin, read.IsBackwards);
+        foreach (var key in scan)
         {
+            var visited = key.Visited;
             var fits = budget.Visit(1, visited.DataBytes)
-                && budget.AllowsResult(items.Bytes + (read.KeysOnly ? visited.Key.Length : visited.DataBytes));
-            if (!fits && previous is not null && (!needsItem || (items.Count > 0 && item is not null)))
+                && budget.AllowsResult(items.Bytes + (read.KeysOnly ? visited.Key.Length : key.Seen?.DataBytes ?? 0));
+            if (!fits && previous is not null && (!needsItem || (items.Count > 0 && key.Seen is not null)))
             {
                 (last, isWhole) = (previous, false);
                 break;
             }
 
             (previous, keys, bytes) = (visited, keys + 1, bytes + visited.DataBytes);
+            var item = key.Seen?.Load();
             count += item is null ? 0 : 1;
             if (item is not null && !read.CountOnly && query.Unless?.Holds(item) != true)
                 items.Add(item);
@@ -79,7 +111,11 @@ internal readonly struct StoreQueries(VersionedStore store)
         }
 
         if (query.WithCount && !isWhole)
-            (count, keys) = (store.CountOf(read.Keys, read.Revision), keys + Budget.KeysOfACount);
+        {
+            count = pin is null ? store.CountOf(read.Keys, read.Revision) : store.CountOf(read.Keys, pin);
+            keys += Budget.KeysOfACount;
+        }
+
         return new KeyValueAnswer.Paged(
             items.Finish(count), last?.Key.ToArray(), keys, bytes, store.Revision, store.Leases.Term.Term);
     }

@@ -93,27 +93,42 @@ internal sealed class CallEdge(EtcdCalls calls)
     /// <summary>A method that nobody has thought of needs a token.</summary>
     private Task Admit(IMethod method, ServerCallContext call)
     {
-        if (method.Name is not ("Authenticate" or "AuthStatus") && method.ServiceName != EtcdApi.HealthService)
+        if (method.Name != "Authenticate" && method.ServiceName != EtcdApi.HealthService)
             EtcdCalls.CallerOf(call).Require(method.Name == "MemberList" ? Demand.Members : Demand.Token);
         return EtcdCalls.NeedsLeader(call) ? _leader.Before(method, call) : Task.CompletedTask;
+    }
+
+    /// <summary>Logs that a request is above a limit, and returns its error.</summary>
+    public RpcException TooLarge(Limit limit)
+    {
+        calls.Service.Limits.Refused(limit);
+        return EtcdError.TooLarge(limit);
+    }
+
+    /// <summary>Logs that the node has reached a limit, and returns the error.</summary>
+    public RpcException Busy(Limit limit)
+    {
+        calls.Service.Limits.Refused(limit);
+        return EtcdError.Busy(limit);
     }
 
     /// <summary>Counts requests of this size before anything waits with them.</summary>
     public void Hold(int size, ServerCallContext call)
     {
         if (size > calls.Service.MaxCommandBytes)
-            throw EtcdError.TooLarge;
+            throw TooLarge(Limit.CommandSize);
         if (!CountedBody.Of(call).TryHold(size))
-            throw EtcdError.Busy;
+            throw Busy(Limit.BodyMemory);
     }
 
     private void Check(object request, ServerCallContext call) => Hold(((IMessage)request).CalculateSize(), call);
 
-    private static RpcException ErrorOf(Exception failure, ServerCallContext call)
+    private RpcException ErrorOf(Exception failure, ServerCallContext call)
     {
         var caller = EtcdCalls.CallerOf(call);
         if (failure is OperationCanceledException or IOException && caller.Ending is { } ending)
             failure = ending;
+        calls.Service.Limits.Refused((failure as RefusalException)?.Limit);
         var (error, outcome) = failure switch
         {
             RefusalException refusal => (EtcdError.Of(refusal), AuditOutcome.Of(refusal)),

@@ -11,7 +11,9 @@ namespace Raft.Host.Etcd;
 /// </summary>
 /// <param name="body">The body.</param>
 /// <param name="share">Returns the call's part of the memory.</param>
-internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> share) : PipeReader, IRequestBodyPipeFeature
+/// <param name="edge">Refuses the call.</param>
+internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> share, CallEdge edge)
+    : PipeReader, IRequestBodyPipeFeature
 {
     private MemoryBudget.Share? _share;
     private int _counted;
@@ -64,6 +66,6 @@ internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> shar
         if (read.Buffer.Length <= _counted || TryHold((int)read.Buffer.Length))
             return read;
         body.AdvanceTo(read.Buffer.End);
-        throw EtcdError.Busy;
+        throw edge.Busy(Limit.BodyMemory);
     }
 }

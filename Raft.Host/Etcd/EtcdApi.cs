@@ -30,6 +30,8 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
     // The gateway of etcd 3.3. Some clients still use it by default.
     private const string EarlierPrefix = "/v3beta";
 
+    public static readonly Limit BodySize = Limit.BodySize("request", MaxBodyBytes);
+
     private static readonly string[] GrpcPaths = ["/etcdserverpb.", "/v3lockpb.", "/v3electionpb.", "/grpc.health.v1."];
 
     private readonly CallEdge _edge;
@@ -76,7 +78,7 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
             options.MaxSendMessageSize = null;
         });
         services.PostConfigure<GrpcServiceOptions>(options => options.CompressionProviders =
-            [.. options.CompressionProviders.Select(compression => new LimitedCompression(compression))]);
+            [.. options.CompressionProviders.Select(compression => new LimitedCompression(compression, _edge))]);
         services.AddSingleton(this).AddSingleton<IServiceMethodProvider<EtcdApi>>(this);
     }
 
@@ -133,7 +135,7 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
 
     public void CountBody(HttpContext context, MemoryBudget bodies)
     {
-        context.Features.Set<IRequestBodyPipeFeature>(new CountedBody(context.Request.BodyReader, Share));
+        context.Features.Set<IRequestBodyPipeFeature>(new CountedBody(context.Request.BodyReader, Share, _edge));
 
         MemoryBudget.Share Share()
         {

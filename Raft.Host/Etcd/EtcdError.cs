@@ -12,6 +12,9 @@ namespace Raft.Host.Etcd;
 /// </summary>
 internal static class EtcdError
 {
+    /// <summary>The trailer that names the limit behind an error, with its setting.</summary>
+    public const string LimitTrailer = "raft-limit";
+
     private const string Sender = "etcdserver: ";
 
     public static RpcException NoKey => Invalid("key is not provided");
@@ -25,8 +28,6 @@ internal static class EtcdError
     public static RpcException TooManyOperations => Invalid("too many operations in txn request");
 
     public static RpcException DuplicateKey => Invalid("duplicate key given in txn request");
-
-    public static RpcException TooLarge => Invalid("request is too large");
 
     public static RpcException InvalidSort => Invalid("invalid sort option");
 
@@ -62,9 +63,11 @@ internal static class EtcdError
 
     public static RpcException Stopped => Of(StatusCode.Unavailable, "server stopped");
 
-    public static RpcException NoSpace => Of(StatusCode.ResourceExhausted, "mvcc: database space exceeded");
+    private static RpcException NoSpace => Of(StatusCode.ResourceExhausted, "mvcc: database space exceeded");
 
-    public static RpcException Busy => Of(StatusCode.ResourceExhausted, "too many requests");
+    private static RpcException TooManyRequests => Of(StatusCode.ResourceExhausted, "too many requests");
+
+    private static RpcException LargeRequest => Invalid("request is too large");
 
     public static RpcException Forbidden => Of(StatusCode.PermissionDenied, "permission denied");
 
@@ -89,6 +92,18 @@ internal static class EtcdError
 
     public static RpcException InvalidToken => Of(StatusCode.Unauthenticated, "invalid auth token");
 
+    /// <summary>Kubernetes compares this message, so only the trailer has the limit.</summary>
+    public static RpcException TooLarge(Limit limit) => Because(LargeRequest.Status, limit.Text);
+
+    /// <summary>A limit that etcd does not have.</summary>
+    public static RpcException Busy(Limit limit) => Because(
+        new Status(
+            StatusCode.ResourceExhausted,
+            limit == Limit.ResponseSize || limit == Limit.MessageSize
+                ? limit.Text
+                : $"{TooManyRequests.Status.Detail}: {limit.Text}"),
+        limit.Text);
+
     /// <summary>An error that etcd does not have. The text is for people.</summary>
     public static RpcException Refused(string reason) => new(new Status(StatusCode.FailedPrecondition, reason));
 
@@ -111,8 +126,9 @@ internal static class EtcdError
         Refusal.Diverged => Of(StatusCode.Unavailable, "the state of this node differs from the majority"),
         Refusal.Removed => Of(StatusCode.Unavailable, "the node was removed from the cluster"),
         Refusal.Stopped => Stopped,
+        Refusal.ByStore when refusal.Limit is { } limit => Because(Of(refusal.Reply!).Status, limit.Text),
         Refusal.ByStore => Of(refusal.Reply!),
-        _ => Busy,
+        _ => Busy(refusal.Limit!),
     };
 
     /// <summary>The error for a reply of the store that is no result.</summary>
@@ -121,12 +137,13 @@ internal static class EtcdError
         KeyValueReply.Rejected rejected => Of(rejected),
         KeyValueReply.Unavailable or KeyValueReply.NotCommitted or KeyValueReply.NoSession => NoLeader,
         KeyValueReply.Unknown => TimedOut,
-        KeyValueReply.Busy => Busy,
-        KeyValueReply.Full or KeyValueReply.OverQuota => NoSpace,
+        KeyValueReply.Busy busy => Because(TooManyRequests.Status, busy.Reason),
+        KeyValueReply.Full full => Because(NoSpace.Status, full.Reason),
+        KeyValueReply.OverQuota => NoSpace,
         KeyValueReply.NeedsUpgrade old => Refused(old.Reason),
         // A leader of any version refuses a command above its raft.max-command-size with these words.
         KeyValueReply.Refused large when large.Reason.StartsWith("the command has ", StringComparison.Ordinal) =>
-            TooLarge,
+            TooLarge(Limit.CommandSize),
         KeyValueReply.Refused refused => Malformed(refused.Reason),
         _ => throw new InvalidOperationException($"unexpected reply: {reply.GetType().Name}"),
     };
@@ -149,7 +166,7 @@ internal static class EtcdError
         UserOutcome.RoleExists => Of(StatusCode.FailedPrecondition, "role name already exists"),
         UserOutcome.RoleNotGiven => Of(StatusCode.FailedPrecondition, "role is not granted to the user"),
         UserOutcome.NoSuchRight => Of(StatusCode.FailedPrecondition, "permission is not granted to the role"),
-        UserOutcome.TooMany => Refused("The cluster has as many users, roles or permissions as it may have."),
+        UserOutcome.TooMany => Refused(Limit.Users.Text),
         _ => Refused($"The users were not changed: {outcome}."),
     };
 
@@ -167,6 +184,10 @@ internal static class EtcdError
         // etcd does not have these limits. The text names the one that was reached.
         _ => new RpcException(new Status(StatusCode.ResourceExhausted, rejected.Reason)),
     };
+
+    // A trailer has only printable ASCII.
+    private static RpcException Because(Status status, string limit) => new(
+        status, new Metadata { { LimitTrailer, string.Concat(limit.Select(c => c is >= ' ' and <= '~' ? c : '?')) } });
 
     private static RpcException Invalid(string message) => Of(StatusCode.InvalidArgument, message);
 

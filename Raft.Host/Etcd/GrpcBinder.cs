@@ -1,6 +1,8 @@
 using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
+using Raft.Host.Etcd.Protocol;
+using Raft.Host.Store;
 
 namespace Raft.Host.Etcd;
 
@@ -9,11 +11,27 @@ namespace Raft.Host.Etcd;
 /// <param name="edge">What each call passes.</param>
 internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, CallEdge edge) : ServiceBinderBase
 {
+    private static readonly WriteOptions WithTrailers = new(WriteFlags.BufferHint);
+
     public override void AddMethod<TRequest, TResponse>(
         Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
     {
         var serve = edge.Around(method, handler!);
-        methods.AddUnaryMethod(Strict(method), [], (_, request, call) => serve(request, call));
+        if (method.Name is not ("Range" or "Txn" or "DeleteRange"))
+        {
+            methods.AddUnaryMethod(Strict(method), [], (_, request, call) => serve(request, call));
+            return;
+        }
+
+        // On the wire a stream of one response is the same. But its handler may write the response itself.
+        methods.AddServerStreamingMethod(Strict(method), [], async (_, request, responses, call) =>
+        {
+            var response = await serve(request, call);
+            responses.WriteOptions = WithTrailers;
+            await (response is ILongResponse { IsLong: true } large
+                ? LongResponseWriter.Write(large, call, edge)
+                : responses.WriteAsync(response));
+        });
     }
 
     public override void AddMethod<TRequest, TResponse>(
@@ -41,7 +59,7 @@ internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, 
         var requests = Marshallers.Create(method.RequestMarshaller.ContextualSerializer, bytes =>
         {
             if (MessageFields.AreMore(bytes.PayloadAsReadOnlySequence(), type, edge.MaxFields))
-                throw EtcdError.TooLarge;
+                throw edge.TooLarge(Limit.Fields);
             try
             {
                 return (TRequest)parser.ParseFrom(bytes.PayloadAsReadOnlySequence());

@@ -5,7 +5,8 @@ namespace Raft.Host.Etcd;
 
 /// <summary>A compression of gRPC whose messages have a limit also when they are inflated.</summary>
 /// <param name="inner">The compression.</param>
-internal sealed class LimitedCompression(ICompressionProvider inner) : ICompressionProvider
+/// <param name="edge">Refuses a call.</param>
+internal sealed class LimitedCompression(ICompressionProvider inner, CallEdge edge) : ICompressionProvider
 {
     public string EncodingName => inner.EncodingName;
 
@@ -21,7 +22,7 @@ internal sealed class LimitedCompression(ICompressionProvider inner) : ICompress
             while (inflated.Read(part) is > 0 and var count)
             {
                 if (message.Length + count > EtcdApi.MaxBodyBytes)
-                    throw EtcdError.TooLarge;
+                    throw edge.TooLarge(EtcdApi.BodySize);
                 message.Write(part, 0, count);
             }
         }

@@ -2,8 +2,10 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Client;
 using Raft.Host.Audit;
+using Raft.Host.Configuration;
 using Raft.Host.Live;
 using Raft.Host.Security;
 using Raft.Host.Server;
@@ -48,6 +50,15 @@ public sealed record HttpSettings(
 
     /// <summary>The memory for responses that clients have not read yet; null for a part of the heap.</summary>
     internal MemoryBudget? Responses { get; init; }
+
+    /// <summary>The memory for clients, for the limits that have no value of their own.</summary>
+    internal ClientMemory Memory { get; init; } = ClientMemory.Default;
+
+    /// <summary>The folder for large responses.</summary>
+    internal string SpoolFolder { get; init; } = Path.GetTempPath();
+
+    /// <summary>Gets a line for the log when a limit refuses requests.</summary>
+    internal Action<string> Refused { get; init; } = static _ => { };
 
     /// <summary>Where the node also serves health checks and metrics, without TLS and tokens; or null.</summary>
     internal IPEndPoint? Probes { get; init; }
@@ -106,27 +117,27 @@ public sealed class HttpServer : IAsyncDisposable
             Certificates = settings.Certificates,
             HasPublicMembers = settings.HasPublicMembers,
         };
-        var unwatched = monitor is null ? new WatchHub(default, maxWatchers: 0) : null;
-        var service = new StoreService(store, operations, identities, monitor?.Watches ?? unwatched!, audit)
-        {
-            MaxCommandBytes = settings.MaxCommandBytes,
-            Responses = settings.Responses ?? MemoryBudget.ForResponses(settings.Limits.MaxResponseMemory),
-        };
+        var unwatched = monitor is null ? new WatchHub(default, maxWatchers: 0, settings.Memory) : null;
+        var service = ServiceOf(settings, store, operations, identities, monitor?.Watches ?? unwatched!, audit);
         var builder = Listener.Prepare(
             new IPEndPoint(settings.Address, settings.Port), settings.Limits, settings.Tls, MaxDiscardedBytes,
-            new ConnectionGate(settings.MaxConnections, settings.Limits.MaxConnectionsPerAddress));
+            new ConnectionGate(settings.MaxConnections, settings.Limits.MaxConnectionsPerAddress)
+            {
+                Memory = service.Connections,
+            });
+        builder.Services.AddSingleton(service.Limits);
         var other = more?.Invoke(service);
         other?.AddTo(builder.Services);
         var app = builder.Build();
         foreach (var part in new IDisposable?[] { unwatched, service }.OfType<IDisposable>())
             app.Lifetime.ApplicationStopped.Register(part.Dispose);
-        var bodies = new BodyReader(settings.Limits.MaxBodyMemory);
+        var bodies = new BodyReader(service.Bodies);
         var requests = new RequestReader(settings.RequestTimeout, settings.MaxRequestTimeout, bodies);
         var dashboard = monitor is null
             ? null
             : new DashboardApi(monitor.Feed.Node, () => monitor.Nodes.Pages, monitor.Demo);
         var authorization = new Authorization(service, bodies);
-        Guard(app, settings, other);
+        Guard(app, settings, service.Connections, other);
         app.Use((context, next) =>
             other?.MethodOf(context.Request) is { } method ? authorization.Serve(context, method) : next(context));
         app.Use(new HostCheck(settings, () => monitor?.Nodes.Pages.Values ?? []).Check);
@@ -161,6 +172,23 @@ public sealed class HttpServer : IAsyncDisposable
         return new HttpServer(app, probes, other, service);
     }
 
+    private static StoreService ServiceOf(
+        HttpSettings settings, IKeyValueStore store, INodeOperations node, Identities identities, WatchHub watches,
+        AuditLog? audit)
+    {
+        var (limits, memory) = (settings.Limits, settings.Memory);
+        return new StoreService(store, node, identities, watches, audit)
+        {
+            MaxCommandBytes = settings.MaxCommandBytes,
+            Responses = settings.Responses ?? MemoryBudget.ForResponses(limits.MaxResponseMemory, memory),
+            Spools = new SpoolFolder(settings.SpoolFolder, limits.MaxResponseDisk),
+            Connections = MemoryBudget.ForConnections(
+                limits.MaxConnectionMemory > 0 ? limits.MaxConnectionMemory : memory.Connections),
+            Bodies = new MemoryBudget(limits.MaxBodyMemory),
+            Limits = new LimitLog(settings.Refused, TimeProvider.System),
+        };
+    }
+
     /// <summary>Adds the status, the health checks and the metrics. Returns their second port, or null.</summary>
     private static async Task<WebApplication?> Observe(
         WebApplication app, HttpSettings settings, INodeOperations operations, NodeMonitor? monitor,
@@ -178,9 +206,9 @@ public sealed class HttpServer : IAsyncDisposable
     }
 
     /// <summary>The steps that each request passes before anything looks at its client.</summary>
-    private static void Guard(WebApplication app, HttpSettings settings, IOtherApi? other)
+    private static void Guard(WebApplication app, HttpSettings settings, MemoryBudget calls, IOtherApi? other)
     {
-        var limits = new RequestLimits(settings.Limits);
+        var limits = new RequestLimits(settings.Limits, calls);
         app.Lifetime.ApplicationStopped.Register(limits.Dispose);
         app.Use((context, next) =>
         {

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Raft.Host.Security;
 using Raft.Host.Server;
+using Raft.Host.Store;
 
 namespace Raft.Host.Http;
 
@@ -11,6 +12,7 @@ namespace Raft.Host.Http;
 /// </summary>
 internal static class ProbeServer
 {
+    private const int CallBytes = 4 << 20;
     private const int MaxConnections = 256, MaxConnectionsPerAddress = 32, MaxRequestsPerSecond = 100;
 
     /// <summary>Binds the port and begins to answer.</summary>
@@ -27,7 +29,8 @@ internal static class ProbeServer
         var app = Listener.Prepare(
             address, settings.Limits, tls: null, maxBodyBytes: 0,
             new ConnectionGate(MaxConnections, MaxConnectionsPerAddress)).Build();
-        var limits = new RequestLimits(settings.Limits with { MaxRequestsPerSecond = MaxRequestsPerSecond });
+        var limits = new RequestLimits(
+            settings.Limits with { MaxRequestsPerSecond = MaxRequestsPerSecond }, new MemoryBudget(CallBytes));
         app.Lifetime.ApplicationStopped.Register(limits.Dispose);
         app.Use(Headers.Harden);
         app.Use((context, next) => ConnectionGate.Check(context, next, Problems.TooManyConnections));

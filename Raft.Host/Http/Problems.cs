@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
@@ -18,8 +19,8 @@ internal static class Problems
     public static Task BadRequest(HttpContext context, string detail) =>
         Write(context, new ProblemBody("Bad request", StatusCodes.Status400BadRequest, Sentence(detail)));
 
-    public static Task TooLarge(HttpContext context, string detail) =>
-        Write(context, new ProblemBody("Value too large", StatusCodes.Status413PayloadTooLarge, detail));
+    public static Task TooLarge(HttpContext context, Limit limit) =>
+        Over(context, limit, "Value too large", StatusCodes.Status413PayloadTooLarge);
 
     public static Task NoSuchKey(HttpContext context, string key) =>
         Write(context, new ProblemBody("No such key", StatusCodes.Status404NotFound, $"There is no key '{key}'."));
@@ -37,6 +38,7 @@ internal static class Problems
     /// <summary>The answer for every reply except success.</summary>
     public static Task Of(HttpContext context, KeyValueReply reply)
     {
+        Log(context, Limit.Of(reply));
         var problem = reply switch
         {
             KeyValueReply.Refused refused =>
@@ -50,7 +52,7 @@ internal static class Problems
                 "Over quota",
                 StatusCodes.Status507InsufficientStorage,
                 $"{(over.Prefix.Length == 0 ? "All keys" : $"The keys below '{over.Prefix}'")} may use "
-                    + $"{over.Bytes} bytes together, and this write would exceed that.",
+                    + $"{over.Bytes} bytes together, and this write would exceed that. See raft quota.",
                 "notCommitted"),
             KeyValueReply.Rejected rejected => StoreProblems.Of(rejected),
             KeyValueReply.NoSession lost => new ProblemBody(
@@ -77,7 +79,9 @@ internal static class Problems
         Refusal.ByStore => Of(context, refusal.Reply!),
         Refusal.NoToken or Refusal.InvalidToken => Unauthorized(context, refusal.Message),
         Refusal.Forbidden => Forbidden(context, refusal.Message),
-        Refusal.NoMemory => Of(context, new KeyValueReply.Busy(refusal.Message)),
+        Refusal.OverLimit when refusal.Limit == Limit.ResponseSize =>
+            Over(context, Limit.ResponseSize, "Over a limit", StatusCodes.Status400BadRequest),
+        Refusal.OverLimit => Busy(context, refusal.Limit!),
         Refusal.Starting or Refusal.Diverged or Refusal.Removed => NoAnswer(context, refusal.Message),
         _ => NotReady(context, refusal.Message),
     };
@@ -119,31 +123,22 @@ internal static class Problems
     public static Task Misdirected(HttpContext context, string detail) =>
         Write(context, new ProblemBody("Misdirected", StatusCodes.Status421MisdirectedRequest, detail));
 
-    public static Task HeadTooLarge(HttpContext context, int maxBytes) => Write(context, new ProblemBody(
-        "Head too large",
-        StatusCodes.Status431RequestHeaderFieldsTooLarge,
-        $"The request's target and headers may have {maxBytes} bytes together."));
+    public static Task HeadTooLarge(HttpContext context, int maxBytes) =>
+        Over(context, Limit.HeadSize(maxBytes), "Head too large", StatusCodes.Status431RequestHeaderFieldsTooLarge);
 
-    public static Task TooManyRequests(HttpContext context, int most) => Write(context, new ProblemBody(
-        "Too many requests",
-        StatusCodes.Status429TooManyRequests,
-        $"At most {most} requests a second are served to one address."));
+    public static Task TooManyRequests(HttpContext context, int most) =>
+        Over(context, Limit.RequestRate(most), "Too many requests", StatusCodes.Status429TooManyRequests);
 
-    public static Task TooManyOpenRequests(HttpContext context) => Write(context, Unavailable(
-        "Busy", "The node has too many open requests, or too many from this address. Try again.", "notCommitted"));
-
-    /// <summary>The limit of connections is reached: this one closes after the answer.</summary>
-    public static Task TooManyConnections(HttpContext context)
+    /// <summary>A limit of connections is reached: this one closes after the answer.</summary>
+    public static Task TooManyConnections(HttpContext context, Limit limit)
     {
         context.Response.Headers.Connection = "close";
-        return Write(context, Unavailable("Busy", "Too many connections are open.", "notCommitted"));
+        return Busy(context, limit);
     }
 
-    /// <summary>The memory for request bodies is used up: this request had no effect.</summary>
-    public static Task TooManyBodies(HttpContext context) => Write(context, Unavailable(
-        "Busy",
-        "The node has no memory left for more bodies, or for more from this address. Try again.",
-        "notCommitted"));
+    /// <summary>A limit is reached for now: this request had no effect.</summary>
+    public static Task Busy(HttpContext context, Limit limit) =>
+        Over(context, limit, "Busy", StatusCodes.Status503ServiceUnavailable, "notCommitted");
 
     /// <summary>The heap of the process is full: the request may have had an effect.</summary>
     public static Task NoMemory(HttpContext context) => Write(context, Unavailable(
@@ -165,7 +160,7 @@ internal static class Problems
         StatusCodes.Status413PayloadTooLarge => new ProblemBody(
             "Value too large", StatusCodes.Status413PayloadTooLarge, "The body is larger than the limit."),
         StatusCodes.Status408RequestTimeout => new ProblemBody(
-            "Too slow", StatusCodes.Status408RequestTimeout, "The body arrived too slowly."),
+            "Too slow", StatusCodes.Status408RequestTimeout, Log(context, Limit.BodyRate)),
         var status => new ProblemBody("Refused", status, "The request cannot be served."),
     });
 
@@ -184,6 +179,17 @@ internal static class Problems
         StatusCodes.Status500InternalServerError,
         $"This is a bug, please report it: {context.Request.Method} ended with {fault.GetType().Name}.",
         "unknown"));
+
+    private static Task Over(HttpContext context, Limit limit, string title, int status, string? outcome = null) =>
+        Write(context, new ProblemBody(title, status, Log(context, limit), outcome));
+
+    /// <summary>Logs a refusal by a limit, and returns its text. The port for probes has no such log.</summary>
+    private static string Log(HttpContext context, Limit? limit)
+    {
+        if (limit is not null)
+            context.RequestServices?.GetService<LimitLog>()?.Refused(limit);
+        return limit?.Text ?? "";
+    }
 
     private static bool IsTemporary(ProblemBody problem) =>
         problem.Status is StatusCodes.Status503ServiceUnavailable or StatusCodes.Status429TooManyRequests;

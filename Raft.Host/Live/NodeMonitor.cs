@@ -37,7 +37,7 @@ internal sealed class NodeMonitor : IDisposable
         WatchSettings watch,
         DemoAccess? demo)
     {
-        Watches = new WatchHub(new HistoryLimits(watch.History, watch.HistoryBytes), watch.MaxWatchers);
+        Watches = new WatchHub(new HistoryLimits(watch.History, watch.HistoryBytes), watch.MaxWatchers, watch.Memory);
         _patience = settings.ElectionTimeoutMax * 3 > LeastPatience ? settings.ElectionTimeoutMax * 3 : LeastPatience;
         Demo = demo;
         Network = demo is null ? null : new DemoNetwork(node, demo.Token);

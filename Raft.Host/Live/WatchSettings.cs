@@ -1,3 +1,5 @@
+using Raft.Host.Configuration;
+
 namespace Raft.Host.Live;
 
 /// <summary>How many changes a node keeps for watchers of its store.</summary>
@@ -6,6 +8,9 @@ namespace Raft.Host.Live;
 /// <param name="MaxWatchers">The most watches at a time, and the most streams of them.</param>
 public sealed record WatchSettings(int History, long HistoryBytes, int MaxWatchers)
 {
+    /// <summary>The memory for clients.</summary>
+    internal ClientMemory Memory { get; init; } = ClientMemory.Default;
+
     /// <summary>The defaults of reference.conf.</summary>
     public static WatchSettings Default { get; } = new(10_000, 16 << 20, 10_000);
 }

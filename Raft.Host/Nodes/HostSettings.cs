@@ -4,6 +4,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
 using Raft.Host.Audit;
+using Raft.Host.Configuration;
 using Raft.Host.Http;
 using Raft.Host.Live;
 using Raft.Host.Security;
@@ -61,6 +62,7 @@ public sealed record HostSettings(
             read.Count("raft.host.http.max-connections", 1, 1_000_000))
         {
             Limits = Limits(read),
+            Memory = ClientMemory.Of(config),
             Names = Names(config),
             Probes = ProbesOf(read),
             HasPublicMembers = read.Switch("raft.host.http.public-members"),
@@ -103,7 +105,10 @@ public sealed record HostSettings(
             Watch = new WatchSettings(
                 read.Count("raft.host.watch.history", 1, 10_000_000),
                 read.Size("raft.host.watch.history-size", 1 << 10, 1 << 30),
-                read.Count("raft.host.watch.max-watchers", 1, 100_000)),
+                read.Count("raft.host.watch.max-watchers", 1, 100_000))
+            {
+                Memory = http.Memory,
+            },
             Audit = AuditOf(config, read, Path.GetFullPath(folder)),
             Log = Nodes.LogSettings.Create(config),
         };
@@ -134,6 +139,8 @@ public sealed record HostSettings(
         MaxConnectionsPerAddress = read.Count("raft.host.http.max-connections-per-address", 1, 1_000_000),
         MaxBodyMemory = read.Size("raft.host.http.max-body-memory", 1 << 20, 1L << 36),
         MaxResponseMemory = read.Size("raft.host.http.max-response-memory", 0, 1L << 36),
+        MaxResponseDisk = read.Size("raft.host.http.max-response-disk", 0, 1L << 40),
+        MaxConnectionMemory = read.Size("raft.host.http.max-connection-memory", 0, 1L << 36),
         MinBodyBytesPerSecond = read.Count("raft.host.http.min-body-rate", 1, 1_000_000_000),
         MaxRequestsPerSecond = read.Count("raft.host.http.max-requests-per-second", 1, 10_000_000),
     };

@@ -31,6 +31,7 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
     public static readonly LogEventId NoEffect = new("R017", "no effect", LogImportance.Warning);
     public static readonly LogEventId StopTimedOut = new("R018", "stop timed out", LogImportance.Warning);
     public static readonly LogEventId LinesDropped = new("R019", "lines dropped", LogImportance.Warning);
+    public static readonly LogEventId OverLimit = new("R020", "request over a limit", LogImportance.Warning);
     public static readonly LogEventId ElectionWon = new("R101", "election won", LogImportance.Info);
     public static readonly LogEventId ElectionStarted = new("R102", "election started", LogImportance.Info);
     public static readonly LogEventId Follows = new("R103", "follows a leader", LogImportance.Info);
@@ -49,7 +50,7 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
     [
         Listens, Stops, CouldStart, LeadershipTransferred, LeadershipNotTransferred, ControllerListening,
         ControllerCommand, LessSecure, TokensRead, TokensNotRead, CertificatesRead, CertificatesNotRead, AuditFailed,
-        ClassicListening, CertificateExpires, OldSetting, NoEffect, StopTimedOut, LinesDropped, ElectionWon,
+        ClassicListening, CertificateExpires, OldSetting, NoEffect, StopTimedOut, LinesDropped, OverLimit, ElectionWon,
         ElectionStarted, Follows, LeaderLost, PreVote, NoMember, Autopilot, Members, PeerReached, PeerLost,
         AkkaWarning, AkkaError,
     ];

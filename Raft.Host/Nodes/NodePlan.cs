@@ -58,12 +58,13 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
         var source = ConfigSource.Load(files, settings);
         var reference = Reference();
         source.Check(reference);
-        var defaults = SmallMemory.Defaults(reference, SmallMemory.Available).WithFallback(reference);
-        defaults = OldSettings.CommandSize(source.Config, defaults).WithFallback(defaults);
         var old = OldSettings.Of(source.Written, reference);
-        var config = Beside(source, old.Replaced.WithFallback(source.Config).WithFallback(defaults));
         try
         {
+            var memory = ClientMemory.Of(source.Config.WithFallback(reference));
+            var defaults = memory.Defaults(reference).WithFallback(reference);
+            defaults = OldSettings.CommandSize(source.Config, defaults).WithFallback(defaults);
+            var config = Beside(source, old.Replaced.WithFallback(source.Config).WithFallback(defaults));
             var host = HostSettings.Create(config, data);
             var plan = new NodePlan(source, config, host, RaftSettings.Create(config.GetConfig("raft")))
             {

@@ -82,11 +82,14 @@ public sealed record HttpLimits
     /// <summary>The most bytes that the bodies of all open requests may use together.</summary>
     public long MaxBodyMemory { get; init; } = 64L << 20;
 
-    /// <summary>The most bytes of the responses that clients have not read yet; 0 for 1/8 of the memory.</summary>
+    /// <summary>The most bytes of the responses that clients have not read yet; 0 follows the memory.</summary>
     public long MaxResponseMemory { get; init; }
 
-    /// <summary>The most memory of the open calls of HTTP/2, without their bodies and responses.</summary>
-    internal long MaxCallMemory { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
+    /// <summary>The most bytes of large responses that wait on the disk.</summary>
+    internal long MaxResponseDisk { get; init; } = 16L << 30;
+
+    /// <summary>The most memory of connections, open calls and watches; 0 follows the memory.</summary>
+    internal long MaxConnectionMemory { get; init; }
 
     /// <summary>The most requests a second from one address.</summary>
     public int MaxRequestsPerSecond { get; init; } = 200_000;

@@ -3,7 +3,7 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
-using Raft.Host.Security;
+using Raft.Host.Store;
 
 namespace Raft.Host.Server;
 
@@ -18,8 +18,17 @@ namespace Raft.Host.Server;
 /// </param>
 internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
 {
+    // The buffers and objects of a connection with TLS and a small request.
+    private const int ConnectionBytes = 32 * 1024;
+
+    // Connections leave room for their calls.
+    private const int ConnectionEighths = 7;
+
     private readonly Dictionary<IPAddress, Client> _clients = [];
-    private int _served;
+    private int _served, _refused;
+
+    /// <summary>The memory that served connections count in.</summary>
+    public MemoryBudget Memory { get; init; } = new(long.MaxValue / 2);
 
     /// <summary>The most open connections, with those whose requests get 503.</summary>
     public int MostSockets => most + Spare(most);
@@ -27,8 +36,8 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
     /// <summary>Wraps each connection.</summary>
     public ConnectionDelegate Count(ConnectionDelegate next) => async connection =>
     {
-        var open = new OpenConnection(
-            connection, ClientAddress.Of((connection.RemoteEndPoint as IPEndPoint)?.Address));
+        using var memory = Memory.For((connection.RemoteEndPoint as IPEndPoint)?.Address);
+        var open = new OpenConnection(connection, memory);
         if (!Enter(open))
         {
             connection.Abort();
@@ -49,7 +58,7 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
     /// <param name="context">The request.</param>
     /// <param name="next">Serves it.</param>
     /// <param name="refuse">Answers it if its connection is above a limit.</param>
-    public static Task Check(HttpContext context, RequestDelegate next, RequestDelegate refuse)
+    public static Task Check(HttpContext context, RequestDelegate next, Func<HttpContext, Limit, Task> refuse)
     {
         if (context.Features.Get<IConnectionItemsFeature>()?.Items.TryGetValue(typeof(OpenConnection), out var item)
             is not true || item is not OpenConnection connection)
@@ -60,9 +69,9 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
             return Task.CompletedTask;
         }
         context.Response.OnCompleted(connection.Ended);
-        return connection.IsServed || ProbePaths.Has(context.Request.Path)
-            ? next(context)
-            : refuse(context);
+        return connection.Over is { } limit && !ProbePaths.Has(context.Request.Path)
+            ? refuse(context, limit)
+            : next(context);
     }
 
     private static int Spare(int bound) => Math.Clamp(bound / 8, 4, 1024);
@@ -78,17 +87,37 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
                 MakeRoom(client.Served);
             else if (_served >= most)
                 MakeRoom(_clients.Values.SelectMany(other => other.Served));
-            if (!IsOver(client) && _served < most)
+            connection.Over = IsOver(client) ? Limit.ConnectionsOfAddress
+                : _served >= most ? Limit.Connections
+                : Reserve(connection, client) ? null : Limit.ConnectionMemory;
+            if (connection.Over is null)
             {
-                connection.IsServed = true;
                 client.Served.Add(connection);
                 _served++;
                 return true;
             }
-            if (client.Refused >= Spare(mostOfOne))
-                return false;
-            client.Refused++;
-            return true;
+            var hasRoom = client.Refused < Spare(mostOfOne)
+                && _refused < Spare((int)Math.Min(int.MaxValue, Memory.MostOfOne / ConnectionBytes));
+            if (hasRoom)
+                (client.Refused, _refused) = (client.Refused + 1, _refused + 1);
+            else if (client is { Served.Count: 0, Refused: 0 })
+                _clients.Remove(connection.Address);
+            return hasRoom;
+        }
+    }
+
+    private bool Reserve(OpenConnection connection, Client client)
+    {
+        // One address alone cannot cause the end of the connections of others.
+        return Fits() || FitsInPlaceOf(client.Served)
+            || (Memory.Used > Memory.MostOfOne && FitsInPlaceOf(_clients.Values.SelectMany(all => all.Served)));
+
+        bool Fits() => connection.Memory.ResizeWithin(ConnectionEighths, ConnectionBytes);
+
+        bool FitsInPlaceOf(IEnumerable<OpenConnection> idle)
+        {
+            MakeRoom(idle);
+            return Fits();
         }
     }
 
@@ -105,7 +134,8 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
     {
         lock (_clients)
         {
-            if (connection.IsServed)
+            _refused -= connection.Over is null ? 0 : 1;
+            if (connection.Over is null)
                 Remove(connection);
             else
                 _clients[connection.Address].Refused--;
@@ -117,6 +147,7 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
     // Called twice for a connection that another one replaced: when it is closed, and when it has ended.
     private void Remove(OpenConnection connection)
     {
+        connection.Memory.Dispose();
         if (_clients.TryGetValue(connection.Address, out var client) && client.Served.Remove(connection))
             _served--;
     }
@@ -129,7 +160,7 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
         public int Refused { get; set; }
     }
 
-    private sealed class OpenConnection(ConnectionContext connection, IPAddress address)
+    private sealed class OpenConnection(ConnectionContext connection, MemoryBudget.Share memory)
     {
         private const int Closed = -1;
 
@@ -139,9 +170,12 @@ internal sealed class ConnectionGate(int most, int mostOfOne = int.MaxValue)
         /// <summary><see cref="End"/>, made once for all requests.</summary>
         public Func<Task> Ended => _ended ??= End;
 
-        public IPAddress Address => address;
+        public IPAddress Address => memory.From;
 
-        public bool IsServed { get; set; }
+        public MemoryBudget.Share Memory => memory;
+
+        /// <summary>The limit that refuses its requests, or null.</summary>
+        public Limit? Over { get; set; }
 
         public bool IsIdle => Volatile.Read(ref _requests) == 0;
 

@@ -1,6 +1,4 @@
 using System.Net;
-using Raft.Actors.Client;
-using Raft.Actors.Store;
 using Raft.Host.Security;
 
 namespace Raft.Host.Store;
@@ -16,7 +14,10 @@ namespace Raft.Host.Store;
 internal sealed class Caller(StoreService service, Credentials shown, IPAddress? from, CancellationToken disconnected)
     : IDisposable
 {
-    private MemoryBudget.Share? _memory;
+    // Streams and watches leave a quarter of the memory for connections to other requests.
+    private const int StreamEighths = 6;
+
+    private MemoryBudget.Share? _memory, _stream;
     private OpenCall? _open;
 
     public IPAddress? From => from;
@@ -42,7 +43,22 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     /// <summary>The most fields of its request.</summary>
     public long MaxRequestFields => service.MaxRequestFields;
 
-    private MemoryBudget.Share Memory => _memory ??= service.Responses.For(from);
+    /// <summary>What the web server buffers if this becomes a stream whose client does not read.</summary>
+    public int StreamBytes { get; init; }
+
+    /// <summary>Its part of the memory for responses.</summary>
+    public MemoryBudget.Share Memory => _memory ??= service.Responses.For(from);
+
+    /// <summary>The file with the result of its last read, or null. The caller owns it.</summary>
+    public SpoolFile? Spool
+    {
+        get;
+        set
+        {
+            field?.Dispose();
+            field = value;
+        }
+    }
 
     /// <summary>Describes the request for the audit log, and checks it.</summary>
     /// <exception cref="RefusalException">The client may not send it.</exception>
@@ -72,7 +88,24 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     /// Makes this a call that may stay open for days. It ends when the node stops, and when the client loses what it
     /// holds: see <see cref="Cancel"/> and <see cref="Ending"/>.
     /// </summary>
-    public OpenCall KeepOpen() => _open ??= service.OpenCalls.Add(shown, disconnected);
+    /// <exception cref="RefusalException">The node has no memory for another such call.</exception>
+    public OpenCall KeepOpen()
+    {
+        if (_open is null)
+            GrowStream(StreamBytes);
+        return _open ??= service.OpenCalls.Add(shown, disconnected);
+    }
+
+    /// <summary>Counts memory that an open call keeps, or frees it if the number is negative.</summary>
+    /// <exception cref="RefusalException">The node cannot spare it.</exception>
+    public void GrowStream(long bytes)
+    {
+        _stream ??= service.Connections.For(from);
+        if (bytes < 0)
+            _stream.Force(_stream.Size + bytes);
+        else if (!_stream.ResizeWithin(StreamEighths, _stream.Size + bytes))
+            throw RefusalException.Of(Limit.ConnectionMemory);
+    }
 
     /// <summary>Checks a request that stays open, records it now, and checks it again until it ends.</summary>
     /// <exception cref="RefusalException">The client may not send it.</exception>
@@ -87,24 +120,43 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     public Task Record(string outcome) => Note is null ? Task.CompletedTask : service.Audit!.Step(this, outcome);
 
     /// <summary>Sets the memory of the response. Returns false if the node cannot spare it now.</summary>
-    public bool TryReserve(long bytes) => (_memory is null && bytes <= MemoryBudget.FreeBytes) || Memory.Resize(bytes);
+    public bool TryReserve(long bytes, MemoryUse use = MemoryUse.Data) =>
+        (!HasMemory && bytes <= MemoryBudget.FreeBytes) || Memory.Resize(bytes, use);
 
-    /// <summary>Sets the memory of the response to a read.</summary>
+    /// <summary>Sets the memory of something that exists already, and so cannot wait.</summary>
     /// <exception cref="RefusalException">The node cannot spare it now, or never.</exception>
     public void Reserve(long bytes)
     {
-        if (!TryReserve(bytes))
-            throw bytes > Memory.MostOfOne
-                ? RefusalException.Of(new KeyValueReply.Rejected(StoreProblem.ResultTooLarge, service.Revision))
-                : RefusalException.NoMemory;
+        if (!TryReserve(bytes) && !Memory.ResizeOverEstimates(bytes))
+            throw RefusalOf(bytes);
     }
 
-    /// <summary>The same for an estimate, which may be above what one address can have.</summary>
-    public void ReserveUpTo(long bytes) => Reserve(Math.Min(bytes, service.Responses.MostOfOne));
+    /// <summary>Waits for the memory of the response.</summary>
+    /// <exception cref="RefusalException">The node cannot spare it within the time limit, or never.</exception>
+    public async ValueTask Reserve(long bytes, TimeSpan timeout, MemoryUse use = MemoryUse.Data)
+    {
+        if (bytes > service.Responses.MostOfOne || !await WaitForMemory(bytes, timeout, use))
+            throw RefusalOf(bytes);
+    }
+
+    /// <summary>Reads a result of a bounded size. If it has no memory, this drops it, waits, and reads again.</summary>
+    /// <exception cref="RefusalException">The node cannot spare the memory within the time limit.</exception>
+    public async Task<T> ReadWithMemory<T>(Func<Task<T>> read, Func<T, long> sizeOf, TimeSpan timeout)
+        where T : class?
+    {
+        var result = await read();
+        var bytes = Math.Min(sizeOf(result), service.Responses.MostOfOne);
+        if (TryReserve(bytes))
+            return result;
+        result = null;
+        await Reserve(bytes, timeout);
+        Charge(sizeOf(result = await read()));
+        return result;
+    }
 
     /// <summary>Waits until the memory for a response is free. Returns false after the time limit.</summary>
-    public async ValueTask<bool> WaitForMemory(long bytes, TimeSpan timeout) =>
-        TryReserve(bytes) || await Memory.WaitFor(bytes, timeout, Cancel);
+    public async ValueTask<bool> WaitForMemory(long bytes, TimeSpan timeout, MemoryUse use) =>
+        TryReserve(bytes, use) || await Memory.WaitFor(bytes, timeout.Ticks < 0 ? default : timeout, Cancel, use);
 
     /// <summary>Sets the memory of a response that must be sent, also above the limit.</summary>
     public void Charge(long bytes)
@@ -114,11 +166,20 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     }
 
     /// <summary>The same for a part of a response that may have turned out larger than what is reserved.</summary>
-    public void ChargeAtLeast(long bytes) => Charge(Math.Max(bytes, _memory?.Size ?? 0));
+    public void ChargeAtLeast(long bytes)
+    {
+        if (bytes > Math.Max(MemoryBudget.FreeBytes, _memory?.Size ?? 0))
+            Memory.Force(bytes, Memory.Use);
+    }
 
     public void Dispose()
     {
         _memory?.Dispose();
+        _stream?.Dispose();
         _open?.Dispose();
+        Spool = null;
     }
+
+    private RefusalException RefusalOf(long bytes) =>
+        RefusalException.Of(bytes > service.Responses.MostOfOne ? Limit.ResponseSize : Limit.ResponseMemory);
 }

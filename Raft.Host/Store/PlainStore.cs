@@ -37,14 +37,14 @@ internal sealed class PlainStore(IKeyValueStore keys) : IServedStore
         _transactions?.Execute(transaction, place, timeout, cancel) ?? Refusal;
 
     public Task<KeyValueReply> Query(
-        Transaction transaction, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout,
+        Transaction transaction, Freshness freshness, IResultSpace space, TimeSpan timeout,
         CancellationToken cancel) => Execute(transaction, null, timeout, cancel);
 
     public Task<KeyValueReply> Read(RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
         _transactions?.Read(range, freshness, timeout, cancel) ?? Refusal;
 
     public Task<KeyValueReply> Read(
-        RangeRead range, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout, CancellationToken cancel) =>
+        RangeRead range, Freshness freshness, IResultSpace space, TimeSpan timeout, CancellationToken cancel) =>
         Read(range, freshness, timeout, cancel);
 
     public Task<KeyValueReply> ReadPage(

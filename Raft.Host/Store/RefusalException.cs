@@ -1,4 +1,5 @@
 using Raft.Actors.Client;
+using Raft.Actors.Store;
 
 namespace Raft.Host.Store;
 
@@ -23,11 +24,8 @@ internal enum Refusal
     /// <summary>The node was removed from the cluster. Another node may serve the request.</summary>
     Removed,
 
-    /// <summary>Unread responses use all the memory for responses.</summary>
-    NoMemory,
-
-    /// <summary>The node has as many watches as it may have.</summary>
-    TooManyWatches,
+    /// <summary>A limit of this node is reached: see <see cref="RefusalException.Limit"/>.</summary>
+    OverLimit,
 
     /// <summary>The node stops.</summary>
     Stopped,
@@ -46,10 +44,14 @@ internal sealed class RefusalException(Refusal kind, string reason) : Exception(
     /// <summary>The reply of the store, with <see cref="Refusal.ByStore"/>.</summary>
     public KeyValueReply? Reply { get; private init; }
 
-    public static RefusalException NoMemory => new(
-        Refusal.NoMemory, "The node has no memory left for more responses, or for more to this address. Try again.");
+    /// <summary>The limit that has caused it, or null.</summary>
+    public Limit? Limit { get; private init; }
+
+    /// <summary>A limit of this node.</summary>
+    public static RefusalException Of(Limit limit) => new(Refusal.OverLimit, limit.Text) { Limit = limit };
 
     /// <summary>A reply of the store that is no result.</summary>
-    public static RefusalException Of(KeyValueReply reply) =>
-        new(Refusal.ByStore, reply.GetType().Name) { Reply = reply };
+    public static RefusalException Of(KeyValueReply reply) => reply == PagedReads.Overtaken
+        ? Of(Limit.Overtaken)
+        : new(Refusal.ByStore, reply.GetType().Name) { Reply = reply, Limit = Limit.Of(reply) };
 }

@@ -33,7 +33,11 @@ internal static class ResultSize
         return bytes;
     }
 
-    private static long Of(KeyVersion item) => item.Key.Length + item.Value.Length + ItemBytes;
+    /// <summary>Whether a protocol must convert these items one after the other, and not all at once.</summary>
+    public static bool IsLong(IReadOnlyList<KeyVersion> items) =>
+        items is SpooledItems || (items.Count > 1 && items.Sum(Of) > 4 * MemoryBudget.SmallBytes);
+
+    public static long Of(KeyVersion item) => item.Key.Length + item.Value.Length + ItemBytes;
 
     private static long Worst(IReadOnlyList<Operation> operations, long largestItem)
     {

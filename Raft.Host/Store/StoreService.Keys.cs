@@ -18,6 +18,8 @@ internal sealed partial class StoreService
     // No write has this position, so no write with this condition is applied.
     private const long NoWrite = long.MaxValue;
 
+    private const int MaxListTries = 5;
+
     /// <summary>Reads a key; null if there is none.</summary>
     /// <param name="caller">The request.</param>
     /// <param name="key">The key.</param>
@@ -35,12 +37,10 @@ internal sealed partial class StoreService
             return read.Result.Items is [var then] ? KeyValueItem.Of(then) : null;
         }
 
-        var reply = await _store.Get(key, freshness, timeout, caller.Cancel);
-        if (reply is KeyValueReply.Missing)
-            return null;
-        var item = Expect<KeyValueReply.Found>(reply).Item;
-        caller.Reserve(item.Value.Length);
-        return item;
+        var reply = await caller.ReadWithMemory(
+            () => _store.Get(key, freshness, timeout, caller.Cancel),
+            static reply => (reply as KeyValueReply.Found)?.Item.Value.Length ?? 0, timeout);
+        return reply is KeyValueReply.Missing ? null : Expect<KeyValueReply.Found>(reply).Item;
     }
 
     /// <summary>Reads a page of the keys with a prefix that the client may read.</summary>
@@ -48,10 +48,24 @@ internal sealed partial class StoreService
         Caller caller, KeyValueQuery.List page, long? revision, Freshness freshness, TimeSpan timeout)
     {
         var access = caller.Require(Demand.Filtered("list", KeyRange.Prefix(page.Prefix)));
-        var listing = new KeyListing(_store, access, revision, _watches.MayHaveBinaryKeys, freshness, timeout);
-        var found = await listing.Read(page, caller.Cancel);
-        caller.Reserve(found.Items.Sum(item => (long)item.Key.Length + item.Value.Length + ResultSize.ItemBytes));
-        return found;
+        for (var tries = 1; ; tries++)
+        {
+            try
+            {
+                return await caller.ReadWithMemory(
+                    () => new KeyListing(_store, access, revision, _watches.MayHaveBinaryKeys, freshness, timeout)
+                        .Read(page, caller.Cancel),
+                    found => found.Items.Sum(item => (long)item.Key.Length + item.Value.Length + ResultSize.ItemBytes),
+                    timeout);
+            }
+            catch (RefusalException lost)
+                when (revision == 0 && lost.Reply is KeyValueReply.Rejected { Problem: StoreProblem.Compacted })
+            {
+                // The list has passed pages without a readable key, and the client has named no revision.
+                if (tries == MaxListTries)
+                    throw RefusalException.Of(Limit.Overtaken);
+            }
+        }
     }
 
     /// <summary>

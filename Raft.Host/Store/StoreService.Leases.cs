@@ -42,13 +42,15 @@ internal sealed partial class StoreService
     public async Task<LeaseState?> ReadLease(Caller caller, long id, bool withKeys, TimeSpan timeout)
     {
         var access = caller.Require(Demand.ReadSome);
-        var reply = await _store.ReadLease(id, withKeys, timeout, caller.Cancel);
+        var reply = await caller.ReadWithMemory(
+            () => _store.ReadLease(id, withKeys, timeout, caller.Cancel),
+            read => (read as KeyValueReply.Leased)?.Lease.Keys.Sum(key => (long)key.Length + ResultSize.ItemBytes) ?? 0,
+            timeout);
         if (reply is KeyValueReply.Rejected { Problem: StoreProblem.NoSuchLease })
             return null;
         var lease = Expect<KeyValueReply.Leased>(reply).Lease;
         if (!lease.Keys.All(key => access.May(Right.Read, KeyRange.Of(key))))
             throw new RefusalException(Refusal.Forbidden, "The lease has keys that this client may not read.");
-        caller.Reserve(lease.Keys.Sum(key => (long)key.Length + ResultSize.ItemBytes));
         return lease;
     }
 
@@ -56,9 +58,9 @@ internal sealed partial class StoreService
     public async Task<IReadOnlyList<long>> ReadLeases(Caller caller, TimeSpan timeout)
     {
         caller.Require(Demand.ReadSome);
-        var ids = Expect<KeyValueReply.Leases>(await _store.ReadLeases(timeout, caller.Cancel)).Ids;
-        caller.Reserve(ids.Count * 4L * sizeof(long));
-        return ids;
+        return await caller.ReadWithMemory(
+            async () => Expect<KeyValueReply.Leases>(await _store.ReadLeases(timeout, caller.Cancel)).Ids,
+            ids => ids.Count * 4L * sizeof(long), timeout);
     }
 
     /// <summary>Opens a stream of renewals.</summary>

@@ -1,4 +1,5 @@
-using Raft.Actors.Machines;
+using System.Text.Unicode;
+using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Host.Security;
 using Raft.Host.Store.Watches;
@@ -63,31 +64,15 @@ internal sealed partial class StoreService
 
     /// <summary>
     /// The present items of a range that are texts and that the client may read, for a watch whose changes are gone.
-    /// Dispose them.
+    /// They can be enumerated more than once, until <see cref="Caller.Spool"/> is dropped.
     /// </summary>
-    public ReadableItems Capture(Caller caller, KeyRange keys)
+    public async Task<(IEnumerable<KeyVersion> Items, long Revision)> ReadWatched(
+        Caller caller, KeyRange keys, TimeSpan timeout)
     {
         var access = caller.Check(Demand.Filtered("watch", keys));
-        try
-        {
-            return new ReadableItems(access, keys, _watches.Capture());
-        }
-        catch (IOException replacing)
-        {
-            throw new RefusalException(Refusal.Starting, replacing.Message);
-        }
-    }
-
-    /// <summary>
-    /// Items at one revision. They can be read more than once, and a large store reads them from disk.
-    /// </summary>
-    public sealed class ReadableItems(Access access, KeyRange keys, KeyValueImage image) : IDisposable
-    {
-        public long Revision => image.Index;
-
-        public IEnumerable<KeyValueItem> Items => image.Where(item =>
-            KeyRange.Of(item.Key) is var key && keys.Contains(key) && access.May(Right.Read, key));
-
-        public void Dispose() => image.Dispose();
+        var (all, revision) = await ReadRange(caller, new RangeRead(keys), new(ReadConsistency.Stale), timeout);
+        return (
+            all.Items.Where(item => Utf8.IsValid(item.Key.Span) && access.May(Right.Read, KeyRange.Of(item.Key))),
+            revision);
     }
 }

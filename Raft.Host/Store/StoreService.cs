@@ -48,6 +48,21 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>The memory for the responses of all protocols that their clients have not read yet.</summary>
     public required MemoryBudget Responses { get; init; }
 
+    /// <summary>The room on the disk for the large ones among them.</summary>
+    public required SpoolFolder Spools { get; init; }
+
+    /// <summary>The memory for connections, open calls and watches.</summary>
+    public required MemoryBudget Connections { get; init; }
+
+    /// <summary>The memory for the bodies of requests.</summary>
+    public required MemoryBudget Bodies { get; init; }
+
+    /// <summary>Gets the refusals by limits.</summary>
+    public required LimitLog Limits { get; init; }
+
+    /// <summary>The memory that clients use now.</summary>
+    public long UsedBytes => Responses.Used + Connections.Used + Bodies.Used + _watches.HeldBytes;
+
     /// <summary>The most fields of a request: as many as fit into the memory of one address.</summary>
     public long MaxRequestFields => Responses.MostOfOne / RequestSize.PartBytes;
 
@@ -169,9 +184,8 @@ internal sealed partial class StoreService : IDisposable
     private async Task<KeyValueReply.Ranged> ReadRange(
         Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
     {
-        var memory = new GrowingResult(caller, Responses.MostOfOne);
-        var found = memory.Expect<KeyValueReply.Ranged>(
-            await _store.Read(range, freshness, memory.Reserve, timeout, caller.Cancel));
+        var found = await new ResponseSpace(this, caller).Fill<KeyValueReply.Ranged>(
+            space => _store.Read(range, freshness, space, timeout, caller.Cancel), timeout);
         Answered(found.Revision);
         return found;
     }
@@ -181,10 +195,9 @@ internal sealed partial class StoreService : IDisposable
     {
         if (mayBeStale)
             await SeeAnswered(caller, timeout);
-        var memory = new GrowingResult(caller, Responses.MostOfOne, RequestSize.Of(transaction));
-        var done = memory.Expect<KeyValueReply.Executed>(await _store.Query(
-            transaction, mayBeStale ? new Freshness(ReadConsistency.Stale) : Latest, memory.Reserve, timeout,
-            caller.Cancel));
+        var freshness = mayBeStale ? new Freshness(ReadConsistency.Stale) : Latest;
+        var done = await new ResponseSpace(this, caller, RequestSize.Of(transaction)).Fill<KeyValueReply.Executed>(
+            space => _store.Query(transaction, freshness, space, timeout, caller.Cancel), timeout);
         Answered(done.Result.Revision);
         return done;
     }
@@ -200,14 +213,13 @@ internal sealed partial class StoreService : IDisposable
 
         var hasRanges = HasRanges(transaction);
         if (hasRanges && !await _rangeWrites.WaitAsync(timeout, caller.Cancel))
-            throw RefusalException.Of(new KeyValueReply.Busy("Too many writes with ranges are waiting. Try again."));
+            throw RefusalException.Of(Limit.RangeWrites);
         try
         {
             // The response to a write that is applied must be sent. So its worst case is reserved before.
             var request = RequestSize.Of(transaction);
             var worst = Math.Min(request + ResultSize.Worst(transaction, MaxCommandBytes), Responses.MostOfOne);
-            if (!await caller.WaitForMemory(worst, timeout))
-                throw RefusalException.NoMemory;
+            await caller.Reserve(worst, timeout, MemoryUse.Estimate);
             var done = Expect<KeyValueReply.Executed>(await _store.Execute(transaction, place, timeout, caller.Cancel));
             caller.Charge(request + ResultSize.Of(done.Result.Results));
             Answered(done.Result.Revision);
@@ -251,24 +263,5 @@ internal sealed partial class StoreService : IDisposable
         }
 
         return revision;
-    }
-
-    /// <summary>Reserves the memory of a result page by page, while the store reads it.</summary>
-    private sealed class GrowingResult(Caller caller, long mostBytes, long requestBytes = 0)
-    {
-        private long _bytes = requestBytes;
-        private bool _isBusy;
-
-        public bool Reserve(long moreBytes) =>
-            (_bytes += moreBytes) <= mostBytes && !(_isBusy = !caller.TryReserve(_bytes));
-
-        public T Expect<T>(KeyValueReply reply)
-            where T : KeyValueReply
-        {
-            if (reply is T result)
-                return result;
-            caller.Charge(0);
-            throw _isBusy ? RefusalException.NoMemory : RefusalException.Of(reply);
-        }
     }
 }

@@ -10,6 +10,9 @@ namespace Raft.Host.Store;
 /// </summary>
 internal sealed class WatchSession : IDisposable
 {
+    // A watch with its places in the index, in its stream and among the checked rights, without its keys.
+    private const int WatchBytes = 1280;
+
     private static readonly TimeSpan MemoryInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly WatchEngine _engine;
@@ -23,11 +26,11 @@ internal sealed class WatchSession : IDisposable
 
     /// <param name="hub">The changes of the store.</param>
     /// <param name="caller">The call.</param>
-    /// <param name="mostBytes">The most memory that one response can get. A larger revision takes all of it.</param>
+    /// <param name="mostBytes">The memory of one address. The largest revision leaves a quarter of it.</param>
     /// <exception cref="RefusalException">There are too many streams.</exception>
     public WatchSession(WatchHub hub, Caller caller, long mostBytes)
     {
-        (_engine, Caller, _mostBytes, _reserve) = (hub.Engine, caller, mostBytes, Reserve);
+        (_engine, Caller, _mostBytes, _reserve) = (hub.Engine, caller, mostBytes / 4 * 3, Reserve);
         caller.KeepOpen();
         lock (_engine)
             _group = _engine.Open(() => _due?.TrySetResult()) ?? throw TooMany;
@@ -35,7 +38,7 @@ internal sealed class WatchSession : IDisposable
 
     public Caller Caller { get; }
 
-    private static RefusalException TooMany => new(Refusal.TooManyWatches, "Too many clients watch this node.");
+    private static RefusalException TooMany => RefusalException.Of(Limit.Watchers);
 
     /// <summary>Adds a watch. Only the service calls this, after its check.</summary>
     /// <param name="id">Its number in the stream.</param>
@@ -44,16 +47,25 @@ internal sealed class WatchSession : IDisposable
     /// <param name="demand">What the client must stay allowed to do; null if it never sees the changes.</param>
     public Watcher Add(long id, WatchFilter filter, long? after, Demand? demand = null)
     {
-        Watcher watch;
+        Caller.GrowStream(BytesOf(filter));
+        Watcher? watch;
         lock (_engine)
-            watch = _engine.Add(_group, id, filter, after) ?? throw TooMany;
+            watch = _engine.Add(_group, id, filter, after);
+        if (watch is null)
+        {
+            Caller.GrowStream(-BytesOf(filter));
+            throw TooMany;
+        }
+
         if (demand is not null)
             Caller.KeepOpen().Hold(_demands[watch] = demand);
         return watch;
     }
 
+    /// <summary>Removes a watch, also one that has ended. Call it once.</summary>
     public void Remove(Watcher watch)
     {
+        Caller.GrowStream(-BytesOf(watch.Filter));
         lock (_engine)
             _engine.Remove(watch);
         if (_demands.Remove(watch, out var demand))
@@ -103,7 +115,7 @@ internal sealed class WatchSession : IDisposable
     {
         if (_lackingBytes > 0)
         {
-            _hasWaitedForMemory = await Caller.WaitForMemory(_lackingBytes, MemoryInterval);
+            _hasWaitedForMemory = await Caller.WaitForMemory(_lackingBytes, MemoryInterval, MemoryUse.Events);
             return;
         }
 
@@ -141,6 +153,9 @@ internal sealed class WatchSession : IDisposable
             _engine.Close(_group);
     }
 
+    private static long BytesOf(WatchFilter filter) =>
+        WatchBytes + (2L * (filter.Keys.Start.Length + (filter.Keys.End?.Length ?? 0)));
+
     private static WatchNews Readable(WatchNews news, Access access) => access.May(Right.Read, news.Watch.Filter.Keys)
         ? news
         : news with
@@ -152,7 +167,7 @@ internal sealed class WatchSession : IDisposable
     private bool Reserve(long bytes)
     {
         bytes = Math.Min(bytes, _mostBytes);
-        _lackingBytes = Caller.TryReserve(bytes) ? 0 : bytes;
+        _lackingBytes = Caller.TryReserve(bytes, MemoryUse.Events) ? 0 : bytes;
         return _lackingBytes == 0;
     }
 }

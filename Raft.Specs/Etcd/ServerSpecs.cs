@@ -5,6 +5,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
+using Raft.Host.Store;
 using static Raft.Specs.Etcd.EtcdNode;
 using Serving = Raft.Host.Etcd.Protocol.HealthCheckResponse.Types.ServingStatus;
 
@@ -119,7 +120,7 @@ public sealed class ServerSpecs
 
         Assert.Equal(1, await node.Put("ana", new string('x', 32 * 1024)));
         Assert.Equal(
-            (StatusCode.ResourceExhausted, "etcdserver: too many requests"),
+            (StatusCode.ResourceExhausted, $"etcdserver: too many requests: {Limit.BodyMemory.Text}"),
             await Refusal(node.Keys.PutAsync(
                 new PutRequest { Key = Bytes("ana"), Value = Bytes(new string('x', 96 * 1024)) })));
         Assert.Equal(2, await node.Put("ana", new string('x', 32 * 1024)));

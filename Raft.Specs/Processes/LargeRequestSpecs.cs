@@ -32,7 +32,7 @@ public sealed class LargeRequestSpecs : IDisposable
     public async Task A_follower_gives_the_whole_result_or_refuses_before_anything_changes()
     {
         await using var cluster = ProcessCluster.Prepare(3);
-        cluster.Variables["DOTNET_GCHeapHardLimit"] = $"{512 << 20:X}";
+        cluster.LimitHeap(512 << 20);
         for (var node = 1; node <= 3; node++)
             cluster.Start(
                 node, "--set", "raft.host.request-timeout=60s",

@@ -87,7 +87,7 @@ public sealed class MachineProcessSpecs : IAsyncLifetime
                 raft { snapshot.retain-entries = 0, election-timeout { min = 2s, max = 4s } }
                 """);
             Dictionary<string, string> variables =
-                new() { ["LC_ALL"] = $"{Cultures[node]}.UTF-8", ["DOTNET_GCHeapHardLimit"] = "0x30000000" };
+                new() { ["LC_ALL"] = $"{Cultures[node]}.UTF-8", ["DOTNET_GCHeapHardLimit"] = "30000000" };
             _started.Add(_nodes[node] = HostProcess.StartVersion(
                 typeof(MachineMember).Assembly.Location, variables, MachineMember.Verb, file));
         }

@@ -15,7 +15,7 @@ public sealed class OverBudgetUpgradeSpecs
     public async Task A_node_that_a_transaction_has_stopped_starts_with_all_its_data()
     {
         await using var nodes = ProcessCluster.Prepare(1);
-        nodes.Variables["DOTNET_GCHeapHardLimit"] = "20000000";
+        nodes.LimitHeap(512 << 20);
         nodes.StartProgram(1, await Release.Of("0.1.0").Program());
         await Fill(nodes, await nodes.Leader());
         var stopping = Record.ExceptionAsync(() => Run(nodes, 1, reads: 127));

@@ -8,20 +8,17 @@ internal interface IServedStore : IKeyValueStore, ITransactionStore
     /// <summary>Reads a range at one revision. The reply is <see cref="KeyValueReply.Ranged"/>.</summary>
     /// <param name="range">What to read.</param>
     /// <param name="freshness">The consistency of the answer.</param>
-    /// <param name="reserve">
-    /// Gets each growth of the result in bytes, about 1 MiB at a time. If it returns false, the read ends with
-    /// <see cref="StoreProblem.ResultTooLarge"/>.
-    /// </param>
+    /// <param name="space">Keeps the result.</param>
     /// <param name="timeout">The time limit for each page.</param>
     /// <param name="cancel">Cancels the request.</param>
     Task<KeyValueReply> Read(
-        RangeRead range, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout, CancellationToken cancel);
+        RangeRead range, Freshness freshness, IResultSpace space, TimeSpan timeout, CancellationToken cancel);
 
     /// <summary>
     /// Reads a transaction without writes in the same way. The reply is <see cref="KeyValueReply.Executed"/>.
     /// </summary>
     Task<KeyValueReply> Query(
-        Transaction transaction, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout,
+        Transaction transaction, Freshness freshness, IResultSpace space, TimeSpan timeout,
         CancellationToken cancel);
 
     /// <summary>

@@ -12,6 +12,8 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
 
     private static readonly long MaxReadBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryShare;
 
+    private readonly Lazy<SemaphoreSlim> _retries = new(static () => new SemaphoreSlim(1));
+
     private static Freshness Latest => new(ReadConsistency.Linearizable);
 
     /// <inheritdoc/>
@@ -21,7 +23,8 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
         ArgumentNullException.ThrowIfNull(transaction);
         if (TransactionRules.ProblemOf(transaction) is { } problem)
             return Task.FromResult<KeyValueReply>(new KeyValueReply.Rejected(problem, 0));
-        return !transaction.HasWrites ? Pages(Latest, static _ => true, timeout, cancel).Read(transaction)
+        return !transaction.HasWrites
+            ? Pages(Latest, new ResultInMemory(MaxReadBytes), timeout, cancel).Read(transaction)
             : transaction.IsExtended ? ExecuteExtended(transaction, place, timeout, cancel)
             : Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel);
     }
@@ -31,8 +34,7 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
         RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(range);
-        var left = MaxReadBytes;
-        return Pages(freshness, bytes => (left -= bytes) >= 0, timeout, cancel).Read(range);
+        return Pages(freshness, new ResultInMemory(MaxReadBytes), timeout, cancel).Read(range);
     }
 
     /// <inheritdoc/>
@@ -40,12 +42,12 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
         revision < 0 ? Invalid() : Execute(new KeyValueCommand.Compact(revision), null, timeout, cancel);
 
     Task<KeyValueReply> IServedStore.Read(
-        RangeRead range, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout, CancellationToken cancel) =>
-        Pages(freshness, reserve, timeout, cancel).Read(range);
+        RangeRead range, Freshness freshness, IResultSpace space, TimeSpan timeout, CancellationToken cancel) =>
+        Pages(freshness, space, timeout, cancel).Read(range);
 
     Task<KeyValueReply> IServedStore.Query(
-        Transaction transaction, Freshness freshness, Func<long, bool> reserve, TimeSpan timeout,
-        CancellationToken cancel) => Pages(freshness, reserve, timeout, cancel).Read(transaction);
+        Transaction transaction, Freshness freshness, IResultSpace space, TimeSpan timeout,
+        CancellationToken cancel) => Pages(freshness, space, timeout, cancel).Read(transaction);
 
     Task<KeyValueReply> IServedStore.ReadPage(
         RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
@@ -55,8 +57,8 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
         Task.FromResult<KeyValueReply>(new KeyValueReply.Rejected(StoreProblem.InvalidRequest, 0));
 
     private PagedReads Pages(
-        Freshness freshness, Func<long, bool> reserve, TimeSpan timeout, CancellationToken cancel) =>
-        new(query => client.Read(freshness.Query(query), timeout, cancel), reserve);
+        Freshness freshness, IResultSpace space, TimeSpan timeout, CancellationToken cancel) =>
+        new((query, until) => client.Read(query, timeout, until), freshness, space, _retries.Value, cancel);
 
     /// <summary>During an upgrade the nodes cannot sort or filter yet. Then the client does.</summary>
     private async Task<KeyValueReply> ExecuteExtended(

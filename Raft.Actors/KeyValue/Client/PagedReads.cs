@@ -9,65 +9,125 @@ namespace Raft.Actors.Store;
 /// first one. So it needs no entry in the log, and the node goes on with heartbeats and writes between the pages.
 /// </summary>
 /// <param name="ask">Sends a query to the store.</param>
-/// <param name="reserve">Gets each growth of the result in bytes, and returns whether the memory has room.</param>
-internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> ask, Func<long, bool> reserve)
+/// <param name="freshness">The consistency of the read.</param>
+/// <param name="space">Keeps the result.</param>
+/// <param name="retries">
+/// Lets the reads that have lost their pins try again one after the other. Each is then as fast as it can be.
+/// </param>
+/// <param name="cancel">Cancels the read.</param>
+internal sealed class PagedReads(
+    Func<ClientRead, CancellationToken, Task<ReadAnswer>> ask, Freshness freshness, IResultSpace space,
+    SemaphoreSlim retries, CancellationToken cancel)
 {
-    // Other writes can compact the history before the last page is read.
-    private const int MaxTries = 3;
+    private const int MaxRetries = 4;
 
-    private Budget _budget = Budget.Unlimited();
-    private KeyValueReply? _failure;
-    private bool _isOutdated;                   // the failure is that the revision of the first page is compacted
-    private long _revision, _term, _resultBytes, _reservedBytes;
+    private PageSource _pages = null!;
+    private Budget _budget = null!;
+
+    /// <summary>The reply to a read of the present that has lost its revision again and again.</summary>
+    public static KeyValueReply.Busy Overtaken { get; } = new(
+        "Writes replace the keys of this read faster than the node reads them, and their old values do not fit into "
+        + "its memory. Try again, or read fewer keys.");
+
+    private KeyValueReply? Failure =>
+        _pages.Failure ?? (_budget.Problem is { } over ? new KeyValueReply.Rejected(over, _pages.Revision) : null);
 
     /// <summary>Reads a range. It has no budget: its cost is that of its keys, and a caller can cancel it.</summary>
     public async Task<KeyValueReply> Read(RangeRead read)
     {
         if (!read.IsValid)
             return new KeyValueReply.Rejected(StoreProblem.InvalidRequest, 0);
-        for (var left = MaxTries; ; left--)
-        {
-            Begin(Budget.Unlimited());
-            var result = read.Keys.End is null
-                ? Whole(PageOf(read, await Ask(read, withCount: true).ConfigureAwait(false)))
-                : await Range(read).ConfigureAwait(false);
-            if (result is not null)
-                return new KeyValueReply.Ranged(result, _revision);
-            if (left == 1 || !_isOutdated)
-                return _failure!;
-        }
+        if (read.Keys.End is not null)
+            return await InPages(read).ConfigureAwait(false);
+        var asked = await Ask(new KeyValueQuery.Page(read, WithCount: true)).ConfigureAwait(false);
+        return Decode(asked) is not KeyValueAnswer.Paged page ? KeyValueStore.Reply(asked)
+            : space.Keep(page.SizeBytes) ? new KeyValueReply.Ranged(page.Result, page.Revision)
+            : new KeyValueReply.Rejected(StoreProblem.ResultTooLarge, page.Revision);
     }
 
-    /// <summary>Reads a transaction without writes. It has the budget of any transaction.</summary>
+    /// <summary>Reads a transaction without writes. It may visit and load as much as any transaction.</summary>
     public async Task<KeyValueReply> Read(Transaction transaction)
     {
         if (TransactionRules.ProblemOf(transaction) is { } invalid)
             return new KeyValueReply.Rejected(invalid, 0);
         // Most transactions fit into one page.
-        var asked = await ask(KeyValueCodec.Encode(new KeyValueQuery.Transact(transaction))).ConfigureAwait(false);
-        if (Decode(asked) is KeyValueAnswer.Transacted small
-            && KeyValueCodec.DecodeAnswer(small.Result) is KeyValueAnswer.Executed { Result: var whole })
-            return Grow(small.Result.Length)
-                ? new KeyValueReply.Executed(whole, whole.Revision, small.Term)
-                : _failure!;
-        for (var left = MaxTries; left > 0 && (_isOutdated || (left == MaxTries && IsOverOnePage)); left--)
+        var asked = await Ask(new KeyValueQuery.Transact(transaction)).ConfigureAwait(false);
+        return Decode(asked) switch
         {
-            Begin(Budget.OfTransaction(StoreLimits.Present));
-            if (await Run(transaction).ConfigureAwait(false) is { } done)
-                return new KeyValueReply.Executed(
-                    new TransactionResult(done.Succeeded, done.Results, _revision), _revision, _term);
-        }
-
-        return _failure ?? new KeyValueReply.Refused("The cluster sent a result that this client cannot read.");
+            KeyValueAnswer.Transacted small
+                when KeyValueCodec.DecodeAnswer(small.Result) is KeyValueAnswer.Executed { Result: var whole } =>
+                space.Keep(small.Result.Length) ? new KeyValueReply.Executed(whole, whole.Revision, small.Term)
+                    : new KeyValueReply.Rejected(StoreProblem.ResultTooLarge, whole.Revision),
+            KeyValueAnswer.Rejected
+            { Problem: StoreProblem.TooManyKeys or StoreProblem.TooManyBytes or StoreProblem.ResultTooLarge } =>
+                await InPages(transaction).ConfigureAwait(false),
+            _ => KeyValueStore.Reply(asked),
+        };
     }
 
-    private bool IsOverOnePage => _failure is KeyValueReply.Rejected
-    {
-        Problem: StoreProblem.TooManyKeys or StoreProblem.TooManyBytes or StoreProblem.ResultTooLarge
-    };
+    private static KeyValueAnswer? Decode(ReadAnswer asked) =>
+        asked is ReadAnswer.Value value ? KeyValueCodec.DecodeAnswer(value.Result) : null;
 
-    private void Begin(Budget budget) =>
-        (_budget, _failure, _isOutdated, _revision, _resultBytes) = (budget, null, false, 0, 0);
+    private static IEnumerable<KeyRange> KeysOf(Transaction transaction) =>
+        transaction.If.Select(condition => condition.Keys).Concat(transaction.Then.Concat(transaction.Else).SelectMany(
+            one => one is Operation.Nested nested ? KeysOf(nested.Inner) : [((Operation.Read)one).Range.Keys]));
+
+    private Task<ReadAnswer> Ask(KeyValueQuery query) => ask(freshness.Query(KeyValueCodec.Encode(query)), cancel);
+
+    private Task<KeyValueReply> InPages(RangeRead read) => Repeat(keys: null, async () =>
+    {
+        _budget = Budget.Unlimited();
+        return await Range(read).ConfigureAwait(false) is { } result
+            ? new KeyValueReply.Ranged(result, _pages.Revision)
+            : Failure!;
+    });
+
+    private Task<KeyValueReply> InPages(Transaction transaction) =>
+        Repeat(KeysOf(transaction).DefaultIfEmpty().Aggregate((all, one) => all.Spanning(one)), async () =>
+        {
+            _budget = Budget.OfTransaction(StoreLimits.Present);
+            return await Run(transaction).ConfigureAwait(false) is { } done
+                ? new KeyValueReply.Executed(
+                    new TransactionResult(done.Succeeded, done.Results, _pages.Revision), _pages.Revision, _pages.Term)
+                : Failure!;
+        });
+
+    private async Task<KeyValueReply> Repeat(KeyRange? keys, Func<Task<KeyValueReply>> read)
+    {
+        var reply = await Try(keys, read).ConfigureAwait(false);
+        for (var left = MaxRetries; reply is null && left > 0; left--)
+        {
+            space.Clear();
+            await retries.WaitAsync(cancel).ConfigureAwait(false);
+            try
+            {
+                reply = await Try(keys, read).ConfigureAwait(false);
+            }
+            finally
+            {
+                retries.Release();
+            }
+        }
+
+        return reply ?? Overtaken;
+    }
+
+    /// <summary>Returns null if the read has lost its revision.</summary>
+    private async Task<KeyValueReply?> Try(KeyRange? keys, Func<Task<KeyValueReply>> read)
+    {
+        _pages = new PageSource(query => ask(query, cancel), freshness, keys);
+        try
+        {
+            var reply = await read().ConfigureAwait(false);
+            return _pages.IsLost ? null : reply;
+        }
+        finally
+        {
+            // If this does not arrive, the pin expires.
+            if (_pages.Unpin() is { } unpin)
+                _ = ask(unpin, CancellationToken.None);
+        }
+    }
 
     private async Task<OperationResult.Nested?> Run(Transaction transaction)
     {
@@ -77,7 +137,7 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
         var results = new List<OperationResult>();
         foreach (var operation in succeeded ? transaction.Then : transaction.Else)
         {
-            if (_failure is not null)
+            if (Failure is not null)
                 break;
             if (operation is Operation.Nested nested)
                 results.Add((await Run(nested.Inner).ConfigureAwait(false))!);
@@ -85,14 +145,13 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
                 results.Add(new OperationResult.Read(range));
         }
 
-        return _failure is null ? new OperationResult.Nested(succeeded, results) : null;
+        return Failure is null ? new OperationResult.Nested(succeeded, results) : null;
     }
 
     private async Task<bool> Holds(Condition condition)
     {
         var (rest, isEmpty) = (new RangeRead(condition.Keys) { KeysOnly = true }, true);
-        while (PageOf(rest, await Ask(rest, withCount: false, condition).ConfigureAwait(false))
-            is { Result.Items: [] } page)
+        while (await Next(rest, withCount: false, condition).ConfigureAwait(false) is { Result.Items: [] } page)
         {
             isEmpty &= page.Result.Count == 0;
             if (page.Last.IsEmpty)
@@ -105,77 +164,32 @@ internal sealed class PagedReads(Func<ReadOnlyMemory<byte>, Task<ReadAnswer>> as
 
     private async Task<RangeResult?> Range(RangeRead read)
     {
-        var items = new RangeCollector(read);
-        var isByKey = read.SortBy == RangeOrder.Key;
+        space.Begin(read);
+        var (endsAtLimit, found, isMore) = (read.SortBy == RangeOrder.Key && read.Limit > 0, 0L, false);
         var rest = read.SortBy == RangeOrder.Value ? read with { KeysOnly = false } : read;
-        for (long? count = null; PageOf(rest, await Ask(rest, count is null).ConfigureAwait(false)) is { } page;)
+        for (long? count = null; await Next(rest, withCount: count is null).ConfigureAwait(false) is { } page;)
         {
             count ??= page.Result.Count;
-            var before = items.Bytes;
-            // An item would keep its whole page in memory, also when better ones have replaced the others.
-            foreach (var item in page.Result.Items)
-                items.Add(isByKey || read.Limit == 0 || page.Last.IsEmpty ? item : Copy(item));
-            items.More |= page.Result.More;
-            if (!Grow(items.Bytes - before))
+            // After the limit a page only shows whether there is more.
+            var items = endsAtLimit && found == read.Limit ? [] : page.Result.Items;
+            found += page.Result.Items.Count;
+            isMore |= page.Result.More || (read.Limit > 0 && found > read.Limit);
+            var isLast = page.Last.IsEmpty || (endsAtLimit && isMore);
+            if (!_budget.Check(space.Add(items, isLast), StoreProblem.ResultTooLarge))
                 break;
-            if (page.Last.IsEmpty || items.IsComplete)
-                return items.Finish(count.Value);
+            if (isLast)
+                return new RangeResult(space.Finish(), count.Value, isMore);
             rest = rest with
             {
                 Keys = read.IsBackwards ? rest.Keys.Before(page.Last) : rest.Keys.After(page.Last),
-                Limit = isByKey && read.Limit > 0 ? Math.Max(1, read.Limit - items.Count) : read.Limit,
+                Limit = endsAtLimit ? Math.Max(1, read.Limit - found) : read.Limit,
             };
         }
 
         return null;
     }
 
-    private static KeyVersion Copy(KeyVersion item) =>
-        item with { Key = item.Key.ToArray(), Value = item.Value.ToArray() };
-
-    /// <summary>The result for one key, which always fits into a page.</summary>
-    private RangeResult? Whole(KeyValueAnswer.Paged? page) =>
-        page is not null && Grow(page.SizeBytes) ? page.Result : null;
-
-    private Task<ReadAnswer> Ask(RangeRead read, bool withCount, Condition? unless = null)
-    {
-        if (read.Revision == 0 && _revision != 0)
-            read = read with { Revision = _revision };
-        return ask(KeyValueCodec.Encode(new KeyValueQuery.Page(read, withCount, unless)));
-    }
-
-    private KeyValueAnswer.Paged? PageOf(RangeRead read, ReadAnswer asked)
-    {
-        if (Decode(asked) is not KeyValueAnswer.Paged page)
-        {
-            _isOutdated = read.Revision == 0 && _failure is KeyValueReply.Rejected { Problem: StoreProblem.Compacted };
-            return null;
-        }
-
-        if (_revision == 0)
-            (_revision, _term) = (page.Revision, page.Term);
-        if (_budget.Visit(page.Keys, page.LoadedBytes))
-            return page;
-        _failure = new KeyValueReply.Rejected(_budget.Problem!.Value, _revision);
-        return null;
-    }
-
-    private bool Grow(long bytes)
-    {
-        _resultBytes += bytes;
-        if (_budget.AllowsResult(_resultBytes)
-            && (_resultBytes <= _reservedBytes || reserve(_resultBytes - _reservedBytes)))
-            _reservedBytes = Math.Max(_reservedBytes, _resultBytes);
-        else
-            _failure = new KeyValueReply.Rejected(StoreProblem.ResultTooLarge, _revision);
-        return _failure is null;
-    }
-
-    private KeyValueAnswer? Decode(ReadAnswer asked)
-    {
-        var answer = asked is ReadAnswer.Value value ? KeyValueCodec.DecodeAnswer(value.Result) : null;
-        if (answer is not (KeyValueAnswer.Paged or KeyValueAnswer.Transacted))
-            _failure = KeyValueStore.Reply(asked);
-        return answer;
-    }
+    private async Task<KeyValueAnswer.Paged?> Next(RangeRead read, bool withCount, Condition? unless = null) =>
+        await _pages.Read(new(read, withCount, unless), space.PageBytes).ConfigureAwait(false) is { } page
+        && _budget.Visit(page.Keys, page.LoadedBytes) ? page : null;
 }

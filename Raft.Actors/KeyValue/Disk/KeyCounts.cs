@@ -8,7 +8,7 @@ namespace Raft.Actors.Store;
 internal sealed class KeyCounts
 {
     /// <summary>
-    /// A count reads at most two parts, with their values. So a part has at most 512 small items, or one of 1 MiB.
+    /// A count reads the keys of at most two parts. A part has at most 512 small items, or one of 1 MiB.
     /// </summary>
     private const long MostWeight = 1 << 20, WeightOfKey = MostWeight / 512;
 
@@ -99,15 +99,15 @@ internal sealed class KeyCounts
         var (keys, bytes) = (0L, 0L);
         foreach (var part in CollectionsMarshal.AsSpan(_parts)[..at])
             (keys, bytes) = (keys + part.Keys, bytes + part.Bytes);
-        foreach (var item in items.From(_parts[at].Start))
-        {
-            if (item.Key.SequenceCompareTo(key) >= 0)
-                break;
-            (keys, bytes) = (keys + 1, bytes + item.DataBytes);
-        }
-
-        return (keys, bytes);
+        var rest = key.IsEmpty ? default : SizeOf(KeyRange.Between(_parts[at].Start, key.ToArray()), items);
+        return (keys + rest.Keys, bytes + rest.Bytes);
     }
+
+    /// <summary>The numbers of keys and bytes of a range that ends in the part where it begins, or null.</summary>
+    public (long Keys, long Bytes)? WithinOnePart(KeyRange range, IItems items) =>
+        range.End is { IsEmpty: false } end && PartOf(range.Start.Span) == PartOf(end.Span)
+            ? SizeOf(range, items)
+            : null;
 
     /// <summary>Writes the numbers.</summary>
     public void WriteTo(BinaryWriter writer)
@@ -137,6 +137,9 @@ internal sealed class KeyCounts
 
         return counts._parts.Count > 0 ? counts : throw new FormatException("no parts");
     }
+
+    private static (long Keys, long Bytes) SizeOf(KeyRange range, IItems items) => items.Peek(range, isBackwards: false)
+        .Aggregate((Keys: 0L, Bytes: 0L), (sum, item) => (sum.Keys + 1, sum.Bytes + item.DataBytes));
 
     private static long WeightOf(long keys, long bytes) => (keys * WeightOfKey) + bytes;
 
@@ -179,7 +182,7 @@ internal sealed class KeyCounts
     private void Split(int at, IItems items)
     {
         var all = _parts[at];
-        var pieces = Of(items.From(all.Start).Take((int)all.Keys))._parts;
+        var pieces = Of(items.Peek(KeyRange.From(all.Start), isBackwards: false).Take((int)all.Keys))._parts;
         pieces = pieces.ConvertAll(piece => piece with { SplitWeight = piece.Weight * 4 / 3 });
         _parts[at] = pieces[0] with { Start = all.Start };
         _parts.InsertRange(at + 1, pieces[1..]);

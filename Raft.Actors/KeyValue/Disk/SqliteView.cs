@@ -12,9 +12,17 @@ internal class SqliteView : IStoreView
     private const string Select =
         "SELECT key, value, position, term, created, version, lease, checksum FROM item WHERE ";
 
+    // SQLite knows the length of a value without reading it, but it reaches the later columns only through the value.
+    private const string IfSmall = "CASE WHEN length(value) <= 1024 THEN";
+    private const string SelectSmall = $"""
+        SELECT key, {IfSmall} value END, {IfSmall} position END, {IfSmall} term END, {IfSmall} created END,
+            {IfSmall} version END, {IfSmall} lease END, {IfSmall} checksum END, {IfSmall} 0 ELSE length(value) END
+        FROM item WHERE
+        """;
+
     private readonly Database _database;
     private readonly Statement _find;
-    private readonly Stack<Statement> _from = [], _below = [], _fromLast = [], _leased = [];
+    private readonly Dictionary<string, Stack<Statement>> _unused = [];
 
     /// <param name="database">A connection to the file, which has its tables. The view owns it.</param>
     protected SqliteView(Database database)
@@ -48,16 +56,31 @@ internal class SqliteView : IStoreView
         }
     }
 
+    /// <summary>The rows of items that it has read, and the bytes that it has loaded of them.</summary>
+    public (long Rows, long Bytes) Loaded { get; private set; }
+
     public StoredItem? Find(ReadOnlySpan<byte> key) => Find(_find, key);
 
-    public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) =>
-        Rows(_from, "key >= ? ORDER BY key", key.ToArray());
+    public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key)
+    {
+        var start = key.ToArray();
+        return Rows(Select + "key >= ? ORDER BY key", select => select.Bind(1, start), ItemOf);
+    }
 
-    public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key) => key.IsEmpty
-        ? Rows(_fromLast, "key >= ? ORDER BY key DESC", [])
-        : Rows(_below, "key < ? ORDER BY key DESC", key.ToArray());
+    public IEnumerable<StoredItem> Peek(KeyRange keys, bool isBackwards) => Rows(
+        (keys.End?.IsEmpty, isBackwards) switch
+        {
+            (null, _) => $"{SelectSmall} key = ?",
+            (true, false) => $"{SelectSmall} key >= ? ORDER BY key",
+            (true, true) => $"{SelectSmall} key >= ? ORDER BY key DESC",
+            (false, false) => $"{SelectSmall} key >= ? AND key < ? ORDER BY key",
+            (false, true) => $"{SelectSmall} key >= ? AND key < ? ORDER BY key DESC",
+        },
+        select => (keys.End is { IsEmpty: false } end ? select.Bind(2, end.Span) : select).Bind(1, keys.Start.Span),
+        SmallItemOf);
 
-    public IEnumerable<StoredItem> WithLease(long lease) => Rows(_leased, "lease = ?", null, lease);
+    public IEnumerable<StoredItem> WithLease(long lease) =>
+        Rows($"{SelectSmall} lease = ?", select => select.Bind(1, lease), SmallItemOf);
 
     public IStoreView OpenView() => new SqliteView(_database.OpenView());
 
@@ -73,7 +96,7 @@ internal class SqliteView : IStoreView
     public virtual void Dispose()
     {
         _find.Dispose();
-        foreach (var statement in (Statement[])[.. _from, .. _below, .. _fromLast, .. _leased])
+        foreach (var statement in _unused.Values.SelectMany(some => some))
             statement.Dispose();
         _database.Dispose();
     }
@@ -91,15 +114,17 @@ internal class SqliteView : IStoreView
         }
     }
 
-    private IEnumerable<StoredItem> Rows(Stack<Statement> unused, string where, byte[]? key, long number = 0)
+    private IEnumerable<StoredItem> Rows(string sql, Action<Statement> bind, Func<Statement, StoredItem> itemOf)
     {
+        if (!_unused.TryGetValue(sql, out var unused))
+            _unused[sql] = unused = [];
         // A read can begin while another one goes on.
-        var statement = unused.TryPop(out var free) ? free : _database.Prepare(Select + where);
+        var statement = unused.TryPop(out var free) ? free : _database.Prepare(sql);
         try
         {
-            _ = key is null ? statement.Bind(1, number) : statement.Bind(1, key);
+            bind(statement);
             while (statement.Step())
-                yield return ItemOf(statement);
+                yield return itemOf(statement);
         }
         finally
         {
@@ -108,10 +133,20 @@ internal class SqliteView : IStoreView
         }
     }
 
+    private StoredItem SmallItemOf(Statement row)
+    {
+        if (row.Number(8) is not (> 0 and var length))
+            return ItemOf(row);
+        var item = StoredItem.Unloaded(row.Blob(0), (int)length, this);
+        Loaded = (Loaded.Rows + 1, Loaded.Bytes + item.Key.Length);
+        return item;
+    }
+
     private StoredItem ItemOf(Statement row)
     {
         var item = StoredItem.Copy(
             row.Blob(0), row.Blob(1), row.Number(2), row.Number(3), row.Number(4), row.Number(5), row.Number(6));
+        Loaded = (Loaded.Rows + 1, Loaded.Bytes + item.DataBytes);
         return item.Checksum() == row.Number(7)
             ? item
             : throw _database.DamageOf("an item has a wrong checksum");

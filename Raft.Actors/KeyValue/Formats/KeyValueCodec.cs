@@ -39,6 +39,8 @@ internal static class KeyValueCodec
         Page = 22,
         Transact = 23,
         LeaseTime = 24,
+        PinnedPage = 25,
+        Unpin = 26,
 
         Written = 32,
         Deleted = 33,
@@ -90,8 +92,10 @@ internal static class KeyValueCodec
         KeyValueQuery.Get get => Begin(Kind.Get).Text(get.Key).Written,
         KeyValueQuery.List list => Begin(Kind.List).Text(list.Prefix).Number(list.Limit).Text(list.After).Written,
         KeyValueQuery.Range range => Begin(Kind.Range).Write(range.Read, isExtended: false).Written,
-        KeyValueQuery.Page page => Begin(Kind.Page).Write(page.Read, isExtended: true).Flag(page.WithCount)
-            .All<Condition>(page.Unless is { } unless ? [unless] : [], TransactionCodec.Write).Written,
+        KeyValueQuery.Page page => Begin(Kind.Page).Write(page).Written,
+        KeyValueQuery.PinnedPage page =>
+            Begin(Kind.PinnedPage).Write(page.Wanted).Write(page.Pin).Number(page.Bytes).Written,
+        KeyValueQuery.Unpin unpin => Begin(Kind.Unpin).Signed(unpin.Read).Written,
         KeyValueQuery.Transact read => Begin(Kind.Transact).Write(read.Transaction, isExtended: true).Written,
         KeyValueQuery.Lease lease => Begin(Kind.Lease).Signed(lease.Id).Written,
         KeyValueQuery.LeaseTime lease => Begin(Kind.LeaseTime).Signed(lease.Id).Flag(lease.WithKeys).Written,
@@ -218,9 +222,10 @@ internal static class KeyValueCodec
             Kind.Get => new KeyValueQuery.Get(reader.Text()),
             Kind.List => new KeyValueQuery.List(reader.Text(), Clamp(reader.Number()), reader.Text()),
             Kind.Range => new KeyValueQuery.Range(TransactionCodec.ReadRange(ref reader, isExtended: false)),
-            Kind.Page => new KeyValueQuery.Page(
-                TransactionCodec.ReadRange(ref reader, isExtended: true), reader.Flag(),
-                TransactionCodec.All(ref reader, TransactionCodec.ReadCondition).FirstOrDefault()),
+            Kind.Page => TransactionCodec.ReadPage(ref reader),
+            Kind.PinnedPage => new KeyValueQuery.PinnedPage(
+                TransactionCodec.ReadPage(ref reader), TransactionCodec.ReadPin(ref reader), reader.Number()),
+            Kind.Unpin => new KeyValueQuery.Unpin(reader.Signed()),
             Kind.Transact => new KeyValueQuery.Transact(TransactionCodec.ReadTransaction(ref reader, isExtended: true)),
             Kind.Lease => new KeyValueQuery.Lease(reader.Signed()),
             Kind.LeaseTime => new KeyValueQuery.LeaseTime(reader.Signed(), reader.Flag()),

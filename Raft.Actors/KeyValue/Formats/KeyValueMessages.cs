@@ -140,6 +140,16 @@ public abstract record KeyValueQuery
     /// <param name="Unless">A condition: the page has only the first key that violates it. Or null.</param>
     internal sealed record Page(RangeRead Read, bool WithCount, Condition? Unless = null) : KeyValueQuery;
 
+    /// <summary>Reads a page, and keeps its revision for the next one. Nodes before 0.3.0 cannot read it.</summary>
+    /// <param name="Wanted">The page.</param>
+    /// <param name="Pin">What the later pages need.</param>
+    /// <param name="Bytes">The most bytes of its items, unless one has more.</param>
+    internal sealed record PinnedPage(Page Wanted, PinRequest Pin, long Bytes) : KeyValueQuery;
+
+    /// <summary>Ends a read before its pin expires. The answer is <see cref="KeyValueAnswer.Done"/>.</summary>
+    /// <param name="Read">The id of the read.</param>
+    internal sealed record Unpin(long Read) : KeyValueQuery;
+
     /// <summary>
     /// Reads a transaction without writes if it fits into <see cref="Budget.OfPage"/>. The answer is
     /// <see cref="KeyValueAnswer.Transacted"/> or <see cref="KeyValueAnswer.Rejected"/>.

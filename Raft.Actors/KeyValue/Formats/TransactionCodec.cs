@@ -39,6 +39,16 @@ internal static class TransactionCodec
     public static CompactWriter Write(this CompactWriter to, RangeResult result) =>
         to.All(result.Items, Write).Number(result.Count).Flag(result.More);
 
+    public static CompactWriter Write(this CompactWriter to, KeyValueQuery.Page page) =>
+        to.Write(page.Read, isExtended: true).Flag(page.WithCount)
+            .All<Condition>(page.Unless is { } unless ? [unless] : [], Write);
+
+    public static CompactWriter Write(this CompactWriter to, PinRequest pin)
+    {
+        to.Signed(pin.Read).Number(pin.Revision).Flag(pin.Keys is not null);
+        return pin.Keys is { } keys ? to.Write(keys) : to;
+    }
+
     public static void Write(Condition condition, CompactWriter to) => to.Write(condition.Keys)
         .Byte((byte)condition.Target).Byte((byte)condition.Order).Fixed(condition.Number).Blob(condition.Value.Span);
 
@@ -75,6 +85,12 @@ internal static class TransactionCodec
         MinCreated = isExtended ? from.Signed() : 0,
         MaxCreated = isExtended ? from.Signed() : 0,
     };
+
+    public static KeyValueQuery.Page ReadPage(ref CompactReader from) =>
+        new(ReadRange(ref from, isExtended: true), from.Flag(), All(ref from, ReadCondition).FirstOrDefault());
+
+    public static PinRequest ReadPin(ref CompactReader from) =>
+        new(from.Signed(), from.Number(), from.Flag() ? ReadKeys(ref from) : null);
 
     public static Condition ReadCondition(ref CompactReader from) => new(
         ReadKeys(ref from), (ConditionTarget)from.UpTo((byte)ConditionTarget.Lease),

@@ -9,9 +9,11 @@ internal interface IItems
     /// <summary>Returns the items in order, from the given key on.</summary>
     IEnumerable<StoredItem> From(ReadOnlySpan<byte> key);
 
-    /// <summary>Returns the items before a key, the last one first. An empty key is after all items.</summary>
-    IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key);
+    /// <summary>
+    /// Returns the items of a range, and touches no others. Large ones can be <see cref="StoredItem.Unloaded"/>.
+    /// </summary>
+    IEnumerable<StoredItem> Peek(KeyRange keys, bool isBackwards);
 
-    /// <summary>Returns the items that have a lease, in any order.</summary>
+    /// <summary>Returns the items that have a lease, in any order. Large ones can be unloaded.</summary>
     IEnumerable<StoredItem> WithLease(long lease);
 }

@@ -22,19 +22,24 @@ internal sealed record ItemLayers(ItemPages Changed, ItemPages? Committing = nul
     }
 
     public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) =>
-        Disk is null ? Changed.From(key) : WithDeleted(key, isBackwards: false).Where(IsPresent);
+        Disk is null ? Changed.From(key)
+            : Over(Disk.From(key), KeyRange.From(key.ToArray()), isBackwards: false).Where(IsPresent);
 
-    public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key) =>
-        Disk is null ? Changed.Below(key) : WithDeleted(key, isBackwards: true).Where(IsPresent);
+    public IEnumerable<StoredItem> Peek(KeyRange keys, bool isBackwards) =>
+        Disk is null ? Changed.In(keys, isBackwards)
+        : keys.End is not null ? WithDeleted(keys, isBackwards).Where(IsPresent)
+        : Find(keys.Start.Span) is { } item ? [item] : [];
 
-    /// <summary>The items of <see cref="From"/> or <see cref="Below"/>, and the deleted ones between them.</summary>
-    public IEnumerable<StoredItem> WithDeleted(ReadOnlySpan<byte> key, bool isBackwards)
+    /// <summary>The items of <see cref="Peek"/>, and the deleted ones between them.</summary>
+    public IEnumerable<StoredItem> WithDeleted(KeyRange keys, bool isBackwards) =>
+        Over(Disk!.Peek(keys, isBackwards), keys, isBackwards);
+
+    private IEnumerable<StoredItem> Over(IEnumerable<StoredItem> items, KeyRange keys, bool isBackwards)
     {
-        var items = isBackwards ? Disk!.Below(key) : Disk!.From(key);
         foreach (var layer in (ReadOnlySpan<ItemPages?>)[Committing, Changed])
         {
             if (layer is not null)
-                items = Merge(isBackwards ? layer.Below(key) : layer.From(key), items, isBackwards ? -1 : 1);
+                items = Merge(layer.In(keys, isBackwards), items, isBackwards ? -1 : 1);
         }
 
         return items;
@@ -45,7 +50,7 @@ internal sealed record ItemLayers(ItemPages Changed, ItemPages? Committing = nul
         : Changed.WithLease(lease).Concat((Committing?.WithLease(lease) ?? [])
             .Concat(Disk.WithLease(lease).Where(item => Committing?.Find(item.Key) is null))
             .Where(item => Changed.Find(item.Key) is null))
-            .Select(item => item.KeepsValue ? Find(item.Key)! : item);
+            .Select(item => item.KeepsValue ? WithDeleted(KeyRange.Of(item.Key.ToArray()), false).First() : item);
 
     /// <summary>A copy that later changes and commits do not change. It must be disposed.</summary>
     public ItemLayers Capture() => new(Changed.Copy(), Committing, Disk?.OpenView());

@@ -106,6 +106,9 @@ internal sealed class ItemPages : IItems
         return From(number, at < 0 ? ~at : at);
     }
 
+    public IEnumerable<StoredItem> Peek(KeyRange keys, bool isBackwards) => this.In(keys, isBackwards);
+
+    /// <summary>Returns the items before a key, the last one first. An empty key is after all items.</summary>
     public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key)
     {
         var number = key.IsEmpty ? _used - 1 : PageOf(key);

@@ -15,14 +15,14 @@ internal sealed class KeyGaps
     private readonly List<Gap> _gaps = [];      // in order, and apart from each other
     private long _bytes;
 
-    /// <summary>The present items from a key on, or below it. It remembers the gaps that it passes.</summary>
-    public IEnumerable<StoredItem> Scan(ItemLayers layers, byte[] key, bool isBackwards)
+    /// <summary>The present items of a range. It remembers the gaps that it passes.</summary>
+    public IEnumerable<StoredItem> Scan(ItemLayers layers, KeyRange keys, bool isBackwards)
     {
-        var run = default(Run);
-        for (var from = key; from is not null;)
+        var (run, end) = (default(Run), keys.End!.Value);
+        for (KeyRange? rest = keys; rest is { } range;)
         {
-            var items = layers.WithDeleted(from, isBackwards);
-            from = null;
+            var items = layers.WithDeleted(range, isBackwards);
+            rest = null;
             foreach (var item in items)
             {
                 if (!item.IsDeleted)
@@ -35,7 +35,8 @@ internal sealed class KeyGaps
                 run = new Run(run.First ?? item, item, run.Keys + 1);
                 if (Find(item.Key) is >= 0 and var at)
                 {
-                    (from, run) = (isBackwards ? _gaps[at].Start : _gaps[at].End, run with { Keys = LeastKeys });
+                    rest = isBackwards ? keys.Before(_gaps[at].Start) : KeyRange.Between(_gaps[at].End, end);
+                    run = run with { Keys = LeastKeys };
                     break;
                 }
             }

@@ -41,10 +41,10 @@ internal sealed class PresentItems : IItems, IDisposable
     public StoredItem? Find(ReadOnlySpan<byte> key) => _layers.Find(key);
 
     public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) =>
-        _counts is null ? _layers.From(key) : _gaps.Scan(_layers, key.ToArray(), isBackwards: false);
+        _counts is null ? _layers.From(key) : Peek(KeyRange.From(key.ToArray()), false).Select(item => item.Load());
 
-    public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key) =>
-        _counts is null ? _layers.Below(key) : _gaps.Scan(_layers, key.ToArray(), isBackwards: true);
+    public IEnumerable<StoredItem> Peek(KeyRange keys, bool isBackwards) =>
+        _counts is null || keys.End is null ? _layers.Peek(keys, isBackwards) : _gaps.Scan(_layers, keys, isBackwards);
 
     public IEnumerable<StoredItem> WithLease(long lease) => _layers.WithLease(lease);
 
@@ -85,6 +85,8 @@ internal sealed class PresentItems : IItems, IDisposable
             return Find(keys.Start.Span) is { } item ? (1, item.DataBytes) : (0, 0);
         if (!end.IsEmpty && keys.Start.Span.SequenceCompareTo(end.Span) >= 0)
             return (0, 0);
+        if (_counts?.WithinOnePart(keys, this) is { } few)
+            return few;
         var (before, upTo) = (Before(keys.Start.Span), end.IsEmpty ? All : Before(end.Span));
         return (upTo.Keys - before.Keys, upTo.Bytes - before.Bytes);
     }

@@ -32,6 +32,9 @@ internal class StoredItem
         _valueLength = Read(bytes, ref at);
     }
 
+    private StoredItem(ReadOnlySpan<byte> key, int valueLength)
+        : this(Pack(key, []), 0, 0, 0, 1, 0) => _valueLength = valueLength;
+
     /// <summary>The position of the item's last write.</summary>
     public long Index { get; }
 
@@ -97,15 +100,24 @@ internal class StoredItem
         ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long index, long term, long created, long version,
         long lease) => new(Pack(key, value), index, term, created, version, lease);
 
+    /// <summary>
+    /// Creates an item that is still on the disk. It has only its key and its <see cref="DataBytes"/>, which is all
+    /// that a count or a merge needs. For the rest call <see cref="Load"/>, before the store changes.
+    /// </summary>
+    public static StoredItem Unloaded(ReadOnlySpan<byte> key, int valueLength, IItems disk) =>
+        new OnDisk(key, valueLength, disk, above: null);
+
+    /// <summary>The whole item, if this one is <see cref="Unloaded"/>; otherwise this item.</summary>
+    public virtual StoredItem Load() => this;
+
     /// <summary>Copies the item as one that <see cref="KeepsValue"/>.</summary>
     public StoredItem AsKept() => new Kept(this);
 
     /// <summary>This item with the value of the one below it, if it keeps that; otherwise this item.</summary>
     public StoredItem Over(StoredItem? below) => !KeepsValue || below is { KeepsValue: true }
         ? this
-        : new StoredItem(
-            below?._bytes ?? throw new InvalidDataException("The key-value store has lost the value of a key."), Index,
-            Term, Created, Version, Lease);
+        : below is OnDisk unloaded ? unloaded.Under(this)
+        : new StoredItem(below?._bytes ?? throw LostValue(), Index, Term, Created, Version, Lease);
 
     /// <summary>Whether two items have their key and their value in the same memory.</summary>
     public bool SharesBytesWith(StoredItem? other) => _bytes == other?._bytes;
@@ -196,6 +208,20 @@ internal class StoredItem
             value |= (next & 0x7F) << shift;
             if (next < 0x80)
                 return value;
+        }
+    }
+
+    private static InvalidDataException LostValue() => new("The key-value store has lost the value of a key.");
+
+    private sealed class OnDisk(ReadOnlySpan<byte> key, int valueLength, IItems disk, StoredItem? above)
+        : StoredItem(key, valueLength)
+    {
+        public OnDisk Under(StoredItem kept) => new(Key, _valueLength, disk, kept);
+
+        public override StoredItem Load()
+        {
+            var item = disk.Find(Key) ?? throw LostValue();
+            return above?.Over(item) ?? item;
         }
     }
 

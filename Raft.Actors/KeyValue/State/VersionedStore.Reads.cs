@@ -27,7 +27,7 @@ internal sealed partial class VersionedStore
     /// <summary>Visits a range at a revision that <see cref="ProblemOf"/> accepts.</summary>
     public IEnumerable<KeyState> Scan(KeyRange keys, long revision, bool isBackwards)
     {
-        var present = _items.In(keys, isBackwards).Select(static item => new KeyState(item, item));
+        var present = _items.Peek(keys, isBackwards).Select(static item => new KeyState(item, item));
         return IsPast(revision)
             ? present.With(_changes.ChangedAfter(revision, keys, isBackwards), isBackwards)
             : present;
@@ -37,12 +37,21 @@ internal sealed partial class VersionedStore
     public long CountOf(KeyRange keys, long revision) =>
         _items.SizeOf(keys).Keys + (IsPast(revision) ? _changes.MoreKeysAt(revision, keys) : 0);
 
+    /// <summary>Visits a range of a pin at its revision.</summary>
+    public IEnumerable<KeyState> Scan(KeyRange keys, ReadPin pin, bool isBackwards) =>
+        pin.Over(Scan(keys, Math.Max(pin.Revision, _completeAfter), isBackwards), keys, isBackwards);
+
+    /// <summary>The number of keys in a range of a pin at its revision.</summary>
+    public long CountOf(KeyRange keys, ReadPin pin) =>
+        CountOf(keys, Math.Max(pin.Revision, _completeAfter)) + pin.MoreKeysIn(keys);
+
     /// <summary>What a read at a revision costs more than one of the present, in visited keys.</summary>
     public long CostOf(long revision) =>
         IsPast(revision) ? (_changes.Count - _changes.FirstAfter(revision)) / ChangesPerKey : 0;
 
     /// <summary>The present items of a range, in order.</summary>
-    public IEnumerable<StoredItem> In(KeyRange keys) => _items.In(keys);
+    public IEnumerable<StoredItem> In(KeyRange keys) =>
+        keys.End is null ? _items.Peek(keys, false) : _items.Peek(keys, false).Select(static item => item.Load());
 
     /// <summary>
     /// The present items from a key on, in the order of lists: that of texts as long as the store has no replicated
@@ -55,10 +64,11 @@ internal sealed partial class VersionedStore
         HasHistory ? one.SequenceCompareTo(other) : TextOrder.Compare(one, other);
 
     /// <summary>The items of a lease, in any order.</summary>
-    public IEnumerable<StoredItem> WithLease(long lease) => _items.WithLease(lease);
+    public IEnumerable<StoredItem> WithLease(long lease) => _items.WithLease(lease).Select(static item => item.Load());
 
     /// <summary>The approximate memory that the items of a lease need. It is the same on all nodes.</summary>
-    public long MemoryOf(StoredLease lease) => lease.MemoryBytes ??= WithLease(lease.Id).Sum(item => item.MemoryBytes);
+    public long MemoryOf(StoredLease lease) =>
+        lease.MemoryBytes ??= _items.WithLease(lease.Id).Sum(item => item.MemoryBytes);
 
     /// <summary>The bytes of the keys and values of a range.</summary>
     public long BytesIn(KeyRange keys) => _items.SizeOf(keys).Bytes;

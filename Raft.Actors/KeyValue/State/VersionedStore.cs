@@ -100,6 +100,9 @@ internal sealed partial class VersionedStore
     /// <summary>The leases.</summary>
     public LeaseTable Leases => _leases;
 
+    /// <summary>What the reads in progress on this node need beyond the history.</summary>
+    public ReadPins Pins { get; } = new();
+
     /// <summary>Returns the present item of a key, or null.</summary>
     public StoredItem? Find(ReadOnlySpan<byte> key) => _items.Find(key);
 
@@ -123,6 +126,7 @@ internal sealed partial class VersionedStore
         (_revision, Compacted) = (at.Index, at.Index);
         if (!isOtherEpoch)
             return;
+        Pins.Clear();
         _changes.Clear();
         (Oldest, _completeAfter) = (at.Index, at.Index - 1);
     }
@@ -155,9 +159,11 @@ internal sealed partial class VersionedStore
 
         foreach (var (first, last) in changes.Emptied)
             _items.Emptied(first.Key, last.Key);
+        if (!changes.IsTooLargeForHistory)
+            return;
         // The next change would drop all this anyway.
-        if (changes.IsTooLargeForHistory)
-            DropHistory();
+        Pins.Clear();
+        DropHistory();
     }
 
     /// <summary>Drops the changes before a revision. Returns the problem, or null.</summary>
@@ -179,6 +185,7 @@ internal sealed partial class VersionedStore
     /// <param name="limits">The limits.</param>
     public void Trim(long clockMs, StoreLimits limits)
     {
+        Pins.Expire(clockMs);
         while (_replicated > 0 && _changes[^_replicated] is var first && first.At.Index != _revision
             && (first.At.Index < Compacted || BytesFor(limits) > limits.HistoryBytes
                 || first.At.ClockMs < clockMs - MaxHistoryMs))
@@ -191,6 +198,7 @@ internal sealed partial class VersionedStore
         while (_changes.Count > _replicated && _changes[0].At.Index is var index && index != _revision
             && (index < Oldest || _changes.Count > _local.Changes || _changes.Bytes > _local.Bytes))
         {
+            Pins.TakeOver(_changes[0]);
             _completeAfter = Math.Max(_completeAfter, _changes.RemoveOldest().At.Index);
             Oldest = Math.Max(Oldest, _completeAfter + 1);
         }
@@ -212,6 +220,8 @@ internal sealed partial class VersionedStore
 
     private void DropHistory()
     {
+        for (var number = 0; number < _changes.Count; number++)
+            Pins.TakeOver(_changes[number]);
         _changes.Clear();
         (_replicated, _replicatedBytes, Compacted, Oldest) = (0, default, _revision + 1, _revision + 1);
         _completeAfter = _revision;
@@ -233,7 +243,7 @@ internal sealed partial class VersionedStore
             return;
         left.MemoryBytes -= before.MemoryBytes;
         // The lease of one key ends when the key no longer has it. Below level 4 other keys could get it too.
-        if (left.IsOwn && after?.Lease != left.Id && !(_limits.HasBudget && WithLease(left.Id).Any()))
+        if (left.IsOwn && after?.Lease != left.Id && !(_limits.HasBudget && _items.WithLease(left.Id).Any()))
             _leases.Remove(left.Id);
     }
 

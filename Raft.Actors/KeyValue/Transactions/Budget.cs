@@ -10,8 +10,11 @@ namespace Raft.Actors.Store;
 /// <param name="resultBytes">The bytes of its result.</param>
 internal sealed class Budget(long keys, long loadedBytes, long changedBytes, long resultBytes)
 {
-    /// <summary>The keys that it costs to count a range: on the disk, that reads the items near both ends.</summary>
+    /// <summary>The keys that it costs to count a range: on the disk, that reads the keys near both ends.</summary>
     public const int KeysOfACount = 512;
+
+    /// <summary>The most keys of a page, and the most bytes of its items unless one has more.</summary>
+    public const int PageKeys = 4096, PageBytes = 1 << 20;
 
     /// <summary>The keys that a request has visited.</summary>
     public long Keys { get; private set; }
@@ -30,7 +33,8 @@ internal sealed class Budget(long keys, long loadedBytes, long changedBytes, lon
     /// The budget of one query. It keeps the node's thread for a few milliseconds at most, so that heartbeats and
     /// writes pass between the pages of a large read.
     /// </summary>
-    public static Budget OfPage() => new(4096, 4 << 20, 0, 1 << 20);
+    public static Budget OfPage(long resultBytes = PageBytes) =>
+        new(PageKeys, 4 * PageBytes, 0, Math.Min(resultBytes, PageBytes));
 
     /// <summary>No limits.</summary>
     public static Budget Unlimited() => new(long.MaxValue, long.MaxValue, long.MaxValue, long.MaxValue);

@@ -66,6 +66,15 @@ public readonly struct KeyRange
             && (last.IsEmpty || (!end.IsEmpty && end.Span.SequenceCompareTo(last.Span) <= 0));
     }
 
+    /// <summary>The smallest range that contains this one and another one.</summary>
+    internal KeyRange Spanning(KeyRange other)
+    {
+        var (end, otherEnd) = (End ?? After(Start).Start, other.End ?? After(other.Start).Start);
+        return new KeyRange(
+            Start.Span.SequenceCompareTo(other.Start.Span) <= 0 ? Start : other.Start,
+            end.IsEmpty || (!otherEnd.IsEmpty && end.Span.SequenceCompareTo(otherEnd.Span) >= 0) ? end : otherEnd);
+    }
+
     /// <summary>The part of the range after a key.</summary>
     internal KeyRange After(ReadOnlyMemory<byte> key) => new((byte[])[.. key.Span, 0], End);
 

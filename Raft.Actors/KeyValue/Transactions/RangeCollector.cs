@@ -45,6 +45,15 @@ internal sealed class RangeCollector(RangeRead read) : IComparer<KeyVersion>
             (_sorted ??= new PriorityQueue<KeyVersion, KeyVersion>(this)).Enqueue(item, item);
     }
 
+    /// <summary>Adds the items of a page.</summary>
+    public void Add(IReadOnlyList<KeyVersion> page, bool isLast)
+    {
+        // An item would keep its whole page in memory, also when better ones have replaced the others.
+        var copies = read.SortBy != RangeOrder.Key && read.Limit > 0 && !isLast;
+        foreach (var item in page)
+            Add(copies ? item with { Key = item.Key.ToArray(), Value = item.Value.ToArray() } : item);
+    }
+
     /// <summary>Returns the result. Call it once.</summary>
     /// <param name="count">The number of keys in the range.</param>
     public RangeResult Finish(long count)

@@ -37,7 +37,7 @@ public enum StoreProblem
     TooManyBytes = 10,
 
     /// <summary>
-    /// The result of a transaction would have more than 32 MiB, or that of a read does not fit into the memory for it.
+    /// The result of a write would have more than 32 MiB, or that of a read does not fit into the memory for it.
     /// </summary>
     ResultTooLarge = 11,
 
@@ -83,7 +83,7 @@ internal static class StoreProblemText
             $"A transaction may load {StoreLimits.MaxLoadedBytes >> 20} MiB of keys and values. Use smaller ranges, or "
             + "read outside of a transaction.",
         StoreProblem.ResultTooLarge =>
-            $"The result is too large: that of a transaction may have {StoreLimits.MaxResultBytes >> 20} MiB, and that "
+            $"The result is too large: that of a write may have {StoreLimits.MaxResultBytes >> 20} MiB, and that "
             + "of a read must fit into the memory for responses. Set a limit and read in pages, or request no "
             + "previous values.",
         StoreProblem.LeaseTooLarge =>

@@ -72,6 +72,8 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
                 }
                 catch (RpcException refused)
                 {
+                    if (!context.Response.HasStarted && refused.Trailers.GetValue(EtcdError.LimitTrailer) is { } limit)
+                        context.Response.Headers[EtcdError.LimitTrailer] = limit;
                     await WriteError(context, refused.Status);
                 }
             });
@@ -82,7 +84,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         Method<TRequest, TResponse> method, HttpContext context)
     {
         if (context.Request.ContentLength > EtcdApi.MaxBodyBytes)
-            throw EtcdError.TooLarge;
+            throw edge.TooLarge(EtcdApi.BodySize);
         // The server ends a request with a larger body.
         context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = EtcdApi.MaxBodyBytes;
         var body = context.Request.BodyReader;
@@ -108,7 +110,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
     private List<TRequest> Parse<TRequest, TResponse>(Method<TRequest, TResponse> method, ReadOnlySpan<byte> body)
     {
         if (RequestSize.HasMoreFields(body, edge.MaxFields))
-            throw EtcdError.TooLarge;
+            throw edge.TooLarge(Limit.Fields);
         var json = body[(body.StartsWith("\uFEFF"u8) ? "\uFEFF"u8.Length : 0)..];
         var (empty, most) = (EmptyRequest.Of(method), method.Type == MethodType.DuplexStreaming ? MaxRequests : 1);
         try

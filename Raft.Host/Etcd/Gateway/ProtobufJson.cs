@@ -4,6 +4,7 @@ using System.Collections;
 using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store.Watches;
 
 namespace Raft.Host.Etcd;
@@ -53,17 +54,20 @@ internal sealed class ProtobufJson
     {
         switch (value)
         {
-            case IMessage large when large.CalculateSize() > PartBytes:
+            case IMessage large when large is ILongResponse { IsLong: true } || large.CalculateSize() > PartBytes:
                 await WriteFields(large);
                 break;
             case ByteString bytes:
                 await WriteBytes(bytes.Memory);
                 break;
-            case IList items:
-                for (var i = 0; i < items.Count; i++)
+            case IEnumerable items and not string:
+                var separator = "";
+                Add("[");
+                foreach (var item in items)
                 {
-                    Add(i == 0 ? "[" : ",");
-                    await Write(items[i]!);
+                    Add(separator);
+                    separator = ",";
+                    await Write(item);
                     await SendPart();
                 }
 
@@ -79,10 +83,13 @@ internal sealed class ProtobufJson
     {
         Add("{");
         var separator = "";
-        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder().Where(field => IsSet(field, message)))
+        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
         {
+            var items = field.IsRepeated ? (message as ILongResponse)?.Items : null;
+            if (items is null && !IsSet(field, message))
+                continue;
             Add($"{separator}\"{field.Name}\":");
-            await Write(field.Accessor.GetValue(message));
+            await Write(items?.Select(StoreMapping.Pair) ?? field.Accessor.GetValue(message));
             separator = ",";
         }
 

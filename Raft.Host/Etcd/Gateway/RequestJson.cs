@@ -4,6 +4,7 @@ using System.Numerics;
 using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Raft.Host.Store;
 
 namespace Raft.Host.Etcd;
 
@@ -29,7 +30,7 @@ internal static class RequestJson
         while (!json.IsEmpty && reader.Read())
         {
             if (messages.Count == most)
-                throw EtcdError.TooLarge;
+                throw EtcdError.TooLarge(new Limit($"A body may have {most} requests.", null));
             messages.Add(ReadMessage(ref reader, type) ?? throw new JsonException("a request must be an object"));
         }
 

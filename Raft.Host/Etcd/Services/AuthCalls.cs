@@ -1,4 +1,6 @@
+using System.Buffers.Text;
 using System.Net;
+using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Raft.Actors.Protocol;
@@ -35,7 +37,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
         var token = IsTokenOf(request.Name, request.Password)
             ? request.Password
             : await users.TokenOf(request.Name, request.Password, AddressOf(context), context.CancellationToken)
-                ?? throw EtcdError.Busy;
+                ?? throw RefusalException.Of(Limit.Logins);
         return IsTokenOf(request.Name, token)
             ? new AuthenticateResponse { Header = calls.Header(), Token = token }
             : throw Denied();
@@ -120,7 +122,9 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
         AuthUserChangePasswordRequest request, ServerCallContext context)
     {
         calls.Admin(context);
-        var password = await Hash(request.Password, context);
+        var password = request.HashedPassword.Length > 0
+            ? users.PasswordOfBcrypt(BcryptOf(request.HashedPassword))
+            : await Hash(request.Password, context);
         var header = await Change(() => new UserCommand.SetPassword(request.Name, password()), context);
         return new AuthUserChangePasswordResponse { Header = header };
     }
@@ -201,11 +205,11 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     {
         calls.Admin(context);
         var wanted = request.Perm ?? throw EtcdError.NoPermission;
-        if (wanted.Key.IsEmpty || !Enum.IsDefined(wanted.PermType))
-            throw EtcdError.InvalidManagement;
         var permission = new KeyPermission(
             wanted.PermType != Kind.Write, wanted.PermType != Kind.Read, wanted.Key.ToByteArray(),
             EndOf(wanted.RangeEnd));
+        if (!permission.HasKeys || !Enum.IsDefined(wanted.PermType))
+            throw EtcdError.InvalidManagement;
         return new AuthRoleGrantPermissionResponse
         {
             Header = await Change(new UserCommand.Permit(request.Name, permission), context),
@@ -223,19 +227,27 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     // No end means one key. A zero byte means that the range has no end.
     private static byte[]? EndOf(ByteString end) => end.IsEmpty ? null : end is [0] ? [] : end.ToByteArray();
 
-    private static string Shown(string name) => User.IsName(name) ? name : "a user with an invalid name";
+    private static string Shown(string name) => User.IsEtcdName(name) ? name : "a user with an invalid name";
 
     private static void CheckName(string name, string what, RpcException missing)
     {
         if (name.Length == 0)
             throw missing;
-        if (!User.IsName(name))
+        if (!User.IsEtcdName(name) || name.StartsWith(OwnRights, StringComparison.Ordinal))
             throw EtcdError.Refused(
-                $"The name of a {what} has 1 to {User.MaxNameLength} ASCII letters, digits, '-', '_', '.' or '@'.");
+                $"The name of a {what} has at most {User.MaxEtcdNameBytes} bytes and no control characters, and does "
+                + $"not begin with '{OwnRights}'.");
     }
 
     private static string Checked(string password) =>
         password.Length is > 0 and <= Password.MaxLength ? password : throw EtcdError.WrongPassword;
+
+    private static string BcryptOf(string base64) =>
+        Base64.IsValid(base64) && Encoding.Latin1.GetString(Convert.FromBase64String(base64)) is var hash
+        && Password.IsBcrypt(hash)
+            ? hash
+            : throw EtcdError.Malformed(
+                $"hashedPassword must be a hash of bcrypt with a cost up to {Password.MaxBcryptCost}, in Base64.");
 
     private static IPAddress? AddressOf(ServerCallContext context) =>
         context.GetHttpContext().Connection.RemoteIpAddress;
@@ -277,7 +289,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
 
     private async Task<Func<NewPassword>> Hash(string password, ServerCallContext context) =>
         await users.HashPassword(Checked(password), AddressOf(context), context.CancellationToken)
-        ?? throw EtcdError.Busy;
+        ?? throw RefusalException.Of(Limit.Logins);
 
     private async Task CatchUp(ServerCallContext context)
     {
@@ -309,6 +321,8 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
             await calls.Service.CatchUp(calls.Timeout(context), context.CancellationToken);
             if (outcome == UserOutcome.Done)
                 return calls.Header();
+            if (outcome == UserOutcome.TooMany)
+                calls.Service.Limits.Refused(Limit.Users);
             // The first password sets the salt. If two are first at the same time, one must be hashed again.
             if (outcome != UserOutcome.OtherSalt)
                 throw EtcdError.Of(outcome.Value);

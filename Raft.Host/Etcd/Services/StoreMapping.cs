@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
+using Raft.Host.Store;
 using EventType = Raft.Host.Etcd.Protocol.Event.Types.EventType;
 using SortOrder = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortOrder;
 using SortTarget = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortTarget;
@@ -76,7 +77,8 @@ internal static class StoreMapping
             Verdict.Equal => ConditionOrder.Equal,
             Verdict.Greater => ConditionOrder.Greater,
             Verdict.Less => ConditionOrder.Less,
-            _ => ConditionOrder.NotEqual,
+            Verdict.NotEqual => ConditionOrder.NotEqual,
+            _ => throw EtcdError.Malformed($"{compare.Result} is no result of a comparison."),
         };
         return compare.Target switch
         {
@@ -84,7 +86,8 @@ internal static class StoreMapping
             Target.Create => new Condition(keys, ConditionTarget.Created, order, compare.CreateRevision, default),
             Target.Mod => new Condition(keys, ConditionTarget.Modified, order, compare.ModRevision, default),
             Target.Lease => new Condition(keys, ConditionTarget.Lease, order, compare.Lease, default),
-            _ => new Condition(keys, ConditionTarget.Value, order, 0, compare.Value.Memory),
+            Target.Value => new Condition(keys, ConditionTarget.Value, order, 0, compare.Value.Memory),
+            _ => throw EtcdError.Malformed($"{compare.Target} is no target of a comparison."),
         };
     }
 
@@ -150,6 +153,8 @@ internal static class StoreMapping
 
     public static RangeResponse Range(RangeResult result, ResponseHeader header)
     {
+        if (ResultSize.IsLong(result.Items))
+            return new() { Header = header, Count = result.Count, More = result.More, Items = result.Items };
         var response = new RangeResponse { Header = header, Count = result.Count, More = result.More };
         response.Kvs.Capacity = result.Items.Count;
         for (var i = 0; i < result.Items.Count; i++)
@@ -162,6 +167,8 @@ internal static class StoreMapping
 
     public static DeleteRangeResponse Delete(OperationResult.Delete delete, ResponseHeader header)
     {
+        if (ResultSize.IsLong(delete.Previous))
+            return new() { Header = header, Deleted = delete.Count, Items = delete.Previous };
         var response = new DeleteRangeResponse { Header = header, Deleted = delete.Count };
         response.PrevKvs.Add(delete.Previous.Select(Pair));
         return response;

@@ -103,6 +103,7 @@ internal sealed class WatchStream(
         catch (RefusalException refused)
             when (refused.Kind is not (Refusal.Starting or Refusal.Diverged or Refusal.Removed))
         {
+            calls.Service.Limits.Refused(refused.Limit);
             await Refuse(EtcdError.TextOf(EtcdError.Of(refused)));
             return;
         }

@@ -25,6 +25,8 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
     // A client that receives no event for a few of these intervals uses another node.
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(1);
+
     public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/v1/watch", Watch);
 
     private async Task Watch(HttpContext context)
@@ -137,17 +139,14 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
         /// <summary>Sends all items in the place of changes that are gone.</summary>
         private async Task SendAll()
         {
-            using var all = service.Capture(_caller, _watch.Filter.Keys);
+            var all = await service.ReadWatched(_caller, _watch.Filter.Keys, ListTimeout);
             _watch = session.Restart(_watch, all.Revision);
             // Only the end of the list has an id: a reader whose connection breaks in the middle of the list must get
             // all of it again.
             await Write(new WatchBody("lost", all.Revision, After: _after, Keys: all.Items.Count()), null);
-            foreach (var item in all.Items)
-            {
-                while (!await _caller.WaitForMemory(item.Value.Length, ProgressInterval))
-                    _caller.Cancel.ThrowIfCancellationRequested();
+            foreach (var item in all.Items.Select(KeyValueItem.Of))
                 await Write("item", new KeyValueChange(item.Key, item.Value, item.Index, item.Term), null);
-            }
+            _caller.Spool = null;
 
             await Write(new WatchBody("listed", _after = all.Revision), _after);
         }

@@ -46,8 +46,9 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
             return;
         await Answer(context, async cancel =>
         {
-            var page = await node.ReadLog(from, (int)count, timeout, cancel);
-            Callers.Of(context).ReserveUpTo(page.Entries.Sum(entry => (long)entry.Payload.Length) * TextsOfAnEntry);
+            var page = await Callers.Of(context).ReadWithMemory(
+                () => node.ReadLog(from, (int)count, timeout, cancel),
+                read => read.Entries.Sum(entry => (long)entry.Payload.Length) * TextsOfAnEntry, timeout);
             await JsonAnswer.Send(context, LogBody.Of(page), ApiJson.Bodies.LogBody);
         });
     }

@@ -8,13 +8,13 @@ namespace Raft.Host.Http;
 /// sends it slowly, or a thousand such clients, must not use the memory that the node needs.
 /// </summary>
 /// <param name="budget">The most bytes of all bodies together.</param>
-internal sealed class BodyReader(long budget)
+internal sealed class BodyReader(MemoryBudget budget)
 {
     private const int FirstBytes = 4 * 1024;
     private const int Growth = 4;
 
     /// <summary>The memory of the bodies of all protocols.</summary>
-    public MemoryBudget Memory { get; } = new(budget);
+    public MemoryBudget Memory => budget;
 
     /// <summary>
     /// Reads a whole body. It uses memory as the bytes arrive, and returns it at the end of the request.
@@ -40,7 +40,7 @@ internal sealed class BodyReader(long budget)
                 var size = (int)Math.Min(Math.Max(FirstBytes, body.Length * Growth), expected ?? most + 1);
                 if (!share.Resize(size))
                 {
-                    await Problems.TooManyBodies(context);
+                    await Problems.Busy(context, Limit.BodyMemory);
                     return null;
                 }
                 Array.Resize(ref body, size);
@@ -56,7 +56,7 @@ internal sealed class BodyReader(long budget)
     // The web server reads the rest of the body, up to its own limit, so that the client gets this answer and no reset.
     private static async Task<byte[]?> TooLarge(HttpContext context, int most, string what)
     {
-        await Problems.TooLarge(context, $"The {what} has more than {most} bytes.");
+        await Problems.TooLarge(context, Limit.BodySize(what, most));
         return null;
     }
 }

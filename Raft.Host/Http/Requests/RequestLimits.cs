@@ -6,13 +6,11 @@ using Raft.Host.Store;
 namespace Raft.Host.Http;
 
 /// <summary>Limits the requests of one client, and the size of their heads.</summary>
-internal sealed class RequestLimits(HttpLimits limits) : IDisposable
+internal sealed class RequestLimits(HttpLimits limits, MemoryBudget calls) : IDisposable
 {
     // What the web server and gRPC need for an open call with a small message.
     private const int CallBytes = 24 * 1024;
 
-    // A connection of HTTP/1 has one request, so the limit of connections covers those.
-    private readonly MemoryBudget _calls = new(limits.MaxCallMemory);
     private readonly RequestRate _rate = new(limits.MaxRequestsPerSecond);
 
     public void Dispose() => _rate.Dispose();
@@ -24,11 +22,12 @@ internal sealed class RequestLimits(HttpLimits limits) : IDisposable
         var head = HeadBytes(context);
         if (head > limits.MaxHeaderBytes)
             return Problems.HeadTooLarge(context, limits.MaxHeaderBytes);
+        // A connection of HTTP/1 has one request, so the memory of the connection covers that.
         if (!HttpProtocol.IsHttp2(context.Request.Protocol))
             return next(context);
-        var call = _calls.For(context.Connection.RemoteIpAddress);
+        var call = calls.For(context.Connection.RemoteIpAddress);
         if (!call.Resize(CallBytes + (head * sizeof(char))))
-            return Problems.TooManyOpenRequests(context);
+            return Problems.Busy(context, Limit.ConnectionMemory);
         context.Response.RegisterForDispose(call);
         return next(context);
     }

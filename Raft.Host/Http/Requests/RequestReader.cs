@@ -75,7 +75,10 @@ internal sealed class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout
             return new(defaultTimeout);
         return Durations.TryParse(text, out var timeout) && timeout <= maxTimeout
             ? new(timeout)
-            : Refuse<TimeSpan>(context, $"timeout must be like 500ms or 2s, and at most {maxTimeout.TotalSeconds}s.");
+            : Refuse<TimeSpan>(
+                context,
+                $"timeout must be like 500ms or 2s, and at most {maxTimeout.TotalSeconds}s. "
+                + "See raft.host.max-request-timeout.");
     }
 
     /// <summary>How fresh the answer must be, from <c>consistency</c> and <c>maxStaleness</c>.</summary>
@@ -150,9 +153,9 @@ internal sealed class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout
     {
         if (await bodies.Read(context, maxBytes, "body") is not { } bytes)
             return null;
-        if (Callers.Of(context).MaxRequestFields is var most && RequestSize.HasMoreFields(bytes, most))
+        if (RequestSize.HasMoreFields(bytes, Callers.Of(context).MaxRequestFields))
         {
-            await Problems.TooLarge(context, $"The body has more than {most} fields and elements.");
+            await Problems.TooLarge(context, Limit.Fields);
             return null;
         }
         try

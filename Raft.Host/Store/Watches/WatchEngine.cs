@@ -24,6 +24,9 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     private const int KeyBytesOfOne = 2048;
     private const int HolderBytes = 32;
 
+    // The queue of a watch must not stay as long as it has once been.
+    private const int IdleCapacity = 16;
+
     private readonly WatcherIndex _index = new();
     private readonly LinkedList<HeldRevision> _held = [];
     private readonly List<Watcher> _found = [];
@@ -45,6 +48,9 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
 
     /// <summary>The number of watches.</summary>
     public int Count { get; private set; }
+
+    /// <summary>The memory of the held revisions.</summary>
+    public long HeldBytes => _heldBytes + (_large?.Bytes ?? 0);
 
     /// <summary>How many watches all changes have visited.</summary>
     public long Visits => _index.Visits;
@@ -182,6 +188,8 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         watch.IsBehind &= watch.After < Revision;
         while (watch.Held.TryPeek(out var held) && held.Revision <= upTo)
             Release(watch);
+        if (watch.Held is { Count: 0, Capacity: > IdleCapacity })
+            watch.Held.TrimExcess(IdleCapacity);
         if (isStuck && watch.IsBehind)
             _parked.Add(watch);
         else if (!watch.IsCurrent)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
+using Raft.Host.Configuration;
 
 namespace Raft.Host.Store.Watches;
 
@@ -14,6 +15,7 @@ internal sealed class WatchHub : IDisposable
     private static readonly TimeSpan LargeInterval = TimeSpan.FromSeconds(30);
 
     private readonly HistoryLimits _history;
+    private readonly long _pinnedBytes;
     private readonly CancellationTokenSource _closed = new();
     private readonly Timer _timer;
     private volatile KeyValueMachine _machine;
@@ -22,15 +24,15 @@ internal sealed class WatchHub : IDisposable
 
     /// <param name="history">The history that this node keeps for itself.</param>
     /// <param name="maxWatchers">The most watches, and the most streams.</param>
-    public WatchHub(HistoryLimits history, int maxWatchers)
+    /// <param name="memory">The memory for clients.</param>
+    public WatchHub(HistoryLimits history, int maxWatchers, ClientMemory memory)
     {
-        _history = history;
+        (_history, _pinnedBytes) = (history, memory.Pins);
         _machine = NewMachine();
         Engine = new WatchEngine(
             (after, most) => _machine.ReadChanges(after, most), maxWatchers, history.Bytes)
         {
-            MaxRevisionBytes = Math.Max(
-                2 * StoreLimits.MaxResultBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8),
+            MaxRevisionBytes = Math.Max(2 * StoreLimits.MaxResultBytes, memory.Bytes / 2),
         };
         _timer = new Timer(_ => DropLarge(), null, LargeInterval, LargeInterval);
     }
@@ -54,10 +56,11 @@ internal sealed class WatchHub : IDisposable
     public bool MayHaveBinaryKeys => _machine.HasHistory;
 
     /// <summary>Creates the store of the node, which starts or starts again.</summary>
-    public KeyValueMachine NewMachine() => _machine = new KeyValueMachine(null, _history) { Advanced = Advance };
+    public KeyValueMachine NewMachine() =>
+        _machine = new KeyValueMachine(null, _history) { Advanced = Advance, MaxPinnedBytes = _pinnedBytes };
 
-    /// <summary>All items as they are now. Dispose them.</summary>
-    public KeyValueImage Capture() => _machine.Capture();
+    /// <summary>The memory of the changes that wait to be sent.</summary>
+    public long HeldBytes => Engine.HeldBytes;
 
     /// <summary>The hash of all keys at a revision, or null if the store does not have that revision.</summary>
     public (ulong Hash, long Revision)? HashAt(long revision) => _machine.HashAt(revision);

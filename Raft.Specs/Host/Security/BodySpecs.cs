@@ -13,7 +13,7 @@ public sealed class BodySpecs
     [Fact]
     public async Task A_body_that_exceeds_the_memory_for_all_bodies_is_503_with_the_reason()
     {
-        var bodies = new BodyReader(Most);
+        var bodies = new BodyReader(new(Most));
         using var slow = new Upload(Most);
         var first = bodies.Read(Request(slow, Most), Most, "value");
         var second = Request(new MemoryStream([1]), 1);
@@ -29,7 +29,7 @@ public sealed class BodySpecs
     [Fact]
     public async Task A_body_that_is_announced_and_not_sent_takes_almost_no_memory()
     {
-        var bodies = new BodyReader(Most);
+        var bodies = new BodyReader(new(Most));
         var stalled = Enumerable.Range(0, 200).Select(_ => new Upload(Most, sent: 1)).ToList();
         var reading = stalled.ConvertAll(upload => bodies.Read(Request(upload, Most), Most, "value"));
 
@@ -49,7 +49,8 @@ public sealed class BodySpecs
         var bytes = new byte[length];
         new Random(length).NextBytes(bytes);
 
-        Assert.Equal(bytes, await new BodyReader(2 * Most).Read(Request(new MemoryStream(bytes), null), Most, "value"));
+        Assert.Equal(
+            bytes, await new BodyReader(new(2 * Most)).Read(Request(new MemoryStream(bytes), null), Most, "value"));
     }
 
     [Fact]
@@ -57,7 +58,7 @@ public sealed class BodySpecs
     {
         var request = Request(new MemoryStream(new byte[Most + 1]), null);
 
-        Assert.Null(await new BodyReader(2 * Most).Read(request, Most, "value"));
+        Assert.Null(await new BodyReader(new(2 * Most)).Read(request, Most, "value"));
 
         Assert.Equal(413, request.Response.StatusCode);
     }

@@ -72,7 +72,7 @@ public sealed class SharedNodeSpecs
     public async Task Stalled_uploads_of_one_address_leave_memory_for_the_writes_of_others()
     {
         const int most = 1 << 20;
-        var bodies = new BodyReader(8 * most);
+        var bodies = new BodyReader(new(8 * most));
         var stalled = Enumerable.Range(0, 8).Select(
             _ => bodies.Read(Request("10.0.0.1", new Stalled(), most), most, "value")).ToList();
 

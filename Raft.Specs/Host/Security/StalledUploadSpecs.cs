@@ -9,13 +9,12 @@ namespace Raft.Specs.Host.Security;
 public sealed class StalledUploadSpecs
 {
     private const int Uploads = 400;
-    private const string HeapBound = "DOTNET_GCHeapHardLimit";
 
     [Fact]
     public async Task Hundreds_of_stalled_uploads_do_not_end_a_node_with_a_small_heap()
     {
         await using var cluster = ProcessCluster.Prepare(1);
-        cluster.Variables[HeapBound] = $"{256 << 20:x}";
+        cluster.LimitHeap(256 << 20);
         cluster.Start(1);
         await cluster.Leader();
 

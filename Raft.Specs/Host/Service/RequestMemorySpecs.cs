@@ -11,7 +11,7 @@ namespace Raft.Specs.Host.Service;
 /// <summary>A request counts with the memory that it needs, and not with its bytes on the wire.</summary>
 public sealed class RequestMemorySpecs
 {
-    private static readonly HttpLimits Small = new() { MaxBodyMemory = 4 << 20, MaxCallMemory = 256 << 10 };
+    private static readonly HttpLimits Small = new() { MaxBodyMemory = 4 << 20 };
 
     [Fact]
     public async Task A_compressed_request_counts_with_its_inflated_size()
@@ -29,14 +29,14 @@ public sealed class RequestMemorySpecs
         foreach (var _ in waiting)
             Assert.True(await held.WaitAsync(ThreeProtocols.MaxWait));
 
-        Assert.Equal("etcdserver: too many requests", await Zipped(http, Put(1_500_000)));
+        Assert.Matches("^etcdserver: too many requests: .*max-body-memory", await Zipped(http, Put(1_500_000)));
         Assert.Equal("etcdserver: request is too large", await Zipped(http, Put(20_000_000)));
         reply.SetResult(new CommandAnswer.Busy("enough"));
         await Task.WhenAll(waiting);
     }
 
     [Fact]
-    public async Task Open_calls_have_a_limit_and_an_idle_stream_holds_no_request()
+    public async Task An_idle_stream_holds_no_request()
     {
         await using var node = await FakeNode.Start(limits: Small);
         using var client = new ThreeProtocols(node.Address);
@@ -48,10 +48,7 @@ public sealed class RequestMemorySpecs
             Assert.True(await stream.ResponseStream.MoveNext());
         }
 
-        var (refused, _) = await client.Grpc("Put", Put(1));
-
-        Assert.Equal(StatusCode.Unavailable, refused.StatusCode);
-        Assert.Contains("too many open requests", refused.Detail, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.OK, (await client.Grpc("Put", Put(1_500_000))).Status.StatusCode);
         streams.ForEach(stream => stream.Dispose());
     }
 

@@ -18,27 +18,48 @@ public sealed class ResponseMemorySpecs : ServiceFixture
     private static readonly RangeRequest All = new() { Key = Bytes("a/"), RangeEnd = Bytes("a0") };
 
     [Fact]
-    public async Task A_response_that_is_not_read_counts_against_large_reads_of_all_protocols()
+    public async Task Clients_that_do_not_read_hold_little_memory_and_get_the_revision_of_their_request()
     {
-        await Fill(keys: 8);
-        await Put("small", bytes: 10_000);
+        for (var n = 0; n < 100; n++)
+            await Put($"a/{n}", Large / 10);
         using var http = new HttpClient { BaseAddress = Node.Address };
-        using (var stalled = await Stall(http, "/etcdserverpb.KV/Range", All))
-        {
-            Assert.False(stalled.Headers.Contains("grpc-status"), $"{stalled.Headers}");
-            var one = new RangeRequest { Key = Bytes("a/0") };
-            var (busy, _) = await Client.Grpc("Range", one.ToByteArray(), Ana);
-            Assert.Equal("etcdserver: too many requests", busy.Detail);
-            Assert.Equal(StatusCode.ResourceExhausted, (await Client.Json("Range", $"{one}", Ana)).Status.StatusCode);
-            Assert.Equal(503, (await Client.Http("GET", "/v1/kv/a/0", token: Ana)).Status);
-            Assert.Equal(503, (await Client.Http("GET", "/v1/kv?prefix=a/", token: Ana)).Status);
-            Assert.Equal(503, (await Client.Http("POST", "/v1/txn", """{"then":[{"get":"a/0"}]}""", Ana)).Status);
-            Assert.Equal(200, (await Client.Http("GET", "/v1/kv/small", token: Admin)).Status);
-            await Put("a/8", Large);
-        }
+        var stalled = await Task.WhenAll(
+            Enumerable.Range(0, 6).Select(_ => Stall(http, "/etcdserverpb.KV/Range", All)));
+        var expected = await Client.Must<RangeResponse>("Range", All, Ana);
 
-        using var all = Responses.For(IPAddress.Loopback);
-        Assert.True(await all.WaitFor(Responses.MostOfOne, ThreeProtocols.MaxWait, default));
+        Assert.InRange(Responses.Used, Large, 2 * Large);
+        Assert.InRange(Node.Service.Spools.Budget.Used, 60 * Large, 71 * Large);
+        await Client.Http("DELETE", "/v1/kv?prefix=a/", token: Ana);
+        await Client.Must<CompactionResponse>(
+            "Compact", new CompactionRequest { Revision = Node.Service.Revision }, Admin);
+
+        var whole = await stalled[0].Content.ReadAsByteArrayAsync();
+        Assert.True(expected.Equals(RangeResponse.Parser.ParseFrom(whole.AsSpan(5))));
+        Array.ForEach(stalled, response => response.Dispose());
+        foreach (var budget in new[] { Responses, Node.Service.Spools.Budget })
+            Assert.True(
+                await budget.For(IPAddress.Loopback).WaitFor(budget.MostOfOne, ThreeProtocols.MaxWait, default));
+    }
+
+    [Theory]
+    [InlineData("GET", "/v1/kv/a/0?", null)]
+    [InlineData("GET", "/v1/kv?prefix=a/&", null)]
+    [InlineData("POST", "/v1/txn?", """{"then":[{"list":"a/"}]}""")]
+    public async Task A_read_waits_for_memory_up_to_its_time_limit(string method, string path, string? body)
+    {
+        await Fill(keys: 3);
+        await Put("small", bytes: 10_000);
+        using var others = Responses.For(IPAddress.Loopback);
+        others.Force(Responses.MostOfOne);
+
+        var patient = Client.Http(method, path + "timeout=60s", body, Ana);
+        var (status, line) = await Client.Http(method, path + "timeout=200ms", body, Ana);
+
+        Assert.Equal((503, false), (status, patient.IsCompleted));
+        Assert.Contains("raft.host.http.max-response-memory", line, StringComparison.Ordinal);
+        Assert.Equal(200, (await Client.Http("GET", "/v1/kv/small", token: Admin)).Status);
+        others.Dispose();
+        Assert.Equal(200, (await patient).Status);
     }
 
     [Fact]
@@ -98,17 +119,6 @@ public sealed class ResponseMemorySpecs : ServiceFixture
                 new WatchRequest { CreateRequest = new() { Key = Bytes(key) } }.ToByteArray());
             return WatchResponse.Parser.ParseFrom(await Next(watch.ResponseStream));
         }
-    }
-
-    [Fact]
-    public async Task A_result_that_can_never_fit_is_refused_with_its_reason()
-    {
-        await Fill(keys: 9);
-
-        var (status, _) = await Client.Grpc("Range", All.ToByteArray(), Ana);
-
-        Assert.Equal(StatusCode.ResourceExhausted, status.StatusCode);
-        Assert.StartsWith("The result is too large", status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

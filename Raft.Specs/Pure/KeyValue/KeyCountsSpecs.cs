@@ -109,7 +109,8 @@ public sealed class KeyCountsSpecs
 
         public IEnumerable<StoredItem> From(ReadOnlySpan<byte> key) => items.From(key).Where(_ => ++Count > 0);
 
-        public IEnumerable<StoredItem> Below(ReadOnlySpan<byte> key) => items.Below(key);
+        public IEnumerable<StoredItem> Peek(KeyRange keys, bool isBackwards) =>
+            items.Peek(keys, isBackwards).Where(_ => ++Count > 0);
 
         public IEnumerable<StoredItem> WithLease(long lease) => items.WithLease(lease);
     }

@@ -92,10 +92,11 @@ public sealed class PagedReadsSpecs
     {
         using var store = new TestStore();
         store.Fill("a", 20, MiB);
-        var (left, pages) = (3L * MiB, 0);
+        var pages = 0;
 
         var reply = Pages.Read(
-            store.Machine, paged => paged.Read(new RangeRead(KeyRange.All)), _ => pages++, more => (left -= more) > 0);
+            store.Machine, paged => paged.Read(new RangeRead(KeyRange.All)),
+            answer => pages += answer is KeyValueAnswer.Paged ? 1 : 0, new ResultInMemory(3 * MiB));
 
         Assert.Equal((StoreProblem.ResultTooLarge, 3), (Assert.IsType<KeyValueReply.Rejected>(reply).Problem, pages));
     }
@@ -110,29 +111,12 @@ public sealed class PagedReadsSpecs
 
         var whole = Assert.IsType<KeyValueReply.Executed>(Query(store, Transaction.Of(Read("a"))));
         Assert.Equal(17, Assert.IsType<OperationResult.Read>(whole.Result.Results[0]).Range.Items.Count);
-        Assert.Contains("32 MiB", Reason(Transaction.Of(Read("a"), Read("a"))), StringComparison.Ordinal);
+        var keys = new Operation.Read(new RangeRead(KeyRange.Prefix("a")) { KeysOnly = true });
+        Assert.Contains("256 MiB", Reason(Many(Enumerable.Repeat(keys, 16))), StringComparison.Ordinal);
         Assert.Contains("262144", Reason(new([.. Enumerable.Repeat(exist, 64)], [], [])), StringComparison.Ordinal);
 
         string Reason(Transaction transaction) =>
             Assert.IsType<KeyValueReply.Rejected>(Query(store, transaction)).Reason;
-    }
-
-    [Fact]
-    public void A_read_of_the_present_begins_again_if_its_revision_is_compacted()
-    {
-        using var store = new TestStore();
-        store.Fill("a", 3, MiB);
-        var pages = 0;
-
-        var reply = Pages.Read(store.Machine, paged => paged.Read(new RangeRead(KeyRange.All)), _ =>
-        {
-            if (++pages > 1)
-                return;
-            store.Run(Put("b"));
-            store.Apply(new KeyValueCommand.Compact(store.Index));
-        });
-
-        Assert.Equal(4, Assert.IsType<KeyValueReply.Ranged>(reply).Result.Items.Count);
     }
 
     [Fact]

@@ -11,17 +11,17 @@ internal static class Pages
     /// <param name="machine">The store.</param>
     /// <param name="read">The read.</param>
     /// <param name="afterPage">Gets the answer to each query.</param>
-    /// <param name="reserve">The memory for the result.</param>
+    /// <param name="space">Keeps the result.</param>
     public static KeyValueReply Read(
         IStateMachine machine, Func<PagedReads, Task<KeyValueReply>> read, Action<KeyValueAnswer>? afterPage = null,
-        Func<long, bool>? reserve = null) =>
+        IResultSpace? space = null) =>
         // Each query is answered at once, so the task is complete.
         read(new PagedReads(
-            query =>
+            (query, _) =>
             {
-                var answer = machine.Query(query);
+                var answer = machine.Query(query.Query);
                 afterPage?.Invoke(KeyValueCodec.DecodeAnswer(answer));
                 return Task.FromResult<ReadAnswer>(new ReadAnswer.Value(answer, 0));
             },
-            reserve ?? (_ => true))).Result;
+            default, space ?? new ResultInMemory(long.MaxValue), new SemaphoreSlim(1), default)).Result;
 }

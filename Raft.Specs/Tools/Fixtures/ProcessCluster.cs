@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Raft.Actors.Memory;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Specs.Host;
@@ -28,6 +30,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     private readonly int[] _httpPorts;
     private readonly int[] _peerPorts;
     private readonly HostProcess?[] _processes;
+    private readonly HashSet<HostProcess> _withoutHeapCheck = [];      // verified, or of a version without the metric
+    private long _heapBytes;
 
     private ProcessCluster(int size)
     {
@@ -82,6 +86,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>Environment variables of the nodes that start after this.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
+    /// <summary>Limits the heap of the nodes that start after this. <see cref="Leader"/> verifies it.</summary>
+    public void LimitHeap(long bytes) =>
+        (_heapBytes, Variables["DOTNET_GCHeapHardLimit"]) = (bytes, $"{bytes:X}");  // the native program ignores 0x…
+
     /// <summary>Sets the token for all later requests.</summary>
     public void Show(string token) => _http.DefaultRequestHeaders.Add("Authorization", $"Bearer {token}");
 
@@ -120,8 +128,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
         if (program is null)
             Start(node);
         else
-            _processes[node - 1] = HostProcess.StartVersion(
-                program, Variables, "node", "--config", ConfigOf(node), "--data", Data);
+            _withoutHeapCheck.Add(_processes[node - 1] = HostProcess.StartVersion(
+                program, Variables, "node", "--config", ConfigOf(node), "--data", Data));
     }
 
     public string ConfigOf(int node) => Path.Combine(Folder, $"node-{node}.conf");
@@ -145,7 +153,21 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public ClusterClient Client(TimeSpan timeout) => new([.. Enumerable.Range(1, Size).Select(AddressOf)], timeout);
 
     /// <summary>Waits until all running nodes know the same leader. Returns its number.</summary>
-    public Task<int> Leader() => Until("every running node knows of the same leader", async () =>
+    public async Task<int> Leader()
+    {
+        var leader = await CommonLeader();
+        foreach (var node in Running.Where(node => _heapBytes > 0 && _withoutHeapCheck.Add(this[node])))
+        {
+            var share = (await Metrics(node)).Split('\n').Single(line =>
+                line.StartsWith("raft_memory_limit_bytes", StringComparison.Ordinal) && line.Contains("\"clients\""));
+            Assert.Equal(
+                MemoryShare.Clients.Of(_heapBytes), double.Parse(share.Split(' ')[^1], CultureInfo.InvariantCulture));
+        }
+
+        return leader;
+    }
+
+    private Task<int> CommonLeader() => Until("every running node knows of the same leader", async () =>
     {
         var views = await Task.WhenAll(Running.Select(Status));
         var leaders = views.Select(view => view?.Leader).Distinct().ToList();

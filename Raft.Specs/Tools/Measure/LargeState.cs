@@ -53,7 +53,7 @@ internal sealed record LargeState(int Entries, int ValueBytes, long MemoryBytes)
     {
         var cluster = ProcessCluster.Prepare(1, spare: 1);
         // What .NET does in a container with this limit.
-        cluster.Variables["DOTNET_GCHeapHardLimit"] = $"{MemoryBytes * 3 / 4:X}";
+        cluster.LimitHeap(MemoryBytes * 3 / 4);
         cluster.Patience = TimeSpan.FromHours(1);
         cluster.Start(1);
         await cluster.Leader();

@@ -17,7 +17,6 @@ internal sealed partial class FuzzCluster : IAsyncDisposable
     public const string Secret = "a secret of the fuzz run";
 
     // The runtime uses the memory of the machine before it collects. With this limit a node with a memory leak ends.
-    private const string HeapBound = "DOTNET_GCHeapHardLimit";
     private const long HeapBytes = 256L << 20;
 
     private readonly ProcessCluster _cluster = ProcessCluster.Prepare(Size);
@@ -30,7 +29,8 @@ internal sealed partial class FuzzCluster : IAsyncDisposable
     public async Task Start()
     {
         _cluster.Show(Token);
-        _cluster.Variables[HeapBound] = _open.Variables[HeapBound] = $"{HeapBytes:x}";
+        _cluster.LimitHeap(HeapBytes);
+        _open.LimitHeap(HeapBytes);
         for (var n = 1; n <= Size; n++)
         {
             _cluster.Start(n,

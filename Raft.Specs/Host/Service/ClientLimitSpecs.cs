@@ -1,0 +1,168 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Google.Protobuf;
+using Grpc.Core;
+using Raft.Host.Configuration;
+using Raft.Host.Etcd.Protocol;
+using Raft.Host.Nodes;
+using Raft.Host.Security;
+using Raft.Host.Store;
+
+namespace Raft.Specs.Host.Service;
+
+/// <summary>The budgets for clients follow the memory, leave room for others, and name their setting.</summary>
+public sealed class ClientLimitSpecs
+{
+    private const long MiB = 1 << 20;
+
+    private readonly ConcurrentQueue<string> _log = [];
+
+    [Theory]
+    [InlineData(128)]
+    [InlineData(192)]
+    [InlineData(4096)]
+    public void All_budgets_together_fit_into_the_share_for_clients(long mebibytes)
+    {
+        var (memory, reference) = (new ClientMemory(mebibytes * MiB), NodePlan.Reference());
+        var config = memory.Defaults(reference).WithFallback(reference);
+        var responses = MemoryBudget.ForResponses(0, memory);
+        for (var client = 0; responses.For(new IPAddress(client)).Resize(MemoryBudget.SmallBytes);)
+            client++;
+
+        var all = responses.Used + memory.Connections + memory.Pins
+            + config.GetByteSize("raft.host.http.max-body-memory") + config.GetByteSize("raft.host.watch.history-size");
+
+        Assert.InRange(all!.Value, memory.Bytes / 2, memory.Bytes);
+    }
+
+    [Fact]
+    public async Task Estimates_of_writes_do_not_overtake_a_larger_request()
+    {
+        var budget = new MemoryBudget(100, least: 100);
+        var (one, other, later) = (budget.For(null), budget.For(null), budget.For(null));
+        Assert.True(one.Resize(40, MemoryUse.Estimate) && other.Resize(40, MemoryUse.Estimate));
+        var read = budget.For(null).WaitFor(70, ThreeProtocols.MaxWait, default);
+
+        one.Dispose();
+        Assert.False(later.Resize(40, MemoryUse.Estimate));
+        other.Dispose();
+
+        Assert.True(await read && later.Resize(30, MemoryUse.Estimate));
+    }
+
+    [Fact]
+    public void Watches_whose_clients_do_not_read_leave_memory_for_reads()
+    {
+        var budget = new MemoryBudget(80, least: 80);
+
+        Assert.Equal(6, Enumerable.Range(0, 9).Count(_ => budget.For(null).Resize(10, MemoryUse.Events)));
+        Assert.True(budget.For(null).Resize(20, MemoryUse.Pages));
+    }
+
+    [Fact]
+    public async Task Watches_are_refused_before_other_requests_and_return_their_memory()
+    {
+        await using var node = await Start(new HttpLimits { MaxConnectionMemory = MiB });
+        using var client = new ThreeProtocols(node.Address);
+        using var stream = client.Open("Watch", token: null);
+        var create = new WatchRequest { CreateRequest = new() { Key = ByteString.CopyFrom(new byte[10_000]) } };
+        var responses = new List<WatchResponse>();
+        while (responses.Count < 40)
+            responses.Add(await Send(create));
+
+        Assert.InRange(responses.Count(response => !response.Canceled), 20, 30);
+        Assert.Contains("max-connection-memory", responses[^1].CancelReason, StringComparison.Ordinal);
+        await Send(new WatchRequest { CancelRequest = new() { WatchId = responses[0].WatchId } });
+        Assert.False((await Send(create)).Canceled);
+        Assert.Equal(503, (await client.Http("GET", "/v1/watch")).Status);
+        Assert.Equal(200, (await client.Http("PUT", "/v1/kv/a", "1")).Status);
+        await client.Must<RangeResponse>("Range", new RangeRequest { Key = ByteString.CopyFromUtf8("a") });
+        Assert.Contains("raft.host.http.max-connection-memory", Assert.Single(_log), StringComparison.Ordinal);
+
+        async Task<WatchResponse> Send(WatchRequest request)
+        {
+            await stream.RequestStream.WriteAsync(request.ToByteArray());
+            Assert.True(await stream.ResponseStream.MoveNext());
+            return WatchResponse.Parser.ParseFrom(stream.ResponseStream.Current);
+        }
+    }
+
+    [Fact]
+    public async Task Connections_and_calls_count_in_the_same_memory()
+    {
+        await using var node = await Start(new HttpLimits());
+        using var client = new ThreeProtocols(node.Address);
+        await client.Must<LeaseLeasesResponse>("LeaseLeases", new LeaseLeasesRequest());
+        node.Service.Connections.For(IPAddress.Loopback).Force(node.Service.Connections.MostOfOne);
+
+        Assert.Contains("max-connection-memory", (await client.Grpc("LeaseLeases", [])).Status.Detail);
+        Assert.Contains("max-connection-memory", (await client.Http("GET", "/v1/kv")).Line);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(12 * MiB)]
+    public async Task Without_room_on_the_disk_a_node_serves_what_fits_and_names_the_setting(long diskBytes)
+    {
+        await using var node = await Start(new HttpLimits { MaxResponseDisk = diskBytes });
+        using var client = new ThreeProtocols(node.Address);
+        for (var key = 0; key < 9; key++)
+            await node.Set($"{key}", new string('v', 1_000_000));
+        var all = new RangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) };
+
+        var (refused, _) = await client.Grpc("Range", all.ToByteArray());
+
+        Assert.Equal(StatusCode.ResourceExhausted, refused.StatusCode);
+        Assert.All([refused.Detail, Assert.Single(_log)], text => Assert.Contains("max-response-disk", text));
+        Assert.Equal(5, (await client.Must<RangeResponse>("Range", new RangeRequest(all) { Limit = 5 })).Kvs.Count);
+    }
+
+    [Fact]
+    public async Task An_error_whose_text_clients_compare_names_its_setting_in_a_trailer()
+    {
+        await using var node = await Start(new HttpLimits());
+        using var client = new ThreeProtocols(node.Address);
+        var put = new PutRequest { Key = ByteString.CopyFrom(new byte[2_000_000]) };
+        using var call = client.Open("Put", token: null);
+        await call.RequestStream.WriteAsync(put.ToByteArray());
+        await call.RequestStream.CompleteAsync();
+
+        var refused = await Assert.ThrowsAsync<RpcException>(() => call.ResponseStream.MoveNext());
+        using var json = await client.Begin("POST", "/v3/kv/put", $"{put}");
+
+        Assert.Equal("etcdserver: request is too large", refused.Status.Detail);
+        Assert.All(
+            [refused.Trailers.GetValue("raft-limit"), json.Headers.GetValues("raft-limit").Single(), _log.Single()],
+            text => Assert.Contains("raft.max-command-size", text));
+    }
+
+    [Fact]
+    public void The_log_has_one_line_a_minute_for_each_limit()
+    {
+        var clock = new Clock();
+        var log = new LimitLog(_log.Enqueue, clock);
+        for (; clock.Seconds <= 60; clock.Seconds++)
+            log.Refused(Limit.Watchers);
+        log.Refused(Limit.BodyRate);
+
+        Assert.Equal(
+            [
+                $"a request was refused: {Limit.Watchers.Text}",
+                $"a request was refused (and 59 more since the last such line): {Limit.Watchers.Text}",
+                "a request was refused: The body arrived too slowly. See raft.host.http.min-body-rate.",
+            ],
+            _log);
+    }
+
+    private Task<FakeNode> Start(HttpLimits limits) => FakeNode.Start(
+        limits: limits, responses: new MemoryBudget(16 * MiB), change: all => all with { Refused = _log.Enqueue });
+
+    private sealed class Clock : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
+    }
+}
