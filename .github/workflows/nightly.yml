@@ -59,7 +59,7 @@ jobs:
           - name: upgrades
             verb: measure released
           - name: Kubernetes
-            verb: test ControlPlaneSpecs
+            verb: test ControlPlaneSpecs ManySecretsSpecs
           - name: Kubernetes moves from etcd
             verb: test ControlPlaneMoveSpecs EtcdMoveSpecs
           - name: snapshots of etcd

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Raft.Host.Etcd.Protocol;
 
@@ -7,6 +8,7 @@ namespace Raft.Specs.Processes.LikeEtcd;
 /// <summary>A connection to one server of etcd's API.</summary>
 internal sealed class Endpoint(Uri address) : IDisposable
 {
+    private readonly HttpClient _http = new() { BaseAddress = address, Timeout = ProcessCluster.MaxWait };
     private readonly GrpcChannel _channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions
     {
         MaxReceiveMessageSize = null,
@@ -16,11 +18,18 @@ internal sealed class Endpoint(Uri address) : IDisposable
     /// <summary>The options of a call that must succeed.</summary>
     public static CallOptions Patient => Within(ProcessCluster.MaxWait);
 
-    public KV.KVClient Keys => new(_channel);
+    public KV.KVClient Keys => new(Calls);
 
     public Watch.WatchClient Watches => new(_channel);
 
-    public Lease.LeaseClient Leases => new(_channel);
+    public Lease.LeaseClient Leases => new(Calls);
+
+    public Auth.AuthClient Users => new(Calls);
+
+    /// <summary>How the next calls with one response travel.</summary>
+    public Spelling Spelling { get; set; }
+
+    private CallInvoker Calls => _channel.Intercept(new GatewayInterceptor(_http, Spelling));
 
     public static CallOptions Within(TimeSpan time) => new(deadline: DateTime.UtcNow + time);
 
@@ -43,5 +52,9 @@ internal sealed class Endpoint(Uri address) : IDisposable
         }
     }
 
-    public void Dispose() => _channel.Dispose();
+    public void Dispose()
+    {
+        _channel.Dispose();
+        _http.Dispose();
+    }
 }

@@ -169,9 +169,10 @@ internal sealed class EtcdComparison
         where TRequest : IMessage<TRequest>
         where TResponse : IMessage
     {
-        var any = _random.Next();
+        var (any, spelling) = (_random.Next(), (Spelling)_random.Next(3));
         var text = await Compare(request, async side =>
         {
+            side.Node(any).Spelling = spelling;
             if (request is RangeRequest { Serializable: true } or LeaseGrantRequest or LeaseKeepAliveRequest)
                 await CatchUp(side.Node(any));
             try

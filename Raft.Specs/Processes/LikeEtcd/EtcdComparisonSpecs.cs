@@ -18,7 +18,7 @@ public sealed class EtcdComparisonSpecs
         await using var process = HostProcess.StartFile(
             "etcd", "--data-dir", Path.Combine(cluster.Folder, "etcd"), "--listen-client-urls", clients,
             "--advertise-client-urls", clients, "--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers,
-            "--initial-cluster", $"default={peers}", "--unsafe-no-fsync");
+            "--initial-cluster", $"default={peers}", "--unsafe-no-fsync", "--bcrypt-cost=4");
         await SeededRun.StartNodes(cluster);
         using var etcd = new Endpoint(new Uri(clients));
         var (nodes, seen) = (Endpoint.Of(cluster), new HashSet<string>());
@@ -32,11 +32,15 @@ public sealed class EtcdComparisonSpecs
             seen.UnionWith(comparison.Seen);
         }
 
+        foreach (var seed in SeededRun.Seeds(usually: 1).Take(20))
+            seen.UnionWith(await new UserComparison(etcd, nodes, seed).Run(Steps));
+
         Array.ForEach(nodes, node => node.Dispose());
         string[] expected =
         [
             nameof(TxnRequest), nameof(RangeRequest), nameof(LeaseRevokeRequest), "events", "an impossible transaction",
             "OutOfRange: etcdserver: mvcc: required revision has been compacted",
+            "PermissionDenied: etcdserver: permission denied", "PutRequest of a user", "RangeRequest of a user",
             "InvalidArgument: etcdserver: duplicate key given in txn request",
         ];
         Assert.Empty(expected.Except(seen));

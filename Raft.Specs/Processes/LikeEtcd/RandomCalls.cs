@@ -15,7 +15,8 @@ namespace Raft.Specs.Processes.LikeEtcd;
 /// <param name="now">Returns the number of the present revision.</param>
 internal sealed class RandomCalls(Random random, Func<long> now)
 {
-    public static readonly long[] LeaseIds = [1, 2, -5, 1L << 40, long.MaxValue];
+    // As a double, the two ids of etcd's kind are the same number.
+    public static readonly long[] LeaseIds = [1, -5, 0x694DA2BB1CDCB000, 0x694DA2BB1CDCB0A8, long.MaxValue];
     public static readonly ByteString Zero = Bytes("\0");
 
     private readonly ByteString[] _keys =

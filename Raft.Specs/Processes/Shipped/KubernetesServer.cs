@@ -133,6 +133,23 @@ internal sealed class KubernetesServer : IAsyncDisposable
             line => JsonDocument.Parse(line).RootElement)];
     }
 
+    /// <summary>All objects of a collection, and then its changes. It waits until the server has its cache.</summary>
+    public async IAsyncEnumerable<JsonElement> Follow(string path)
+    {
+        var address = new Uri($"{path}?watch=1&resourceVersion=0", UriKind.Relative);
+        using var end = new CancellationTokenSource(ProcessCluster.MaxWait);
+        for (; ; await Task.Delay(200, end.Token))
+        {
+            using var answer = await _http.GetAsync(address, HttpCompletionOption.ResponseHeadersRead, end.Token);
+            if (answer.StatusCode == HttpStatusCode.TooManyRequests)
+                continue;
+            using var lines = new StreamReader(await answer.EnsureSuccessStatusCode().Content.ReadAsStreamAsync());
+            while (await lines.ReadLineAsync(end.Token) is { } line)
+                yield return JsonElement.Parse(line);
+            yield break;
+        }
+    }
+
     /// <summary>What the server says about an object that it would create.</summary>
     /// <param name="path">Such as <c>apis/apps/v1/namespaces/default/statefulsets</c>.</param>
     /// <param name="yaml">The object.</param>
