@@ -65,7 +65,7 @@ internal sealed class WorkerThreads
         while (Assign() is { } worker)
         {
             if (worker.HasThread)
-                worker.Wake.Release();
+                worker.Wake.Set();
             else if (!TryStart(worker))
                 return;
         }
@@ -149,6 +149,7 @@ internal sealed class WorkerThreads
                 return true;
             }
 
+            worker.Wake.Reset();
             _idle.Add(worker);
         }
 
@@ -166,7 +167,8 @@ internal sealed class WorkerThreads
 
     private sealed class Worker
     {
-        public SemaphoreSlim Wake { get; } = new(0);
+        // A thread that spins takes the processor from those that have work.
+        public ManualResetEventSlim Wake { get; } = new(false, spinCount: 0);
 
         public IThreadPoolWorkItem? Task { get; set; }
 
