@@ -37,6 +37,7 @@ public sealed class FollowingClientSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_client_does_not_move_to_another_group_while_its_own_is_down()
     {
         await using var own = new LoopbackGroup();

@@ -77,6 +77,7 @@ public abstract class LeaseContract
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_lease_that_may_be_lost_is_not_held_and_its_owner_gets_the_reason_once()
     {
         var lease = LeaseOf("lost", "ana", runsOutSoon: true);

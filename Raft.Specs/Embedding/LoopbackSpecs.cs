@@ -26,6 +26,7 @@ public sealed class LoopbackSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Nodes_replace_connections_that_became_silent()
     {
         await using var group = new LoopbackGroup();

@@ -20,6 +20,7 @@ public sealed class PlantedBugSpecs
     [InlineData("NoKey", "State.GetValueOrDefault(deposit.Account)", "State[deposit.Account]", "KeyNotFoundException")]
     [InlineData("Luck", "+ deposit.Amount", "+ Random.Shared.Next()", "Apply is not deterministic")]
     [InlineData("Minus", "+ deposit.Amount", "- deposit.Amount", "The invariant does not hold after Deposit")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_planted_bug_is_found(string name, string original, string bug, string found)
     {
         var bank = EmbeddingSpecs.Text("Sample.cs");

@@ -35,6 +35,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     [InlineData(false, "byte-order = big-endian")]
     [InlineData(false, "hostname = localhost")]
     [InlineData(true, "")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task It_has_the_addresses_and_the_bytes_of_the_transport_of_Akka(bool hasTls, string settings)
     {
         var own = await Start(settings, hasTls ? Tls(_authority.Sign("own")) : null);

@@ -5,6 +5,7 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Processes;
 
 /// <summary>Changes of members in real clusters, with clients that see no error.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class MembershipSpecs
 {
     // Eight processes may share two processors. A leader that waits for a processor must not lose its leadership.
@@ -15,7 +16,6 @@ public sealed class MembershipSpecs
     ];
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Three_new_nodes_replace_five_in_one_change_while_a_client_writes()
     {
         await using var cluster = await ProcessCluster.Start(5, spare: 3, Patient);
@@ -74,7 +74,6 @@ public sealed class MembershipSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_cluster_of_two_shrinks_to_one_and_grows_to_two_again()
     {
         await using var cluster = await ProcessCluster.Start(2);
@@ -99,7 +98,6 @@ public sealed class MembershipSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_write_repeated_after_the_death_of_its_leader_is_applied_once()
     {
         await using var cluster = await ProcessCluster.Start(3);

@@ -12,6 +12,7 @@ public sealed class NodeProcessSpecs
     [UnixTheory]
     [InlineData("TERM")]
     [InlineData("INT")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_signal_stops_a_node_within_its_time_limit(string signal)
     {
         await using var cluster = await ProcessCluster.Start(1);
@@ -24,6 +25,7 @@ public sealed class NodeProcessSpecs
     }
 
     [UnixFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_follower_without_its_cluster_stops_as_well()
     {
         await using var cluster = ProcessCluster.Prepare(3);
@@ -120,6 +122,7 @@ public sealed class NodeProcessSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_node_stops_with_its_parent_if_asked_to()
     {
         await using var cluster = ProcessCluster.Prepare(1);

@@ -6,6 +6,7 @@ using Raft.Specs.Embedding;
 namespace Raft.Specs.Processes;
 
 /// <summary>A group with a journal and a snapshot store that are not ours.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class OtherPluginSpecs
 {
     // An image of this size is stored in several parts.

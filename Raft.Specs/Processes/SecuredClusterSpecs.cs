@@ -12,6 +12,7 @@ using Raft.Specs.Host.Security;
 namespace Raft.Specs.Processes;
 
 /// <summary>Clusters of real processes with certificates, a secret and tokens.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class SecuredClusterSpecs : IDisposable
 {
     private const string Token = "write-0123456789";
@@ -34,7 +35,6 @@ public sealed class SecuredClusterSpecs : IDisposable
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Three_nodes_with_certificates_a_secret_and_tokens_elect_a_leader_and_serve()
     {
         await using var cluster = new Nodes(_folder, 3, node => Secured(_authority, node));
@@ -51,7 +51,6 @@ public sealed class SecuredClusterSpecs : IDisposable
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_node_with_a_certificate_of_another_authority_never_joins()
     {
         using var other = new Authority(_folder, "other");
@@ -68,7 +67,6 @@ public sealed class SecuredClusterSpecs : IDisposable
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_node_with_another_secret_never_joins_and_is_logged_in_one_line()
     {
         await using var cluster = new Nodes(
@@ -91,7 +89,6 @@ public sealed class SecuredClusterSpecs : IDisposable
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_client_over_remoting_needs_the_secret_too()
     {
         await using var cluster = new Nodes(_folder, 1, _ => "raft.secret.file = secret");

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace Raft.Specs.Processes;
 
 /// <summary>Nodes that stop while the others and the clients need them.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class StopSpecs
 {
     // An election timeout is longer than the limit of a transfer, a quarter of the time to stop. A transfer may take
@@ -39,7 +40,6 @@ public sealed class StopSpecs
     }
 
     [UnixFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_leader_without_a_successor_stops_and_logs_it()
     {
         await using var cluster = await ProcessCluster.Start(2);
@@ -54,7 +54,6 @@ public sealed class StopSpecs
     }
 
     [UnixFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_node_with_the_channel_executor_of_Akka_stops()
     {
         await using var cluster = await ProcessCluster.Start(
@@ -66,7 +65,6 @@ public sealed class StopSpecs
     }
 
     [UnixFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_collector_that_does_not_respond_holds_up_a_stop_only_until_the_time_limit()
     {
         using var collector = new TcpListener(IPAddress.Loopback, 0);
@@ -84,7 +82,6 @@ public sealed class StopSpecs
     }
 
     [UnixFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task All_nodes_of_a_cluster_can_stop_at_the_same_time_within_the_limit()
     {
         await using var cluster = await ProcessCluster.Start(3);

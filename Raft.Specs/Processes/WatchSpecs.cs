@@ -3,10 +3,10 @@ using System.Text.Json;
 namespace Raft.Specs.Processes;
 
 /// <summary><c>raft watch</c> and <c>raft top</c> on a cluster whose nodes are killed.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class WatchSpecs
 {
     [UnixFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_watch_shows_every_write_once_although_its_node_is_killed()
     {
         await using var cluster = await ProcessCluster.Start(3);

@@ -23,6 +23,7 @@ public sealed class RaftSimulationSpecs : TestKit
     [InlineData(Mistake.SharedSnapshot, "What Capture returns changes")]
     [InlineData(Mistake.Throws, "Apply throws a KeyNotFoundException at Move { Name = ")]
     [InlineData(Mistake.Overdraft, "The invariant does not hold after Move { Name = ")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     internal void A_mistake_in_the_machine_is_found_and_named(Mistake mistake, string named)
     {
         var failure = Assert.Throws<RaftSimulationException>(() => Run(mistake, seeds: 200));
@@ -31,6 +32,7 @@ public sealed class RaftSimulationSpecs : TestKit
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_failed_seed_fails_again_alone_with_the_same_message()
     {
         var failure = Assert.Throws<RaftSimulationException>(() => Run(Mistake.LostField, seeds: 200));

@@ -58,7 +58,7 @@ internal sealed class CompiledCode
     public static IEnumerable<MemberReference> MembersUsedBy(TypeDefinition type) =>
         type.Methods.SelectMany(Operands).OfType<MemberReference>().Where(used => used is not TypeReference);
 
-    /// <summary>The types in the signatures and the code of a type. A constant is copied, so it does not count.</summary>
+    /// <summary>The types in the signatures and code of a type. A constant is copied, so it does not count.</summary>
     public static IEnumerable<TypeReference> TypesUsedBy(TypeDefinition type) => new IEnumerable<object?>[]
     {
         [type.BaseType], type.Interfaces.Select(one => one.InterfaceType), type.Fields.Select(one => one.FieldType),

@@ -1,5 +1,6 @@
 using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
+using System.Runtime.CompilerServices;
 using TypeDefinition = Mono.Cecil.TypeDefinition;
 
 namespace Raft.Specs.Tidy;
@@ -21,9 +22,12 @@ internal sealed class SourceFiles(string pdb)
     public string? Of(TypeDefinition type) => _found.TryGetValue(type, out var file)
         ? file
         : _found[type] = Documents(type).Where(one => !one.IsNil)
-            .Select(one => Path.GetRelativePath(Repository.Root, Reader.GetString(Reader.GetDocument(one).Name)))
+            .Select(one => Path.GetRelativePath(RootOfBuild(), Reader.GetString(Reader.GetDocument(one).Name)))
             .Select(path => path.Replace('\\', '/'))
             .FirstOrDefault(path => !path.Contains("/obj/", StringComparison.Ordinal));
+
+    // The clone may have moved since it was built.
+    private static string RootOfBuild([CallerFilePath] string self = "") => Path.GetFullPath($"{self}/../../..");
 
     private IEnumerable<DocumentHandle> Documents(TypeDefinition type)
     {

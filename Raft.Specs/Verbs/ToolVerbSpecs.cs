@@ -24,7 +24,8 @@ public sealed class ToolVerbSpecs
 
     [Fact]
     public void Every_example_is_valid() => Assert.All(
-        Program.Verbs().SelectMany(verb => verb.Examples), typed => Assert.Empty(Parse(typed["raft ".Length..]).Errors));
+        Program.Verbs().SelectMany(verb => verb.Examples),
+        typed => Assert.Empty(Parse(typed["raft ".Length..]).Errors));
 
     [Theory]
     [InlineData("fuzz --requests 0", "--requests 0: must be a number from 1 to")]

@@ -126,6 +126,7 @@ public sealed class CommandSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Failures_and_timers_agree_after_every_fault()
     {
         var fired = 0;

@@ -5,6 +5,7 @@ using Raft.Specs.Processes.Browser;
 namespace Raft.Specs.Host.Security;
 
 /// <summary>The same in a real browser with a foreign web page. Its user can reach a node.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class ForeignPageBrowserSpecs : IAsyncLifetime
 {
     private const string Evil = "evil.example";

@@ -90,6 +90,7 @@ public sealed class HttpLimitSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_body_that_arrives_too_slowly_is_408_with_the_reason_and_nothing_is_written()
     {
         await using var server = await With(new HttpLimits());

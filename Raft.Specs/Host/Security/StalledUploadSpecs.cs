@@ -11,6 +11,7 @@ public sealed class StalledUploadSpecs
     private const int Uploads = 400;
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Hundreds_of_stalled_uploads_do_not_end_a_node_with_a_small_heap()
     {
         await using var cluster = ProcessCluster.Prepare(1);

@@ -43,6 +43,7 @@ public sealed class UnreachableSpecs : TestKit
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_events_of_Akka_Remote_start_and_end_a_pause()
     {
         var unreachable = new Unreachable(() => _now);

@@ -73,6 +73,7 @@ public sealed class GuestSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_frame_that_takes_longer_than_the_failure_detector_allows_keeps_its_connection()
     {
         await using var here = Peer.Start("raft", OwnTransport

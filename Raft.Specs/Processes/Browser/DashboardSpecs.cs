@@ -3,10 +3,10 @@ using Microsoft.Playwright;
 namespace Raft.Specs.Processes.Browser;
 
 /// <summary>The page of a running demo, in a real browser.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
 {
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_killed_leader_is_shown_as_down_and_another_node_leads_a_later_term()
     {
         var page = await demo.Open(node: 2);
@@ -49,7 +49,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_paused_node_is_shown_as_paused_and_resumes()
     {
         var page = await demo.Open();
@@ -65,7 +64,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task An_isolated_leader_steps_down_and_comes_back_as_a_follower()
     {
         var page = await demo.Open();
@@ -110,7 +108,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_node_is_selected_by_keyboard_and_its_election_timer_can_be_made_to_expire()
     {
         var page = await demo.Open();
@@ -124,7 +121,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_reader_advances_a_tour_up_to_two_leaders_with_two_clients_and_back()
     {
         var page = await demo.Open();
@@ -164,7 +160,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_page_reloads_although_its_node_is_down()
     {
         var page = await demo.Open(node: 3);
@@ -182,7 +177,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Slow_motion_slows_every_node_until_it_ends()
     {
         var page = await demo.Open();
@@ -232,7 +226,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_page_shows_the_beginning_of_a_long_value_and_edits_all_of_it()
     {
         var value = new string('v', 20_000);
@@ -252,7 +245,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Without_a_majority_the_page_says_whether_a_write_is_committed()
     {
         var page = await demo.Open();
@@ -270,7 +262,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_page_fits_every_screen_in_light_and_in_dark()
     {
         foreach (var (name, width, height) in new[]
@@ -293,7 +284,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task On_a_phone_the_text_of_every_button_is_one_line()
     {
         var page = await demo.Open(width: 390, height: 844);
@@ -312,7 +302,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task With_reduced_motion_no_message_moves()
     {
         var page = await demo.Open(calm: true);

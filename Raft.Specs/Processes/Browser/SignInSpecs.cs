@@ -4,6 +4,7 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Processes.Browser;
 
 /// <summary>The page of a node that needs tokens, in a real browser.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class SignInSpecs : IAsyncLifetime
 {
     private const string Reader = "reader-0123456789";

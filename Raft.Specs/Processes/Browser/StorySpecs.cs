@@ -1,6 +1,7 @@
 namespace Raft.Specs.Processes.Browser;
 
 /// <summary>The sentences that explain the state of the cluster on the page.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class StorySpecs(DemoPage demo) : IClassFixture<DemoPage>
 {
     [BrowserFact]
@@ -37,7 +38,6 @@ public sealed class StorySpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_node_that_only_the_browser_does_not_reach_is_not_down()
     {
         var page = await demo.Open();

@@ -6,6 +6,7 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Processes;
 
 /// <summary>The course with a key-value store over sockets: the output of its client and its servers.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed partial class ClassicSpecs : IAsyncLifetime
 {
     private const int Size = 3;

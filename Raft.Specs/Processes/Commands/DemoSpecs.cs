@@ -16,7 +16,7 @@ public sealed partial class DemoSpecs : IAsyncLifetime
     private readonly TempFolder _data = TempFolder.Create("demo");
     private readonly int _offset = FreePort.Rows() - 8001;
 
-    public static TheoryData<int> Sizes => new(SpecRun.Size<int[]>(quick: [3], all: [3, 2]));
+    public static TheoryData<int> Sizes => [3, 2];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -29,6 +29,7 @@ public sealed partial class DemoSpecs : IAsyncLifetime
 
     [UnixTheory]
     [MemberData(nameof(Sizes))]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_demo_elects_a_leader_prints_hints_and_stops_all_its_nodes(int nodes)
     {
         await using var demo = Start(nodes);

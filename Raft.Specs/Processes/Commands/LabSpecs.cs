@@ -98,6 +98,7 @@ public sealed partial class LabSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_node_in_its_own_terminal_prints_done_after_its_write_and_Ctrl_C_ends_it()
     {
         string[] Node(int node) =>

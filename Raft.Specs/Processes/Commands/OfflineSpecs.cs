@@ -4,6 +4,7 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Processes;
 
 /// <summary>Commands of operators on the files of stopped nodes.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class OfflineSpecs
 {
     [Fact]
@@ -49,7 +50,6 @@ public sealed class OfflineSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task An_entry_skipped_with_recover_has_no_effect_after_the_restart_of_the_node()
     {
         await using var cluster = await ProcessCluster.Start(1);
@@ -103,7 +103,6 @@ public sealed class OfflineSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task One_survivor_is_recovered_as_a_new_cluster_and_other_nodes_join_it()
     {
         await using var cluster = await ProcessCluster.Start(3);
@@ -135,7 +134,6 @@ public sealed class OfflineSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Lost_nodes_that_come_back_do_not_join_the_recovered_cluster()
     {
         await using var cluster = await ProcessCluster.Start(3);
@@ -164,7 +162,6 @@ public sealed class OfflineSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_stopped_cluster_gets_new_addresses_and_keeps_its_data_and_members()
     {
         await using var cluster = await ProcessCluster.Start(3);

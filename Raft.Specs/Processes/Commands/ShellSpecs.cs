@@ -3,10 +3,10 @@ namespace Raft.Specs.Processes;
 /// <summary>
 /// The walk-through of the key-value store over sockets, with real processes: the input of its users and the answers.
 /// </summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class ShellSpecs
 {
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Two_prompts_read_each_others_writes_also_after_the_leader_is_killed()
     {
         await using var cluster = await ProcessCluster.Start(3);

@@ -5,6 +5,7 @@ namespace Raft.Specs.Processes;
 
 /// <summary>The commands of an operator for a running demo, and their output.</summary>
 [Collection("processes")]
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class RaftScriptSpecs : IAsyncLifetime
 {
     private static readonly string[] Down = ["node-1", "node-2", "node-3"];

@@ -5,6 +5,7 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Processes.Shipped;
 
 /// <summary>The units in hocon/systemd run as they are written.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class ServiceUnitSpecs : IDisposable
 {
     private readonly TempFolder _folder = TempFolder.Create("unit");

@@ -13,7 +13,7 @@ internal sealed class TempFolder : IDisposable
     public static TempFolder Create(string purpose = "specs") =>
         new(Directory.CreateTempSubdirectory($"raft-{purpose}-"));
 
-    /// <summary>A folder in memory, if the system has such a place: for specs in which a sync only costs time.</summary>
+    /// <summary>A folder in memory, if the system offers one: for specs in which a sync only costs time.</summary>
     public static TempFolder InMemory() => Directory.Exists(Memory)
         ? new(Directory.CreateDirectory($"{Memory}/raft-store-{Guid.NewGuid():n}"))
         : Create("store");

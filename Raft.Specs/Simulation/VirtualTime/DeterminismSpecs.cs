@@ -33,6 +33,7 @@ public class DeterminismSpecs
     [InlineData("messaging")]
     [InlineData("persistence")]
     [InlineData("faults")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Other_seeds_make_other_traces(string scenario)
     {
         var hashes = Enumerable.Range(1, 5).Select(seed => TraceHere(scenario, seed));

@@ -29,7 +29,7 @@ internal sealed class ToolVerb(string name, string description, params string[] 
     /// <inheritdoc cref="Runs(Func{ParseResult, Task{int}})"/>
     public ToolVerb Runs(Func<ParseResult, int> run) => Runs(line => Task.FromResult(run(line)));
 
-    /// <summary>Adds an option without a value. Like the following methods, it returns the reader of the option.</summary>
+    /// <summary>Adds an option without a value. Like the methods below, it returns the reader of the option.</summary>
     public Func<ParseResult, bool> Flag(string option, string what) =>
         Added(new Option<bool>(option) { Description = what, Arity = ArgumentArity.Zero });
 
