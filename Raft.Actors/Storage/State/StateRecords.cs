@@ -11,9 +11,11 @@ internal static class StateRecords
     private const long ViewCacheBytes = 4 << 20;
 
     /// <summary>Opens a connection that keeps seeing the last commit. The file's log grows while it is open.</summary>
-    public static Database OpenView(this Database database)
+    public static Database OpenView(this Database database) => database.Another(ViewCacheBytes).BeginView();
+
+    /// <summary>Makes a connection such a view, until its next COMMIT. If that fails, it is closed.</summary>
+    public static Database BeginView(this Database view)
     {
-        var view = database.Another(ViewCacheBytes);
         try
         {
             view.Run("BEGIN; SELECT id FROM state");        // the first read takes the view

@@ -1,0 +1,79 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Actors.Journal;
+
+/// <summary>
+/// A command of a journal: a list of operations. Its first byte tells whether it may grow the state, so deletes pass a
+/// full journal. An operation of a later version needs another first byte, with a feature level.
+/// </summary>
+internal static class JournalCommand
+{
+    /// <summary>The most bytes that a command has for itself, and for each operation.</summary>
+    public const int Overhead = 4;
+
+    private const byte Writes = 0xA1, Deletes = 0xA2;
+
+    public static bool IsKnown(ReadOnlyMemory<byte> command) => command.Span is [Writes or Deletes, ..];
+
+    public static bool MayGrow(ReadOnlyMemory<byte> command) => command.Span is not [Deletes, ..];
+
+    public static ReadOnlyMemory<byte> Of(bool mayGrow, IReadOnlyList<ReadOnlyMemory<byte>> operations)
+    {
+        var writer = new CompactWriter(1 + operations.Sum(one => one.Length + Overhead));
+        writer.Byte(mayGrow ? Writes : Deletes);
+        foreach (var operation in operations)
+            writer.Blob(operation.Span);
+        return writer.Written;
+    }
+
+    /// <summary>The operations, with null for each invalid one; or null if the bytes are no command.</summary>
+    public static List<JournalOperation?>? Read(ReadOnlyMemory<byte> command)
+    {
+        if (!IsKnown(command))
+            return null;
+        var (reader, all) = (new CompactReader(command[1..]), new List<JournalOperation?>());
+        while (reader is { Complete: false, Broken: false })
+            all.Add(JournalOperation.Read(reader.Blob()) is { } one && (MayGrow(command) || !one.MayGrow) ? one : null);
+        return reader.Broken ? null : all;
+    }
+}
+
+/// <summary>What became of an operation.</summary>
+internal enum JournalOutcome : byte
+{
+    Done,
+
+    /// <summary>A delete has done one step.</summary>
+    Unfinished,
+
+    /// <summary>The writer does not know the highest number, which the result has.</summary>
+    Fenced,
+
+    /// <summary>An import has not been confirmed.</summary>
+    Importing,
+
+    /// <summary>The journal is in use, so nothing can be imported.</summary>
+    InUse,
+
+    /// <summary>The upload does not exist any more.</summary>
+    Expired,
+
+    Invalid,
+}
+
+/// <summary>The result of an operation. The operation says what the number means.</summary>
+internal readonly record struct JournalResult(JournalOutcome Outcome, long Number = 0)
+{
+    public static ReadOnlyMemory<byte> Write(List<JournalResult> results) => results
+        .Aggregate(new CompactWriter(results.Count * 2), (to, one) => to.Byte((byte)one.Outcome).Number(one.Number))
+        .Written;
+
+    /// <exception cref="InvalidDataException">The bytes are not so many results.</exception>
+    public static JournalResult[] Read(ReadOnlyMemory<byte> bytes, int count)
+    {
+        var (reader, results) = (new CompactReader(bytes), new JournalResult[count]);
+        for (var i = 0; i < count; i++)
+            results[i] = new((JournalOutcome)reader.UpTo((byte)JournalOutcome.Invalid), reader.Number());
+        return reader.Complete ? results : throw new InvalidDataException("The response is not that of a journal.");
+    }
+}

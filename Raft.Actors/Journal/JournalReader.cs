@@ -1,0 +1,97 @@
+namespace Raft.Actors.Journal;
+
+/// <summary>Answers a query from one view of a journal.</summary>
+internal sealed class JournalReader(RowView view, JournalLimits limits)
+{
+    /// <summary>Topics are small, so one answer covers several pages of events.</summary>
+    private const int PagesOfTopics = 8;
+
+    public JournalPage Answer(JournalQuery query) => Find(query) with { IsImporting = view.Head.IsImporting };
+
+    private static PageItem Whole(Row row) => new(row.Number, row.Value);
+
+    private JournalPage Find(JournalQuery query)
+    {
+        var (name, range) = (query.Name, query.Range);
+        return query.Kind switch
+        {
+            JournalRead.Highest => OfId(name, default),
+            JournalRead.EventsOfId => OfId(name, range),
+            JournalRead.EventsOfTag => Page(Rows(RowTable.Tags, name, range), range, row => EventAt(row.Number)),
+            JournalRead.AllEvents => Page(Rows(RowTable.Events, default, range), range, Whole),
+            JournalRead.Ids => Page(Rows(RowTable.Ids, default, range), range, Whole),
+            JournalRead.LastOfTag => Last(RowTable.Tags, name, range),
+            JournalRead.LastOfAll => Last(RowTable.Events, default, range),
+            JournalRead.Topics => Topics(range),
+            JournalRead.Snapshot => Snapshot(query),
+            JournalRead.Part => new(view.Find(RowTable.Parts, default, range.Least) is { } one ? [Whole(one)] : [], 0, 0),
+            JournalRead.AllEntities => Keys(RowTable.Entities, query, row => EntityHead.Of(row).Highest),
+            _ => Keys(RowTable.Snapshots, query, row => row.Number),
+        };
+    }
+
+    private JournalPage OfId(ReadOnlyMemory<byte> id, Interval range)
+    {
+        var head = EntityHead.Of(view.Find(RowTable.Entities, id));
+        var numbers = Rows(RowTable.Numbers, id, range with { Least = Math.Max(range.Least, head.DeletedTo + 1) });
+        var page = Page(numbers, range, row => EventAt(JournalFields.NumberIn(row)), head.Highest);
+        return page with { DeletedTo = head.DeletedTo };
+    }
+
+    private JournalPage Last(RowTable table, ReadOnlyMemory<byte> name, Interval range)
+    {
+        var page = Page(Rows(table, name, range, RowView.Backward), range, Whole);
+        return page with { Items = [.. page.Items.Select(item => new PageItem(item.Number))] };
+    }
+
+    private JournalPage Topics(Interval range)
+    {
+        var page = Page(Rows(RowTable.Events, default, range), range, Whole, pages: PagesOfTopics);
+        HashSet<long> topics = page.Items.Count > 0 ? [new JournalQuery(JournalRead.AllEvents).Topic] : [];
+        foreach (var one in page.Items.Select(item => JournalEvent.Read(item.Bytes)!))
+        {
+            topics.Add(new JournalQuery(JournalRead.EventsOfId, one.Id).Topic);
+            foreach (var tag in one.Tags)
+                topics.Add(new JournalQuery(JournalRead.EventsOfTag, tag).Topic);
+        }
+
+        if (Rows(RowTable.Ids, default, range).Any())
+            topics.Add(new JournalQuery(JournalRead.Ids).Topic);
+        return page with { Items = [.. topics.Order().Select(topic => new PageItem(topic))] };
+    }
+
+    private JournalPage Snapshot(JournalQuery query)
+    {
+        foreach (var row in Rows(RowTable.Snapshots, query.Name, query.Range, RowView.Backward))
+        {
+            if (SnapshotEntry.Read(row.Value) is var entry && query.Ticks.Has(entry.Ticks))
+                return new([Whole(row), Whole(view.Get(RowTable.Parts, entry.Parts.First))], 0, 0);
+        }
+
+        return new([], 0, 0);
+    }
+
+    private JournalPage Keys(RowTable table, JournalQuery from, Func<Row, long> number) =>
+        Page(view.From(Row.Key(table, from.Name, from.Range.Least)), default, row => new(number(row), row.Name));
+
+    private IEnumerable<Row> Rows(
+        RowTable table, ReadOnlyMemory<byte> name, Interval range, int direction = RowView.Forward) =>
+        view.Range(table, name, range.Least, range.Most, direction);
+
+    private PageItem EventAt(long offset) => Whole(view.Get(RowTable.Events, offset));
+
+    private JournalPage Page(
+        IEnumerable<Row> rows, Interval range, Func<Row, PageItem> itemOf, long? highest = null, int pages = 1)
+    {
+        var (items, bytes, end) = (new List<PageItem>(), 0L, highest ?? view.Head.LastOffset);
+        foreach (var row in rows)
+        {
+            if (items.Count >= limits.PageItems * pages || bytes >= limits.PageBytes * pages)
+                return new JournalPage(items, Math.Max(0, row.Number - 1), end);
+            items.Add(itemOf(row));
+            bytes += items[^1].Bytes.Length;
+        }
+
+        return new JournalPage(items, Math.Min(range.Most, end), end);
+    }
+}

@@ -1,0 +1,127 @@
+using Raft.Actors.Machines;
+using static Raft.Actors.Journal.JournalOperation;
+using static Raft.Actors.Journal.JournalOutcome;
+
+namespace Raft.Actors.Journal;
+
+/// <summary>Applies one command. It gives each event its offset, so none can appear behind a reader.</summary>
+internal sealed class JournalWriter(RowStore rows, CommandContext context, JournalLimits limits)
+{
+    private const int EpochShift = 40;
+
+    private readonly JournalParts _parts = new(rows, context.ClockMs);
+    private readonly JournalDeletes _deletes = new(rows, limits.DeleteStep);
+
+    public List<JournalResult> Apply(List<JournalOperation?> operations)
+    {
+        EnterEpoch(ref rows.Head);
+        var results = operations.ConvertAll(Apply);
+        if (rows.Head.Chores > 0)
+        {
+            _parts.Expire(limits.UploadMs);
+            _deletes.PurgeLittle();
+        }
+
+        return results;
+    }
+
+    /// <summary>
+    /// After a restore, projections may have seen offsets that are lost. So the counters jump over all of those. They
+    /// jump by the difference, because imported offsets can have high bits of their own.
+    /// </summary>
+    private void EnterEpoch(ref JournalHead head)
+    {
+        var epochs = context.Epoch - head.Epoch;
+        if (epochs > 0)
+            (head.LastOffset, head.LastPart, head.Epoch) = (Jump(head.LastOffset), Jump(head.LastPart), context.Epoch);
+
+        long Jump(long counter) => ((counter >> EpochShift) + epochs) << EpochShift;
+    }
+
+    private JournalResult Apply(JournalOperation? operation) => operation switch
+    {
+        Append or DeleteEvents or DeleteSnapshots when rows.Head.IsImporting => new(Importing),
+        ImportEvents or ImportHighest or EndImport when !rows.Head.IsImporting => new(InUse),
+        Append append => Store(append),
+        DeleteEvents delete => _deletes.Delete(delete),
+        DeleteSnapshots delete => _deletes.Delete(delete, _parts),
+        Purge => _deletes.PurgeAny(),
+        SaveSnapshot save => _parts.Save(save),
+        AddPart part => _parts.Add(part),
+        RunUpload run => _parts.Join(run.Upload) is not { } bytes ? new(Expired)
+            : Apply(Read(bytes) is (Append or ImportEvents) and var inner ? inner : null),
+        BeginImport => Begin(ref rows.Head),
+        ImportEvents import => Import(import),
+        ImportHighest import => Raise(import.Id, import.Highest, []),
+        EndImport end => End(ref rows.Head, end),
+        _ => new(Invalid),
+    };
+
+    private JournalResult Store(Append append)
+    {
+        var number = append.After;
+        foreach (var one in append.Events)
+        {
+            if (one.Number <= number || !one.Id.Span.SequenceEqual(append.Id.Span))
+                return new(Invalid);
+            number = one.Number;
+        }
+
+        return append.Last < number ? new(Invalid) : Raise(append.Id, append.Last, append.Events, append.After);
+    }
+
+    /// <summary>Adds events of one id at the next offsets, and raises its highest number.</summary>
+    private JournalResult Raise(
+        ReadOnlyMemory<byte> id, long highest, IReadOnlyList<JournalEvent> events, long? expected = null)
+    {
+        var old = rows.View.Find(RowTable.Entities, id);
+        var head = EntityHead.Of(old);
+        if (expected is { } known && known != head.Highest)
+            return new(Fenced, head.Highest);
+        if (!head.IsListed && events.Count > 0)
+        {
+            rows.Put(new Row(RowTable.Ids, default, rows.Head.LastOffset + 1, id));
+            head = head with { IsListed = true };
+        }
+
+        foreach (var one in events)
+        {
+            var offset = ++rows.Head.LastOffset;
+            rows.Put(new Row(RowTable.Events, default, offset, one.Bytes));
+            rows.Put(new Row(RowTable.Numbers, id, one.Number, JournalFields.ValueOf(offset)));
+            foreach (var tag in one.Tags)
+                rows.Put(new Row(RowTable.Tags, tag, offset, default));
+        }
+
+        rows.Put((head with { Highest = Math.Max(head.Highest, highest) }).ToRow(id), old);
+        return new(Done);
+    }
+
+    private JournalResult Import(ImportEvents import)
+    {
+        foreach (var (one, offset) in import.Events.Zip(import.Offsets))
+        {
+            var highest = EntityHead.Of(rows.View.Find(RowTable.Entities, one.Id)).Highest;
+            if (offset <= rows.Head.LastOffset
+                || (one.Number <= highest && rows.View.Find(RowTable.Numbers, one.Id, one.Number) is not null))
+                return new(Invalid, offset);
+            rows.Head.LastOffset = offset - 1;
+            Raise(one.Id, one.Number, [one]);
+        }
+
+        return new(Done);
+    }
+
+    private static JournalResult Begin(ref JournalHead head)
+    {
+        if (head.Rows == default)
+            (head.IsImporting, head.LastOffset) = (true, 0);
+        return new(head.IsImporting ? Done : InUse, head.LastOffset);
+    }
+
+    private static JournalResult End(ref JournalHead head, EndImport end)
+    {
+        (head.IsImporting, head.LastOffset) = (false, Math.Max(head.LastOffset, end.LastOffset));
+        return new(Done);
+    }
+}

@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+
+namespace Raft.Actors.Journal;
+
+/// <summary>The rows that have changed since a commit, in memory.</summary>
+internal sealed class RowLayer
+{
+    /// <summary>The objects of a row, of its place in the tree, and of a small value.</summary>
+    private const int Overhead = 144;
+
+    private readonly ImmutableSortedSet<Row>.Builder[] _tables;
+
+    public RowLayer() => _tables = [.. Row.Tables.Select(_ => ImmutableSortedSet.CreateBuilder(Row.Order))];
+
+    private RowLayer(RowLayer other) =>
+        (_tables, Bytes) = (Array.ConvertAll(other._tables, rows => rows.ToImmutable().ToBuilder()), other.Bytes);
+
+    /// <summary>The memory of the rows.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>All rows in order, also the deleted ones.</summary>
+    public IEnumerable<Row> All => _tables.SelectMany(rows => rows.ToImmutable());
+
+    /// <summary>A copy that shares the memory. Any threads may read it, as long as none changes it.</summary>
+    public RowLayer Copy() => new(this);
+
+    public Row? Find(Row key) => _tables[(int)key.Table].TryGetValue(key, out var found) ? found : null;
+
+    /// <summary>The rows of a table from a key on, also the deleted ones. Later changes do not affect them.</summary>
+    public IEnumerable<Row> From(Row key, int direction)
+    {
+        var rows = _tables[(int)key.Table].ToImmutable();
+        var at = rows.IndexOf(key);
+        for (at = at >= 0 ? at : ~at + Math.Min(0, direction); at >= 0 && at < rows.Count; at += direction)
+            yield return rows[at];
+    }
+
+    /// <summary>Sets or deletes a row. One that the disk never had leaves no trace, so scans need not pass it.</summary>
+    /// <param name="row">The row.</param>
+    /// <param name="isNew">Whether the state has no row with this key.</param>
+    public void Put(Row row, bool isNew)
+    {
+        var rows = _tables[(int)row.Table];
+        row.IsNew = isNew;
+        if (!rows.Add(row))
+        {
+            var old = Find(row)!;
+            rows.Remove(old);
+            (Bytes, row.IsNew) = (Bytes - BytesOf(old), old.IsNew);
+            if (row.IsDeleted && old.IsNew)
+                return;
+            rows.Add(row);
+        }
+
+        Bytes += BytesOf(row);
+    }
+
+    private static long BytesOf(Row row) => row.Name.Length + row.Value.Length + Overhead;
+}

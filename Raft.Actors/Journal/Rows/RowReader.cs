@@ -1,0 +1,69 @@
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Journal;
+
+/// <summary>Reads the rows of a <see cref="RowFile"/> and verifies each. One thread at a time may use it.</summary>
+/// <param name="database">A connection. The reader owns it.</param>
+internal sealed class RowReader(Database database) : IDisposable
+{
+    private const int Exact = 0;
+
+    // For each table: backward, exact and forward. A statement is not here while it runs.
+    private readonly Statement?[] _unused = new Statement?[Row.Tables.Count * 3];
+
+    public Database Database => database;
+
+    /// <summary>The state of the commit that this connection sees.</summary>
+    public RowView View()
+    {
+        var head = database.ReadHead();
+        head?.Read7BitEncodedInt64();           // the position
+        return new RowView(head is null ? default : JournalHead.Read(head), new RowLayer(), null, this);
+    }
+
+    public Row? Find(Row key) => From(key, Exact).FirstOrDefault();
+
+    /// <summary>The rows of a table from a key on.</summary>
+    public IEnumerable<Row> From(Row key, int direction)
+    {
+        var (place, hasNames) = (((int)key.Table * 3) + direction + 1, RowFile.HasNames(key.Table));
+        var select = _unused[place] ?? database.Prepare(SelectOf(key.Table, direction));
+        _unused[place] = null;
+        try
+        {
+            RowFile.BindKey(select, key);
+            for (var name = key.Name; select.Step();)
+            {
+                if (hasNames && select.Blob(3) is var next && !next.SequenceEqual(name.Span))
+                    name = next.ToArray();
+                var row = new Row(key.Table, name, select.Number(0), select.Blob(1).ToArray());
+                yield return row.Checksum == select.Number(2)
+                    ? row
+                    : throw database.DamageOf($"a row of {key.Table} has a wrong checksum");
+            }
+        }
+        finally
+        {
+            select.Reset();
+            _unused[place]?.Dispose();
+            _unused[place] = select;
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (var statement in _unused)
+            statement?.Dispose();
+        database.Dispose();
+    }
+
+    private static string SelectOf(RowTable table, int direction) =>
+        $"SELECT * FROM {table} WHERE " + (direction, RowFile.HasNames(table)) switch
+        {
+            (Exact, _) => RowFile.KeyOf(table),
+            (RowView.Forward, true) => "(name, number) >= (?4, ?1) ORDER BY name, number",
+            (RowView.Forward, false) => "number >= ?1 ORDER BY number",
+            (_, true) => "(name, number) <= (?4, ?1) ORDER BY name DESC, number DESC",
+            (_, false) => "number <= ?1 ORDER BY number DESC",
+        };
+}

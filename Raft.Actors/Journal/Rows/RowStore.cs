@@ -1,0 +1,156 @@
+using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Journal;
+
+/// <summary>
+/// The rows of one node, from a restore to the next. The node's thread changes them in memory, another thread commits
+/// those changes to the file, and further threads read.
+/// </summary>
+internal sealed class RowStore : IDisposable
+{
+    private readonly Stack<RowReader> _idle = [];       // as many as the node runs queries at a time
+    private JournalHead _head;
+    private RowLayer _recent = new();
+    private RowLayer? _captured;
+    private RowReader? _reader;
+    private bool _isClosed;
+
+    public RowStore()
+    {
+    }
+
+    /// <param name="file">A file with a whole state. The store owns it.</param>
+    public RowStore(RowFile file)
+    {
+        using (var view = file.OpenView())
+            _head = view.View().Head;
+        (File, _reader, OffsetOnDisk) = (file, file.OpenReader(), _head.LastOffset);
+    }
+
+    /// <summary>Hold it for a whole command, and while you use <see cref="View"/>.</summary>
+    public Lock Gate { get; } = new();
+
+    /// <summary>The file, or null before the first commit.</summary>
+    public RowFile? File { get; private set; }
+
+    public ref JournalHead Head => ref _head;
+
+    /// <summary>The present state.</summary>
+    public RowView View => new(_head, _recent, _captured, _reader);
+
+    /// <summary>All events after this offset are in memory.</summary>
+    public long OffsetOnDisk { get; private set; }
+
+    public long UncommittedBytes => _recent.Bytes;
+
+    /// <summary>Adds a row, in the place of the one that has its key now.</summary>
+    public void Put(Row row, Row? old = null)
+    {
+        _head.Rows += row.Sum - (old?.Sum ?? default);
+        _recent.Put(row, isNew: old is null);
+    }
+
+    public void Remove(Row row) => Remove([Row.Key(row.Table, row.Name, row.Number)], row.Sum);
+
+    /// <summary>Removes rows without reading them.</summary>
+    public void Remove(IEnumerable<Row> keys, RowSum sum)
+    {
+        _head.Rows -= sum;
+        foreach (var key in keys)
+            _recent.Put(key, isNew: false);
+    }
+
+    /// <summary>Reads the present state on any thread. Commands and commits go on, and do not change the view.</summary>
+    /// <exception cref="IOException">The store is closed.</exception>
+    public T Read<T>(Func<RowView, T> read)
+    {
+        var view = Open();
+        try
+        {
+            var result = read(view);
+            view.Disk?.Database.Run("COMMIT");
+            lock (Gate)
+            {
+                if (view.Disk is not null && !_isClosed)
+                {
+                    _idle.Push(view.Disk);
+                    view = default;
+                }
+            }
+
+            return result;
+        }
+        finally
+        {
+            view.Disk?.Dispose();
+        }
+    }
+
+    /// <summary>Opens such a view. The caller owns its reader.</summary>
+    public RowView Open()
+    {
+        // Within the lock no further changes are captured, so the disk cannot be ahead of the copy.
+        lock (Gate)
+        {
+            if (_isClosed)
+                throw new IOException("this node is replacing its state, or has stopped");
+            var reader = _reader is null ? null : _idle.TryPop(out var idle) ? idle : File!.OpenReader();
+            reader?.Database.BeginView();
+            return new RowView(_head, _recent.Copy(), _captured, reader);
+        }
+    }
+
+    /// <inheritdoc cref="IDurableStateMachine.CaptureChanges"/>
+    public IStateChanges Capture(long index, StateFolder<RowFile> folder)
+    {
+        lock (Gate)
+        {
+            (_captured, _recent) = (_recent.Copy(), new RowLayer());
+            return new Changes(this, new RowImage(File?.Position ?? 0, _head, _captured.All), index, folder);
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (Gate)
+        {
+            _isClosed = true;
+            while (_idle.TryPop(out var idle))
+                idle.Dispose();
+            _reader?.Dispose();
+            File?.Dispose();
+        }
+    }
+
+    private void Commit(RowImage changes, long index, StateFolder<RowFile> folder)
+    {
+        (File ??= folder.Create()).Commit(changes.Since, index, changes.Head, changes.Rows);
+        var reader = _reader ?? File.OpenReader();
+        lock (Gate)
+            (_reader, _captured, OffsetOnDisk) = (reader, null, changes.Head.LastOffset);
+    }
+
+    private void Discard()
+    {
+        lock (Gate)
+        {
+            var both = _captured!.Copy();
+            foreach (var later in _recent.All)
+                both.Put(later, later.IsNew);
+            (_recent, _captured) = (both, null);
+        }
+    }
+
+    private sealed class Changes(RowStore store, RowImage image, long index, StateFolder<RowFile> folder)
+        : IStateChanges
+    {
+        public long Since => image.Since;
+
+        public void WriteTo(Stream target) => image.WriteTo(target);
+
+        public void Commit() => store.Commit(image, index, folder);
+
+        public void Discard() => store.Discard();
+    }
+}
