@@ -66,7 +66,7 @@ public sealed class SharedMarksSpecs
         Task.WhenAll(owners.Select(owner =>
         {
             var done = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
-            Persistence.Instance.Apply(hosts.Systems[0]).SnapshotStoreFor("raft.snapshots").Tell(
+            Akka.Persistence.Persistence.Instance.Apply(hosts.Systems[0]).SnapshotStoreFor("raft.snapshots").Tell(
                 new SharedMark(owner, new(1, 0, 7, 1, null, 1, 5), TimeSpan.FromDays(10_000), done.SetResult));
             return done.Task;
         })).WaitAsync(MaxWait);

@@ -88,7 +88,7 @@ internal sealed class DiskNode : IAsyncLifetime
     public Task<JournalReport> Age() => Offline(async node =>
     {
         var settings = RaftSettings.Create(_offline!.Settings.Config.GetConfig("raft"));
-        var store = Persistence.Instance.Apply(_offline).SnapshotStoreFor(settings.SnapshotPluginId);
+        var store = Akka.Persistence.Persistence.Instance.Apply(_offline).SnapshotStoreFor(settings.SnapshotPluginId);
         var latest = await store.Ask<LoadSnapshotResult>(
             new LoadSnapshot(PersistenceId, SnapshotSelectionCriteria.Latest, long.MaxValue), MaxWait);
         var snapshot = (LedgerSnapshot)latest.Snapshot.Snapshot;

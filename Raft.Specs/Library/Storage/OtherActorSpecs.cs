@@ -27,7 +27,7 @@ public sealed class OtherActorSpecs : IAsyncLifetime
     [Fact]
     public async Task The_health_checks_of_the_plug_ins_are_answered()
     {
-        var persistence = Persistence.Instance.Apply(_node.System);
+        var persistence = Akka.Persistence.Persistence.Instance.Apply(_node.System);
 
         var journal = await persistence.CheckJournalHealthAsync("raft.journal").WaitAsync(DiskNode.MaxWait);
         var snapshots = await persistence.CheckSnapshotStoreHealthAsync("raft.snapshots").WaitAsync(DiskNode.MaxWait);

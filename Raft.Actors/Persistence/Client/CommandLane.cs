@@ -1,0 +1,87 @@
+using Raft.Actors.Journal;
+
+namespace Raft.Persistence;
+
+/// <summary>
+/// Puts the operations of all actors of a process into few commands. It never waits for more: what arrives while two
+/// commands are in progress becomes the next one.
+/// </summary>
+/// <param name="group">The group.</param>
+/// <param name="mayGrow">Whether it is the lane of writes. Deletes have their own, which a full journal serves.</param>
+internal sealed class CommandLane(GroupCalls group, bool mayGrow)
+{
+    private const int MostInProgress = 2, MostOperations = 1024;
+
+    private readonly Queue<Waiting> _waiting = [];
+    private int _inProgress;
+
+    /// <param name="operation">The operation. It must fit into a command.</param>
+    /// <param name="since">When its caller began to wait.</param>
+    public Task<JournalResult> Send(ReadOnlyMemory<byte> operation, long since)
+    {
+        var waiting = new Waiting(operation, since);
+        lock (_waiting)
+            _waiting.Enqueue(waiting);
+        SendNext(ended: 0);
+        return waiting.Task;
+    }
+
+    private void SendNext(int ended)
+    {
+        List<Waiting>? batch = null, late = null;
+        lock (_waiting)
+        {
+            _inProgress -= ended;
+            var room = group.CommandBytes - JournalCommand.Overhead;
+            while (_inProgress < MostInProgress && batch?.Count != MostOperations && _waiting.TryPeek(out var next))
+            {
+                if (group.IsLate(next.Since))
+                    (late ??= []).Add(_waiting.Dequeue());
+                else if ((room -= next.Operation.Length + JournalCommand.Overhead) >= 0 || batch is null)
+                    (batch ??= []).Add(_waiting.Dequeue());
+                else
+                    break;
+            }
+
+            _inProgress += batch is null ? 0 : 1;
+        }
+
+        if (batch is not null)
+            _ = Run(batch);
+        late?.ForEach(one => one.SetException(group.Overdue()));
+    }
+
+    private async Task Run(List<Waiting> batch)
+    {
+        var (results, failure) = (default(JournalResult[]), default(Exception));
+        try
+        {
+            var command = JournalCommand.Of(mayGrow, batch.ConvertAll(one => one.Operation));
+            var answer = await group.Execute(command, batch.Max(one => one.Since)).ConfigureAwait(false);
+            results = JournalResult.Read(answer, batch.Count);
+        }
+        catch (Exception broken)
+        {
+            failure = broken;
+        }
+
+        SendNext(ended: 1);
+        for (var i = 0; i < batch.Count; i++)
+        {
+            if (results is not null)
+                batch[i].SetResult(results[i]);
+            else                                // each gets its own, because an exception collects all its throws
+                batch[i].SetException(failure is RaftJournalException known
+                    ? new RaftJournalException(known.Problem, known.Message)
+                    : new InvalidOperationException(failure!.Message, failure));
+        }
+    }
+
+    // Its caller continues on the lane's thread: it only tells its actor, which is cheaper than a change of threads.
+    private sealed class Waiting(ReadOnlyMemory<byte> operation, long since) : TaskCompletionSource<JournalResult>
+    {
+        public ReadOnlyMemory<byte> Operation => operation;
+
+        public long Since => since;
+    }
+}

@@ -1,0 +1,82 @@
+using Raft.Actors.Client;
+using Raft.Actors.Journal;
+using Raft.Actors.Protocol;
+
+namespace Raft.Persistence;
+
+/// <summary>
+/// The commands and reads of a journal's group. Each is tried again until the timeout, so an election only delays it.
+/// </summary>
+/// <param name="client">The group's client.</param>
+/// <param name="timeout">The time limit of a call.</param>
+/// <param name="commandBytes">The most bytes of a command.</param>
+/// <param name="advice">Returns what to check if the group does not respond.</param>
+internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int commandBytes, Func<string> advice)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    public RaftClient Client => client;
+
+    public TimeProvider Time => client.Time;
+
+    public int CommandBytes => commandBytes;
+
+    /// <summary>Whether the node or the actor system has stopped, so that no call can succeed any more.</summary>
+    public bool HasEnded => client.EndedBecause is not null;
+
+    /// <summary>The reason if the last command was refused because the journal is full, or null.</summary>
+    public string? FullBecause { get; private set; }
+
+    public bool IsLate(long since) => Time.GetElapsedTime(since) >= timeout;
+
+    public RaftJournalException Overdue() =>
+        Unavailable($"the write has waited {timeout.TotalSeconds} s for earlier ones");
+
+    /// <summary>Waits a moment before the next try.</summary>
+    public Task Rest() => Task.Delay(Pause, Time);
+
+    /// <summary>Replicates a command once, and returns its result.</summary>
+    public async Task<ReadOnlyMemory<byte>> Execute(ReadOnlyMemory<byte> command, long since)
+    {
+        for (; ; await Rest().ConfigureAwait(false))
+        {
+            var left = timeout - Time.GetElapsedTime(since);
+            switch (await client.Submit(new ClientCommand(command), AtLeastOnce(left), default).ConfigureAwait(false))
+            {
+                case CommandAnswer.Committed committed:
+                    FullBecause = null;
+                    return committed.Result;
+                case CommandAnswer.Busy when !IsLate(since):
+                    break;
+                case CommandAnswer.StateFull full:
+                    throw new RaftJournalException(JournalProblem.Full, FullBecause =
+                        $"The journal is full: {full.Reason}. Delete events or snapshots, or raise the limit");
+                case (CommandAnswer.Refused or CommandAnswer.Failed or CommandAnswer.NeedsUpgrade) and var refused:
+                    throw new RaftJournalException(JournalProblem.Refused, $"The journal refuses a write: {refused}");
+                case var other:
+                    throw Unavailable($"{other}");
+            }
+        }
+    }
+
+    /// <summary>Reads a page that has all writes that were acknowledged before, in any process.</summary>
+    public async Task<JournalPage> Read(JournalQuery query, TimeSpan? limit = null, CancellationToken cancel = default)
+    {
+        var (read, since) = (new ClientRead(query.ToBytes(), ReadConsistency.Linearizable), Time.GetTimestamp());
+        for (; ; await Rest().ConfigureAwait(false))
+        {
+            var answer = await client.Read(read, AtLeastOnce(Left()), cancel).ConfigureAwait(false);
+            if (answer is ReadAnswer.Value value)
+                return JournalPage.Read(value.Result);
+            if (HasEnded || Left() <= Pause)
+                throw Unavailable((answer as ReadAnswer.Unavailable)?.Reason ?? $"{answer}");
+        }
+
+        TimeSpan Left() => (limit ?? timeout) - Time.GetElapsedTime(since);
+    }
+
+    private static TimeSpan AtLeastOnce(TimeSpan left) => left > Pause ? left : Pause;
+
+    private RaftJournalException Unavailable(string reason) =>
+        new(JournalProblem.Unavailable, $"The journal is not available: {reason}. {advice()}");
+}

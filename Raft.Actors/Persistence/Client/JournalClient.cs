@@ -1,0 +1,129 @@
+using Raft.Actors.Journal;
+using Raft.Actors.Machines;
+using static Raft.Actors.Journal.JournalOperation;
+
+namespace Raft.Persistence;
+
+/// <summary>A snapshot as bytes.</summary>
+internal sealed record StoredSnapshot(ReadOnlyMemory<byte> Id, long Number, long Ticks, ReadOnlyMemory<byte> Bytes);
+
+/// <summary>
+/// The operations of a journal with data of any allowed size. What does not fit into a command is uploaded in parts.
+/// </summary>
+/// <param name="group">The group.</param>
+/// <param name="pendingBytes">The most bytes of writes in progress.</param>
+internal sealed class JournalClient(GroupCalls group, long pendingBytes)
+{
+    private const int FieldBytes = 64;
+
+    private readonly CommandLane _writes = new(group, mayGrow: true), _deletes = new(group, mayGrow: false);
+
+    public GroupCalls Group => group;
+
+    public Allowance Pending { get; } = new(pendingBytes, group.Time);
+
+    /// <summary>The most bytes of data in one operation, which has an id too.</summary>
+    public int PartBytes => group.CommandBytes - JournalLimits.NameBytes - FieldBytes;
+
+    /// <summary>Reads a page for an actor or a query, which must not see a part of an import.</summary>
+    public async Task<JournalPage> Read(JournalQuery query, CancellationToken cancel = default) =>
+        await group.Read(query, null, cancel).ConfigureAwait(false) is { IsImporting: false } page
+            ? page
+            : throw RaftJournalException.Importing();
+
+    /// <summary>Creates an operation when there is room for its bytes, and carries it out.</summary>
+    public Task<JournalResult> Write(Func<JournalOperation> create, long since) => Pending.Use(
+        () =>
+        {
+            var bytes = group.IsLate(since) ? throw group.Overdue() : create().ToBytes();
+            return (bytes, bytes.Length);
+        },
+        bytes => bytes.Length <= PartBytes ? _writes.Send(bytes, since) : Upload(bytes, one => new RunUpload(one)));
+
+    /// <summary>The same for a snapshot. It replaces an older one only when all its parts are there.</summary>
+    public async Task<JournalResult> Save(Func<StoredSnapshot> create, long since) => Checked(await Pending.Use(
+        () =>
+        {
+            var one = group.IsLate(since) ? throw group.Overdue() : create();
+            RaftJournalException.ThrowIfAbove(one.Bytes.Length, JournalLimits.SnapshotBytes, "A snapshot");
+            return (one, one.Bytes.Length);
+        },
+        one => one.Bytes.Length <= PartBytes
+            ? Send(new SaveSnapshot(one.Id, one.Number, one.Ticks, 0, one.Bytes), since)
+            : Upload(one.Bytes, upload => new SaveSnapshot(one.Id, one.Number, one.Ticks, upload, default)))
+        .ConfigureAwait(false));
+
+    /// <summary>Carries out a small operation, or one step of a delete.</summary>
+    public async Task<JournalResult> Run(JournalOperation operation, long? since = null) =>
+        Checked(await Send(operation, since).ConfigureAwait(false));
+
+    /// <summary>Carries out the remaining steps of a delete. Each has the whole timeout.</summary>
+    public async Task<JournalResult> Finish(JournalResult result, Func<long, JournalOperation> next)
+    {
+        while (result.Outcome == JournalOutcome.Unfinished)
+            result = await Run(next(result.Number)).ConfigureAwait(false);
+        return result;
+    }
+
+    /// <summary>Loads the snapshot that a query selects, or returns null.</summary>
+    public async Task<StoredSnapshot?> Load(JournalQuery query, Func<JournalQuery, Task<JournalPage>> read)
+    {
+        var since = group.Time.GetTimestamp();
+        do
+        {
+            if (await read(query).ConfigureAwait(false) is not { Items: [var found, var first] })
+                return null;
+            var entry = SnapshotEntry.Read(found.Bytes);
+            if (await Join(entry.Parts, first.Bytes, read).ConfigureAwait(false) is { } bytes)
+                return new StoredSnapshot(query.Name, found.Number, entry.Ticks, bytes);
+        }
+        while (!group.IsLate(since));
+        throw new RaftJournalException(JournalProblem.StaleWriter, "Another actor keeps replacing the snapshot");
+    }
+
+    /// <summary>Throws unless an operation, or a step of it, was carried out.</summary>
+    public static JournalResult Checked(JournalResult result) => result.Outcome switch
+    {
+        JournalOutcome.Done or JournalOutcome.Unfinished => result,
+        JournalOutcome.Importing => throw RaftJournalException.Importing(),
+        JournalOutcome.Expired => throw new RaftJournalException(
+            JournalProblem.Unavailable, "A large write was interrupted for so long that the journal has dropped it"),
+        JournalOutcome.InUse => throw new RaftJournalException(
+            JournalProblem.Refused, "The journal has data already. An import needs nodes with empty data folders"),
+        _ => throw new RaftJournalException(
+            JournalProblem.Refused, "The journal refuses a write whose sequence numbers are not valid"),
+    };
+
+    /// <summary>Returns null if the snapshot was replaced or deleted meanwhile.</summary>
+    private static async Task<ReadOnlyMemory<byte>?> Join(
+        PartRange parts, ReadOnlyMemory<byte> first, Func<JournalQuery, Task<JournalPage>> read)
+    {
+        if (parts.Count == 1)
+            return first;
+        var whole = new CompactWriter(checked((int)parts.Sum.Bytes)).Raw(first.Span);
+        foreach (var number in parts.Numbers.Skip(1))
+        {
+            var page = await read(new(JournalRead.Part, default, new(number, number))).ConfigureAwait(false);
+            if (page.Items is not [var part])
+                return null;
+            whole.Raw(part.Bytes.Span);
+        }
+
+        return whole.Written;
+    }
+
+    private Task<JournalResult> Send(JournalOperation operation, long? since = null) =>
+        (operation.MayGrow ? _writes : _deletes).Send(operation.ToBytes(), since ?? group.Time.GetTimestamp());
+
+    private async Task<JournalResult> Upload(ReadOnlyMemory<byte> bytes, Func<long, JournalOperation> use)
+    {
+        var (upload, count) = (0L, (bytes.Length + PartBytes - 1) / PartBytes);
+        for (var at = 0; at < bytes.Length; at += PartBytes)
+        {
+            var part = bytes.Slice(at, Math.Min(PartBytes, bytes.Length - at));
+            upload = (await Run(new AddPart(upload, count, part)).ConfigureAwait(false)).Number;
+        }
+
+        return await Send(use(upload)).ConfigureAwait(false);
+    }
+}

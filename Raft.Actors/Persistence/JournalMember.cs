@@ -1,0 +1,159 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Raft.Actors;
+using Raft.Actors.Autopilot;
+using Raft.Actors.Client;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Journal;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+using Raft.Actors.Security;
+using Raft.Actors.Storage;
+
+namespace Raft.Persistence;
+
+/// <summary>
+/// Decides from the settings whether a process has a node of a journal or is a client, and fills in what a node with
+/// only a folder lacks. Two members of an Akka.Cluster must never each begin a journal of their own.
+/// </summary>
+internal sealed class JournalMember
+{
+    private const int LeastCommandBytes = 64 << 10, MostCommandBytes = 512 << 10;
+
+    private static readonly Config Defaults = RaftPersistence.DefaultConfig();
+
+    private readonly ExtendedActorSystem _system;
+    private readonly RaftGroupOptions _options;
+    private readonly string _group;
+
+    public JournalMember(ExtendedActorSystem system, string plugin)
+    {
+        _system = system;
+        var given = system.Settings.Config.GetConfig(plugin);
+        if (given?.HasPath("class") != true)
+            throw new RaftConfigException(plugin, "(not set)", "call WithRaftPersistence, or start the actor system "
+                + "with RaftPersistence.DefaultConfig() as the fallback of its configuration");
+        var own = given.WithFallback(Defaults.GetConfig(RaftPersistence.JournalId));
+        RaftGroups.Get(system);                 // adds the library's defaults
+        Plugin = new SettingsReader(own, plugin);
+        (_group, _options) = (Plugin.Text("group"), HostedJournals.OptionsOf(system, plugin) ?? new());
+        if (string.IsNullOrEmpty(_options.DataFolder))
+            _options.DataFolder = own.GetString("data-folder", "") is { Length: > 0 } folder ? folder : null;
+        _options.Section ??= ("raft", "");      // so that no other group takes these options
+        Prefer(own, "election-timeout.min", "election-timeout.max");
+        Prefer(own, "snapshot.every-size");
+        Prefer(own, "snapshot.retain-size");
+        Prefer(own, "snapshot.transfer-log-size");
+    }
+
+    /// <summary>The settings of the plug-in.</summary>
+    public SettingsReader Plugin { get; }
+
+    /// <summary>The size of commands. A larger one would delay the small writes behind it.</summary>
+    public int CommandBytes => (int)Math.Min(
+        Math.Min(MostCommandBytes, Raft.Size("max-command-size", LeastCommandBytes, 16 << 20)),
+        Transport.Of(_system).FrameBytes is > 0 and var frame
+            ? Math.Max(LeastCommandBytes, frame - RaftSettings.FrameOverheadBytes)
+            : long.MaxValue);
+
+    /// <summary>A time for which a read can wait at a node: neither the node nor the client gives it up.</summary>
+    public TimeSpan LongestWait => TimeSpan.FromSeconds(Math.Min(2, Raft.Span("election-timeout.max").TotalSeconds) * 0.8);
+
+    /// <summary>What to check if the group does not respond.</summary>
+    public string Advice { get; private set; } = "Check that a majority of its nodes runs";
+
+    private Config All => _options.ToConfig().WithFallback(_system.Settings.Config);
+
+    private SettingsReader Raft => new(All.GetConfig("raft"), "raft");
+
+    private Address Self => _system.Provider.DefaultAddress;
+
+    private bool IsInCluster => _system.Settings.HasCluster;
+
+    private string Role => Raft.Text("autopilot.role");
+
+    private List<string> Members =>
+    [
+        .. (_options.HasMembers ? _options.ToConfig() : All).GetConfig("raft.members")?.Root?.GetObject()?.Items.Values
+            .Select(address => address.GetString()) ?? [],
+    ];
+
+    /// <summary>Whether the settings say nothing about other nodes.</summary>
+    private bool IsAlone => Members.Count == 0 && !Raft.Switch("autopilot.enabled") && !Raft.Switch("join");
+
+    /// <summary>Starts this process's node, or returns null if it is a client.</summary>
+    public HostedGroup? StartNode()
+    {
+        var named = All.GetString("raft.node", "");
+        if (IsInCluster ? !All.GetStringList("akka.cluster.roles").Contains(Role)
+            : named.Length == 0 && _options.DataFolder is null && Members.Count > 0)
+            return null;
+        var (file, stored) = (NameFile(), default(string));
+        if (File.Exists(file) && (stored = File.ReadAllText(file).Trim()) != named && named.Length > 0)
+            throw Raft.Bad("node", $"{_options.DataFolder} has the journal of the node {stored}. Under another name it "
+                + "would begin an empty one: use that name, or another folder");
+        if (named.Length == 0 && Members.Count == 0)
+            _options.Node = named = stored ?? FirstName();
+        if (IsAlone && IsInCluster)
+            BeginWithTheFounder();
+        else if (IsAlone)
+            _options.Members[named] = Self.HasGlobalScope ? $"{Self.Host}:{Self.Port}" : "localhost:1";
+        var node = new HostedGroup(_group, _options, _ => null!, (_, _) => new JournalMachine());
+        node.StartIn(_system);
+        if (file is not null && stored is null)
+            DurableFile.Write(file, Encoding.UTF8.GetBytes(named));
+        return node;
+    }
+
+    /// <summary>Creates the client of a process without a node.</summary>
+    public RaftClient Connect()
+    {
+        if (!Self.HasGlobalScope)
+            throw Raft.Bad("node", "a process without a node and a dataFolder is a client, which needs Akka.Remote");
+        Keyring.Of(_system).Adopt(ClusterSecret.Create(All.GetConfig("raft")));
+        if (!IsInCluster)
+            return RaftClient.Connect(_system, _group, Members.Select(one => Address.Parse(RemotePeers.RootOf(one, Self))));
+        if (_options.DataFolder is { } folder && IsAlone
+            && (AutopilotSettings.FounderIn(All) is not { } founder || founder == $"{Self.Host}:{Self.Port}"))
+            throw new RaftConfigException("dataFolder", folder, $"only members with the role {Role} keep the journal. "
+                + "Add it to the roles of this member, or remove dataFolder to make it a client");
+        _system.Log.Info("This member is a client of the group {0}, because it lacks the role {1}", _group, Role);
+        Advice = $"Check that a majority of the members with the role {Role} runs";
+        return RaftClient.ConnectToRole(_system, _group, Role);
+    }
+
+    /// <summary>Only the first seed node begins the group, and autopilot adds the other members to it.</summary>
+    private void BeginWithTheFounder()
+    {
+        if (HasDefault("autopilot.bootstrap-expect"))
+            Set("autopilot.bootstrap-expect", "1");
+        Set("autopilot.enabled", "on");
+    }
+
+    /// <summary>A node's data is stored under its name, so a name that nobody chose must stay with the folder.</summary>
+    private string? NameFile() => _options.DataFolder is { } folder ? Path.Combine(folder, $"{_group}.node") : null;
+
+    private string FirstName()
+    {
+        if (!IsInCluster)
+            return "node-1";
+        var host = Self.Host!.Select(one => char.IsAsciiLetterOrDigit(one) || one == '.' ? one : '-');
+        return $"{string.Concat(host.Take(NodeId.MaxLength - ":65535".Length))}-{Self.Port}";
+    }
+
+    /// <summary>Uses the journal's defaults for settings that belong together, unless the user has set one.</summary>
+    private void Prefer(Config plugin, params string[] keys)
+    {
+        foreach (var key in keys.All(HasDefault) ? keys : [])
+            Set(key, plugin.GetString($"node-defaults.{key}"));
+    }
+
+    private bool HasDefault(string key) => !_options.ToConfig().HasPath($"raft.{key}")
+        && _system.Settings.Config.GetString($"raft.{key}") == Defaults.GetString($"raft.{key}");
+
+    private void Set(string key, string value) => _options.Section =
+        (_options.Section!.Value.Path, $"{_options.Section.Value.Hocon}\nraft.{key} = {HoconText.Quote(value)}\n");
+}

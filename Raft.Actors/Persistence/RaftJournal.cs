@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using Raft.Actors.Journal;
+using static Raft.Actors.Journal.JournalOperation;
+
+namespace Raft.Persistence;
+
+/// <summary>The journal plug-in. Akka.Persistence creates it, and names it after the path of its settings.</summary>
+internal sealed class RaftJournal : AsyncWriteJournal
+{
+    private readonly RaftPersistence _journal = RaftPersistence.Get(Context.System, Context.Self.Path.Name);
+    private readonly Payloads _payloads = new((ExtendedActorSystem)Context.System, Context.Self.Path.Name);
+    private readonly CallOrder _order = new(Actors.Timing.SystemTime.Of(Context.System));
+
+    private JournalClient Client => _journal.Journal;
+
+    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
+        CancellationToken cancellationToken = default) => _journal.CheckHealth(cancellationToken);
+
+    public override async Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
+    {
+        var query = new JournalQuery(JournalRead.Highest, StoredName.Of(persistenceId));
+        return (await _order.Run(persistenceId, _ => Client.Read(query, cancellationToken)).ConfigureAwait(false)).End;
+    }
+
+    public override async Task ReplayMessagesAsync(
+        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
+        Action<IPersistentRepresentation> recoveryCallback)
+    {
+        var (id, reached) = (StoredName.Of(persistenceId), long.MaxValue);
+        for (var next = max > 0 ? From(fromSequenceNr) : null; next is not null;)
+        {
+            var page = await next.ConfigureAwait(false);
+            if (page.DeletedTo > reached)
+                throw new RaftJournalException(
+                    JournalProblem.StaleWriter,
+                    $"Another actor has deleted events of {persistenceId} during this recovery. It must begin again");
+            reached = page.Reached;
+            // The node reads the next page while this one is deserialized.
+            next = reached < Math.Min(toSequenceNr, page.End) && page.Items.Count < max ? From(reached + 1) : null;
+            for (var i = 0; i < page.Items.Count && max > 0; i++, max--)
+                recoveryCallback(_payloads.Read(EventBody.EventIn(page.Items[i]), persistenceId));
+        }
+
+        Task<JournalPage> From(long number) =>
+            Client.Read(new JournalQuery(JournalRead.EventsOfId, id, Interval.Of(number, toSequenceNr)));
+    }
+
+    protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
+        messages.ToList() is [var first, ..] writes
+            ? _order.Run(first.PersistenceId, new WriteCall(writes, Client, _payloads).Run)
+            : Task.FromResult<IImmutableList<Exception?>?>(null);
+
+    // The first step hides all events from the actor, so its next write need not wait for the others.
+    protected override async Task DeleteMessagesToAsync(
+        string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
+    {
+        var delete = new DeleteEvents(StoredName.Of(persistenceId), Math.Max(0, toSequenceNr));
+        var first = await _order.Run(persistenceId, since => Client.Run(delete, since)).ConfigureAwait(false);
+        await Client.Finish(first, upTo => delete with { UpTo = upTo }).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,100 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Journal;
+
+namespace Raft.Persistence;
+
+/// <summary>
+/// A replicated journal in this process: its node, or its client if other processes have the nodes. Persistent actors
+/// do not need this class. It starts a journal without Akka.Hosting, and gives operators its group.
+/// </summary>
+public sealed class RaftPersistence
+{
+    /// <summary>The id of the journal plug-in.</summary>
+    public const string JournalId = "akka.persistence.journal.raft";
+
+    /// <summary>The id of the snapshot plug-in.</summary>
+    public const string SnapshotStoreId = "akka.persistence.snapshot-store.raft";
+
+    private static readonly TimeSpan HealthLimit = TimeSpan.FromSeconds(3);
+
+    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<string, Lazy<RaftPersistence>>>
+        Started = [];
+
+    private RaftPersistence(ExtendedActorSystem system, string plugin)
+    {
+        var member = new JournalMember(system, plugin);
+        var timeout = member.Plugin.Span("timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10));
+        var (pendingBytes, commandBytes) = (member.Plugin.Size("max-pending-size", 1, 1 << 30), member.CommandBytes);
+        Node = member.StartNode();
+        var group = new GroupCalls(Group?.Client ?? member.Connect(), timeout, commandBytes, () =>
+            Group?.Autopilot is { } autopilot ? $"Autopilot: {autopilot}" : member.Advice);
+        (Journal, Tail) = (new JournalClient(group, pendingBytes), new JournalTail(group, member.LongestWait));
+    }
+
+    /// <summary>
+    /// The settings of the plug-ins as text, for the <c>hocon</c> of a <c>RaftTestCluster</c>. They make this journal
+    /// and its snapshot store the defaults of the actor system.
+    /// </summary>
+    public static string Hocon { get; } = ReadHocon();
+
+    /// <summary>This process's node, or null if the process is a client.</summary>
+    public RaftGroup? Group => Node?.Group;
+
+    /// <summary>The client of the journal's group, for its members, its status and backups.</summary>
+    public RaftClient Client => Journal.Group.Client;
+
+    internal HostedGroup? Node { get; }
+
+    internal JournalClient Journal { get; }
+
+    internal JournalTail Tail { get; }
+
+    /// <summary>
+    /// <see cref="Hocon"/> with the settings of the library. Without Akka.Hosting, make it the fallback of the
+    /// configuration with which the actor system starts.
+    /// </summary>
+    public static Config DefaultConfig() =>
+        ConfigurationFactory.ParseString(Hocon).WithFallback(RaftSettings.DefaultConfig());
+
+    /// <summary>
+    /// Returns a journal, and starts it if it does not run yet. The first persistent actor does that too. But a node
+    /// must vote also while its process has none, so without Akka.Hosting call this when the actor system has started.
+    /// </summary>
+    /// <param name="system">The actor system.</param>
+    /// <param name="journalId">The id of the journal plug-in.</param>
+    /// <exception cref="RaftConfigException">A setting is missing or not valid.</exception>
+    public static RaftPersistence Get(ActorSystem system, string journalId = JournalId) => Started
+        .GetOrCreateValue(system)
+        .GetOrAdd(journalId, id => new(() => new RaftPersistence((ExtendedActorSystem)system, id))).Value;
+
+    /// <summary>Whether a majority responds to this process now.</summary>
+    internal async Task<PersistenceHealthCheckResult> CheckHealth(CancellationToken cancel)
+    {
+        try
+        {
+            var page = await Journal.Group.Read(new(JournalRead.Highest), HealthLimit, cancel).ConfigureAwait(false);
+            return page.IsImporting ? new(PersistenceHealthStatus.Unhealthy, RaftJournalException.Importing().Message)
+                : Journal.Group.FullBecause is { } full ? new(PersistenceHealthStatus.Degraded, full)
+                : new(PersistenceHealthStatus.Healthy, "A majority of the journal's nodes responds");
+        }
+        catch (RaftJournalException problem)
+        {
+            return new(PersistenceHealthStatus.Unhealthy, problem.Message);
+        }
+    }
+
+    private static string ReadHocon()
+    {
+        using var text = new StreamReader(
+            typeof(RaftPersistence).Assembly.GetManifestResourceStream("Raft.Persistence.persistence.conf")!);
+        return text.ReadToEnd();
+    }
+}

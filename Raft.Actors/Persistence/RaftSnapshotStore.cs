@@ -1,0 +1,75 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Snapshot;
+using Raft.Actors.Journal;
+
+namespace Raft.Persistence;
+
+/// <summary>The snapshot plug-in. Akka.Persistence creates it.</summary>
+internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
+{
+    private readonly RaftPersistence _journal = RaftPersistence.Get(Context.System, config.GetString("write-plugin"));
+    private readonly Payloads _payloads = new((ExtendedActorSystem)Context.System, Context.Self.Path.Name);
+    private readonly CallOrder _order = new(Actors.Timing.SystemTime.Of(Context.System));
+    private SnapshotMetadata? _failed;
+
+    private JournalClient Client => _journal.Journal;
+
+    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
+        CancellationToken cancellationToken = default) => _journal.CheckHealth(cancellationToken);
+
+    protected override async Task<SelectedSnapshot?> LoadAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    {
+        var query = new JournalQuery(
+            JournalRead.Snapshot, StoredName.Of(persistenceId), NumbersOf(criteria), TicksOf(criteria));
+        var found = await _order.Run(persistenceId, _ => Client.Load(query, one => Client.Read(one, cancellationToken)))
+            .ConfigureAwait(false);
+        return found is null ? null : new SelectedSnapshot(
+            new SnapshotMetadata(persistenceId, found.Number, new DateTime(found.Ticks, DateTimeKind.Utc)),
+            _payloads.Read(Payload.Read(found.Bytes)));
+    }
+
+    protected override Task SaveAsync(
+        SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
+    {
+        return _order.Run(metadata.PersistenceId, since => Client.Save(Serialize, since));
+
+        StoredSnapshot Serialize() => new(
+            StoredName.Of(metadata.PersistenceId), metadata.SequenceNr, metadata.Timestamp.Ticks,
+            _payloads.Write(snapshot).Write().Written);
+    }
+
+    protected override bool ReceivePluginInternal(object message) =>
+        (_failed = (message as SaveSnapshotFailure)?.Metadata) is not null;
+
+    /// <remarks>
+    /// After a failed save the base class shows it to <see cref="ReceivePluginInternal"/>, and deletes its number.
+    /// A save is atomic here, so that could only hit a whole snapshot, which may be all that is left of its actor.
+    /// </remarks>
+    protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) =>
+        ReferenceEquals(metadata, Interlocked.Exchange(ref _failed, null))
+            ? Task.CompletedTask
+            : Delete(
+                metadata.PersistenceId, Interval.Of(metadata.SequenceNr, metadata.SequenceNr),
+                metadata.Timestamp == DateTime.MinValue ? Interval.All : new(0, metadata.Timestamp.Ticks));
+
+    protected override Task DeleteAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
+        Delete(persistenceId, NumbersOf(criteria), TicksOf(criteria));
+
+    private static Interval NumbersOf(SnapshotSelectionCriteria criteria) =>
+        Interval.Of(criteria.MinSequenceNr, criteria.MaxSequenceNr);
+
+    private static Interval TicksOf(SnapshotSelectionCriteria criteria) =>
+        new(criteria.MinTimestamp?.Ticks ?? 0, criteria.MaxTimeStamp.Ticks);
+
+    private Task<JournalResult> Delete(string id, Interval numbers, Interval ticks) => _order.Run(id, async since =>
+    {
+        var delete = new JournalOperation.DeleteSnapshots(StoredName.Of(id), numbers, ticks);
+        var first = await Client.Run(delete, since).ConfigureAwait(false);
+        return await Client.Finish(first, next => delete with { Numbers = new(next, numbers.Most) })
+            .ConfigureAwait(false);
+    });
+}
