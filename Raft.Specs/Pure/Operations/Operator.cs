@@ -191,7 +191,8 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
         if (Dispensable() is not { Node.IsOld: false, Node.Disk: var disk } server)
             return false;
         site.Cluster.Say($"bits flip on the disk of {server.Id}");
-        var isHit = disk.FlipBit(site.Random) | disk.Archive.FlipBit(site.Random);
+        var isHit = disk.FlipBit(site.Random) | disk.Archive.FlipBit(site.Random)
+            | (site.Cluster.User is IMachineOnFiles files && files.FlipBit(server.Node, site.Random));
         if (site.Coin())
             disk.Damage();
         site.Run(300);

@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Journal;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Operations;
@@ -13,10 +14,10 @@ internal sealed record OperatorRun(int Seed, IReadOnlySet<Subject> Met, string? 
     private static readonly Subject[] All = Enum.GetValues<Subject>();
 
     /// <summary>Runs many seeds on all processors, and returns them in order.</summary>
-    public static IEnumerable<OperatorRun> Of(IEnumerable<int> seeds) =>
-        seeds.Chunk(100).SelectMany(some => some.AsParallel().AsOrdered().Select(seed => Of(seed)));
+    public static IEnumerable<OperatorRun> Of(IEnumerable<int> seeds, bool hasJournal = false) =>
+        seeds.Chunk(100).SelectMany(some => some.AsParallel().AsOrdered().Select(seed => Of(seed, null, hasJournal)));
 
-    public static OperatorRun Of(int seed, Action<string>? trace = null)
+    public static OperatorRun Of(int seed, Action<string>? trace = null, bool hasJournal = false)
     {
         var random = new Random(unchecked((int)FieldHash.Empty.And(seed).Value));
         HashSet<Subject> features =
@@ -24,12 +25,15 @@ internal sealed record OperatorRun(int Seed, IReadOnlySet<Subject> Met, string? 
             random.Next(2) == 0 ? Subject.Memory : Subject.Disk,
             .. All.Where(subject => subject is > Subject.Disk and < Subject.Add && random.Next(2) == 0),
         ];
+        using var journal = hasJournal ? new SimulatedJournal(seed) : null;
+        if (hasJournal)                         // it is always on the disk, and has one version
+            features = [Subject.Disk, .. features.Except([Subject.Memory, Subject.MixedLevels])];
         trace?.Invoke($"seed {seed}: {string.Join(", ", features)}");
         HashSet<Subject> met = [.. features];
         try
         {
-            Operate(new Site(random.Next(), features, trace), met);
-            return new OperatorRun(seed, met, null);
+            Operate(new Site(random.Next(), features, trace, journal), met);
+            return new OperatorRun(seed, met, journal?.Review(null));
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {

@@ -13,7 +13,7 @@ internal sealed class Site
     /// <summary>Many election timeouts, and many tries of everything that a node repeats after a failure.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
 
-    public Site(int seed, IReadOnlySet<Subject> features, Action<string>? trace = null)
+    public Site(int seed, IReadOnlySet<Subject> features, Action<string>? trace = null, IUserMachine? user = null)
     {
         (Features, Random) = (features, new Random(seed));
         var settings = new ConsensusSettings
@@ -25,7 +25,7 @@ internal sealed class Site
             MaxUncommittedBatches = Pick([1, 4]),
             SnapshotChunkBytes = Pick([200, 1 << 16]),
         };
-        Cluster = new SimulatedCluster(0, seed, settings, null, Has(Subject.MixedLevels), Has(Subject.Disk))
+        Cluster = new SimulatedCluster(0, seed, settings, user, Has(Subject.MixedLevels), Has(Subject.Disk))
         {
             OnLine = trace,
             Faults = new FaultMix { DelayMax = Ms(Pick([1, 10])), Loss = Pick([0, 0.01]), Reorders = false },

@@ -33,7 +33,8 @@ internal sealed class SiteClients(Site site)
         var number = (++_writes * 6) + (UseNewCommands ? _random.Next(6) : 0);      // see RegisterMachine.LevelOf
         IClientRequest request = _random.Next(3) == 0
             ? new ClientRead(new[] { (byte)key }, ReadConsistency.Linearizable)
-            : new ClientCommand(new RegisterCommand(number, number, key, number).ToBytes());
+            : new ClientCommand(new RegisterCommand(number, number, key, number)
+                .ToBytes((site.Cluster.User?.Command(_random) ?? default).Span));
         server.Node.Ask(new ClientCall(1, request, 0), answer =>
         {
             if (answer is not (CommandAnswer.Committed or ReadAnswer.Value))

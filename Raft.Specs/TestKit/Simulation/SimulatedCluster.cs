@@ -300,9 +300,8 @@ internal sealed partial class SimulatedCluster
         OnLine?.Invoke(Trace.Saved(Now, node, snapshot, installs));
     }
 
-    internal NodeSettings SettingsOf(NodeId node) =>
-        (User as IMachineOnFiles)?.Adjust(_nodes[node], UsualSettings(node))
-        ?? Adjusts?.Invoke(UsualSettings(node)) ?? UsualSettings(node);
+    internal NodeSettings SettingsOf(NodeId node) => Adjusts?.Invoke(UsualSettings(node))
+        ?? (User as IMachineOnFiles)?.Adjust(_nodes[node], UsualSettings(node)) ?? UsualSettings(node);
 
     private NodeSettings UsualSettings(NodeId node) => new()
     {

@@ -6,15 +6,16 @@ namespace Raft.Specs.Verbs;
 /// <summary><c>./raft simulate --operator</c>: runs seeds with an operator, and prints which pairs met.</summary>
 internal static class OperatorTable
 {
-    public static int Run(int first, int seeds, TimeSpan? limit, string command)
+    public static int Run(int first, int seeds, TimeSpan? limit, string command, bool hasJournal)
     {
         var (pairs, clock, done) = (new PairCoverage(), Stopwatch.StartNew(), 0);
-        foreach (var run in OperatorRun.Of(Enumerable.Range(first, Math.Min(seeds, int.MaxValue - first))))
+        var verb = hasJournal ? "simulate --journal" : "simulate";
+        foreach (var run in OperatorRun.Of(Enumerable.Range(first, Math.Min(seeds, int.MaxValue - first)), hasJournal))
         {
             if (run.Failure is not null)
             {
                 Console.WriteLine($"seed {run.Seed} failed: {run.Failure}");
-                Console.WriteLine($"  in full: {command} simulate --operator --seed {run.Seed} --trace");
+                Console.WriteLine($"  in full: {command} {verb} --operator --seed {run.Seed} --trace");
                 return 1;
             }
 
@@ -28,7 +29,7 @@ internal static class OperatorTable
         foreach (var line in pairs.Table())
             Console.WriteLine(line);
         Console.WriteLine($"{done} seeds in {clock.Elapsed.TotalSeconds:0} s: no invariant was violated");
-        if (done < PairCoverage.Seeds || !pairs.Missing.Any())
+        if (hasJournal || done < PairCoverage.Seeds || !pairs.Missing.Any())
             return 0;
         Console.WriteLine($"these pairs never met: {string.Join(", ", pairs.Missing)}");
         return 1;

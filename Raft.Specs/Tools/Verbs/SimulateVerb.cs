@@ -35,7 +35,7 @@ internal static class SimulateVerb
     {
         using var output = new StreamWriter(Console.OpenStandardOutput(), bufferSize: 1 << 16) { NewLine = "\n" };
         if (options.Operator)
-            return OperatorRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
+            return OperatorRun.Of(options.Seed ?? 1, output.WriteLine, options.Journal).Failure is null ? 0 : 1;
         var result = SimulationRun.Run(options.Narrow(SimulationPlan.Draw(options.Seed ?? 1)), output.WriteLine);
         return result.Failure is null ? 0 : 1;
     }
@@ -61,7 +61,7 @@ internal static class SimulateVerb
             ?? (options.Seed is not null ? 1 : options.Minutes is null ? SimulateOptions.DefaultSeeds : int.MaxValue);
         var limit = options.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : (TimeSpan?)null;
         if (options.Operator)
-            return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command);
+            return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command, options.Journal);
         var live = !Console.IsOutputRedirected;
         batch.Run(seeds, limit, () => Progress(batch, live));
         if (live)
@@ -69,7 +69,7 @@ internal static class SimulateVerb
         Report(batch);
         if (batch.Failed is not { } failed)
             return 0;
-        Explain(failed, options.Store ? "simulate --store" : "simulate");
+        Explain(failed, options.Store ? "simulate --store" : options.Journal ? "simulate --journal" : "simulate");
         return 1;
     }
 

@@ -33,7 +33,7 @@ internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
     private readonly KeyValueMachine _keys = new() { LimitsOf = SmallLimits };
     private readonly HostMachine _reference;
     private readonly SortedList<long, State> _states = [];
-    private readonly Dictionary<NodeId, StoreFiles> _files = [];
+    private readonly Dictionary<NodeId, NodeFiles> _files = [];
     private readonly List<StoreReplica> _replicas = [];
 
     private SimulatedStore(int seed, StoreCoverage coverage)
@@ -69,7 +69,7 @@ internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
     public IStateMachine Start(SimulatedNode node, RegisterMachine registers)
     {
         if (!_files.TryGetValue(node.Id, out var files))
-            node.Disk.LosesState = (files = _files[node.Id] = new StoreFiles()).Clear;
+            node.Disk.LosesState = (files = _files[node.Id] = new NodeFiles()).Clear;
         if (files.IsDamaged && node.Disk.HasLostEvents)
             Coverage.Count("a repair");
         var random = RandomOf(node);

@@ -1,12 +1,12 @@
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation.Store;
+namespace Raft.Specs;
 
 /// <summary>
-/// The files of a node's store. A crash keeps them as they are at that moment, without what SQLite writes when it
+/// The files of a node's state. A crash keeps them as they are at that moment, without what SQLite writes when it
 /// closes them. Each life has a new folder, so no connection of an earlier one can touch them.
 /// </summary>
-internal sealed class StoreFiles
+internal sealed class NodeFiles
 {
     private readonly SortedDictionary<string, byte[]> _atCrash = new(StringComparer.Ordinal);
     private TempFolder? _folder;
