@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Memory;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Journal;
@@ -7,7 +8,7 @@ namespace Raft.Actors.Journal;
 /// The events and snapshots of persistent actors, as a state machine. Their bytes are opaque, so a node needs no types
 /// of the application. Only the changes since the node's last snapshot are in memory.
 /// </summary>
-internal sealed class JournalMachine : IDurableStateMachine, IHashedState
+internal sealed class JournalMachine : IDurableStateMachine, IHashedState, IMeasuredMachine
 {
     private const long LoadStepBytes = 32 << 20;
 
@@ -25,6 +26,9 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
     public ulong StateHash => _rows.Head.Hash;
 
     bool IHashedState.IsBuiltIn => true;
+
+    public MachineMemory Measure(long movableBytes) =>
+        _folder is null ? new(_rows.MemoryBytes) : new(0, Changes: _rows.MemoryBytes);
 
     public bool MayGrow(ReadOnlyMemory<byte> command) => JournalCommand.MayGrow(command);
 

@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -11,7 +10,6 @@ using Raft.Actors.Journal;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;
-using Raft.Actors.Storage;
 
 namespace Raft.Persistence;
 
@@ -91,20 +89,15 @@ internal sealed class JournalMember
         if (IsInCluster ? !All.GetStringList("akka.cluster.roles").Contains(Role)
             : named.Length == 0 && _options.DataFolder is null && Members.Count > 0)
             return null;
-        var (file, stored) = (NameFile(), default(string));
-        if (File.Exists(file) && (stored = File.ReadAllText(file).Trim()) != named && named.Length > 0)
-            throw Raft.Bad("node", $"{_options.DataFolder} has the journal of the node {stored}. Under another name it "
-                + "would begin an empty one: use that name, or another folder");
-        if (named.Length == 0 && Members.Count == 0)
-            _options.Node = named = stored ?? FirstName();
+        var name = new NodeName(_options.DataFolder, _group);
+        _options.Node = named = name.Choose(named) ?? (Members.Count == 0 ? FirstName() : "");
         if (IsAlone && IsInCluster)
             BeginWithTheFounder();
         else if (IsAlone)
             _options.Members[named] = Self.HasGlobalScope ? $"{Self.Host}:{Self.Port}" : "localhost:1";
         var node = new HostedGroup(_group, _options, _ => null!, (_, _) => new JournalMachine());
         node.StartIn(_system);
-        if (file is not null && stored is null)
-            DurableFile.Write(file, Encoding.UTF8.GetBytes(named));
+        name.Keep(named);
         return node;
     }
 
@@ -133,13 +126,10 @@ internal sealed class JournalMember
         Set("autopilot.enabled", "on");
     }
 
-    /// <summary>A node's data is stored under its name, so a name that nobody chose must stay with the folder.</summary>
-    private string? NameFile() => _options.DataFolder is { } folder ? Path.Combine(folder, $"{_group}.node") : null;
-
     private string FirstName()
     {
         if (!IsInCluster)
-            return "node-1";
+            return NodeName.First;
         var host = Self.Host!.Select(one => char.IsAsciiLetterOrDigit(one) || one == '.' ? one : '-');
         return $"{string.Concat(host.Take(NodeId.MaxLength - ":65535".Length))}-{Self.Port}";
     }

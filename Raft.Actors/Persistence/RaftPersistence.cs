@@ -3,11 +3,13 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
+using Microsoft.Extensions.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Journal;
+using Raft.Actors.Offline;
 
 namespace Raft.Persistence;
 
@@ -74,6 +76,37 @@ public sealed class RaftPersistence
     public static RaftPersistence Get(ActorSystem system, string journalId = JournalId) => Started
         .GetOrCreateValue(system)
         .GetOrAdd(journalId, id => new(() => new RaftPersistence((ExtendedActorSystem)system, id))).Value;
+
+    /// <summary>
+    /// Opens the data folder of a node that does not run: to restore a backup into it, or to go on after the loss of a
+    /// majority.
+    /// </summary>
+    /// <param name="settings">The node's section, as for <c>WithRaftPersistence</c>.</param>
+    /// <param name="work">Gets the node.</param>
+    /// <param name="group">The name of the journal's group.</param>
+    /// <exception cref="RaftConfigException">A setting is missing or not valid.</exception>
+    public static async Task Offline(
+        IConfigurationSection settings, Func<OfflineNode, Task> work, string group = "journal")
+    {
+        var options = new RaftGroupOptions();
+        SettingsSection.Read(settings, options);
+        Directory.CreateDirectory(options.DataFolder
+            ?? throw new RaftConfigException("dataFolder", "(not set)", "it must be the folder of the node"));
+        var name = new NodeName(options.DataFolder, group);
+        options.Node = name.Choose(options.Node) ?? NodeName.First;
+        var config = options.ToConfig().WithFallback(RaftSettings.DefaultConfig());
+        var system = ActorSystem.Create(
+            "offline", ConfigurationFactory.ParseString("akka { loglevel = WARNING, actor.provider = local }").WithFallback(config));
+        try
+        {
+            await work(new OfflineNode(system, group, RaftSettings.Create(config.GetConfig("raft")))).ConfigureAwait(false);
+            name.Keep(options.Node);
+        }
+        finally
+        {
+            await system.Terminate().ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Whether a majority responds to this process now.</summary>
     internal async Task<PersistenceHealthCheckResult> CheckHealth(CancellationToken cancel)

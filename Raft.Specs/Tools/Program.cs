@@ -19,6 +19,7 @@ internal static class Program
     {
         [ContainerNode.Verb, var file] => await ContainerNode.Run(file),
         [GroupsMember.Verb, .. var rest] => GroupsMember.Run(rest),
+        [JournalProcess.Verb, var file] => await JournalProcess.Run(file),
         [SplitMember.Verb, .. var rest] => SplitMember.Run(rest),
         [UserProgram.Verb, .. var rest] => UserProgram.Run(rest),
         _ => await ToolVerb.Run(Verbs(), args),

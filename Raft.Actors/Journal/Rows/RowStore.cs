@@ -44,6 +44,9 @@ internal sealed class RowStore : IDisposable
 
     public long UncommittedBytes => _recent.Bytes;
 
+    /// <summary>The memory of all changes, also of those that are being committed.</summary>
+    public long MemoryBytes => _recent.Bytes + (_captured?.Bytes ?? 0);
+
     /// <summary>Adds a row, in the place of the one that has its key now.</summary>
     public void Put(Row row, Row? old = null)
     {

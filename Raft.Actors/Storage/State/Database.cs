@@ -16,6 +16,7 @@ internal sealed class Database : IDisposable
 
     private readonly sqlite3 _handle;
     private readonly string _file;
+    private readonly bool _isWritable;
 
     static Database() => Batteries_V2.Init();
 
@@ -30,6 +31,7 @@ internal sealed class Database : IDisposable
         try
         {
             Check(code);
+            _isWritable = raw.sqlite3_db_readonly(_handle, "main") == 0;    // before SQLite believes the header
             Check(raw.sqlite3_busy_timeout(_handle, PatienceMs));
             var kibibytes = Math.Max(1024, cacheBytes / 1024);
             Run(string.Create(CultureInfo.InvariantCulture, $"PRAGMA cache_size = -{kibibytes}"));
@@ -85,8 +87,7 @@ internal sealed class Database : IDisposable
         var problem = _handle.IsInvalid ? $"code {code}" : raw.sqlite3_errmsg(_handle).utf8_to_string();
         // All statements fit a sound file. A flipped bit can rename a column, or mark a writable file as read-only.
         throw (code & 0xFF) is Damaged or NoDatabase or raw.SQLITE_ERROR
-            || (code == raw.SQLITE_READONLY && raw.sqlite3_extended_errcode(_handle) == code
-                && raw.sqlite3_db_readonly(_handle, "main") == 0)
+            || (code == raw.SQLITE_READONLY && raw.sqlite3_extended_errcode(_handle) == code && _isWritable)
             ? DamageOf(problem)
             : new IOException($"{_file} cannot be read or written: {problem}");
     }

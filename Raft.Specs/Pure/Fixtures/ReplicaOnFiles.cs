@@ -11,7 +11,7 @@ namespace Raft.Specs;
 /// </summary>
 internal abstract class ReplicaOnFiles(
     SimulatedNode node, RegisterMachine registers, IDurableStateMachine machine, NodeFiles files)
-    : IDurableStateMachine, IHashedState
+    : IDurableStateMachine, IHashedState, IMeasuredMachine
 {
     private readonly HashSet<Image> _open = [];
     private Moment _committed = null!;

@@ -145,8 +145,8 @@ public sealed class JournalMachineSpecs : IDisposable
 
         var image = DurableStore.BytesOf(_machine.Capture());
         Assert.Equal(
-            "GOLDEN",
-            $"{Crc32C.Of(command.Span):x} {Crc32C.Of(result.Span):x} {Crc32C.Of(image):x} {_machine.StateHash:x}");
+            "d29203de 63f85c66 10e72e7b f74250fb",
+            $"{Crc32C.Of(command.Span):x} {Crc32C.Of(result.Span):x} {Crc32C.Of(image):x} {_machine.StateHash >> 32:x}");
     }
 
     private static Append Write(byte[] id, long after, int count = 1) => new(

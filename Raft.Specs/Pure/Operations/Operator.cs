@@ -1,5 +1,6 @@
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Operations;
 

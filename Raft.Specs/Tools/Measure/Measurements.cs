@@ -55,6 +55,17 @@ internal static class Measurements
             var groups = verb.Number("--groups", "N", "How many groups", 1, 10_000, usual: 500);
             return line => Show(new ManyGroups(groups(line)));
         }),
+        With("journal", "Run persistent actors, beside Akka.Persistence.Sql on PostgreSQL.", verb =>
+        {
+            var rounds = verb.Number("--rounds", "N", "How often each load runs", 1, 100, usual: 3);
+            return line => BesideSql.Run(rounds(line));
+        }),
+        With("large-journal", "Restart a node of a journal that is larger than the memory.", verb =>
+        {
+            var size = verb.Number("--size", "MIB", "The size of the journal", 1, 60_000, usual: 2048);
+            var memory = Memory(verb, 512);
+            return line => Judge(new LargeJournal((long)size(line) << 20, memory(line) << 20).Run);
+        }),
         Plain("growth", "Write to larger clusters, and write larger values.", ShowGrowth),
         Plain("rates", "Write and read 100,000 keys, beside an earlier release.", () => Judge(_ => KeyRates.Run())),
         Plain("hashing", "Write with and without the comparison of states.", () => Judge(_ => KeyRates.RunHashing())),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.Host.Configuration;
+using Raft.Specs.Pure.Journal;
 using Raft.Specs.Simulation.Store;
 using Raft.Testing.Simulation;
 
@@ -29,6 +30,9 @@ internal sealed record SimulateOptions
     /// <summary>Whether the nodes run the state machine of the program, on real files.</summary>
     public bool Store { get; private init; }
 
+    /// <summary>Whether they run the state machine of the journal for Akka.Persistence instead.</summary>
+    public bool Journal { get; private init; }
+
     /// <summary>Whether an operator works on the clusters, and makes mistakes.</summary>
     public bool Operator { get; private init; }
 
@@ -54,6 +58,7 @@ internal sealed record SimulateOptions
         var only = Kinds(verb, "--only", "Only these kinds of faults");
         var without = Kinds(verb, "--without", "All but these kinds of faults");
         var store = verb.Flag("--store", "With the state machine of the program, on real files");
+        var journal = verb.Flag("--journal", "With the journal for Akka.Persistence instead, on real files");
         var operated = verb.Flag("--operator", "With an operator who changes and repairs nodes, and makes mistakes");
         var trace = verb.Flag("--trace", "Print every event of one seed");
         var record = verb.Text("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it");
@@ -70,6 +75,7 @@ internal sealed record SimulateOptions
             Only = only(line),
             Without = without(line) ?? default,
             Store = store(line),
+            Journal = journal(line),
             Operator = operated(line),
             Trace = trace(line),
             Record = record(line),
@@ -79,7 +85,8 @@ internal sealed record SimulateOptions
     }
 
     /// <summary>Applies the options to the plan of a seed.</summary>
-    public SimulationPlan Narrow(SimulationPlan plan) => Restrict(Store ? SimulatedStore.In(plan) : plan);
+    public SimulationPlan Narrow(SimulationPlan plan) =>
+        Restrict(Store ? SimulatedStore.In(plan) : Journal ? SimulatedJournal.In(plan) : plan);
 
     private SimulationPlan Restrict(SimulationPlan plan) => plan with
     {
@@ -92,8 +99,8 @@ internal sealed record SimulateOptions
     private SimulateOptions Checked()
     {
         var others = this with { Seeds = null, Seed = null, Minutes = null, Trace = false, Operator = false };
-        return Operator && others != new SimulateOptions()
-            ? throw new UsageException("--operator takes only --seeds, --seed, --minutes and --trace")
+        return Operator && others != new SimulateOptions { Journal = Journal }
+            ? throw new UsageException("--operator takes only --seeds, --seed, --minutes, --journal and --trace")
             : this;
     }
 

@@ -13,7 +13,7 @@ internal static partial class MutantList
     [
         .. OfTheCodecs, .. OfTheMachines, .. OfTheStore, .. OfTheOfflineTools, .. OfTheContainers, .. OfTheLocks,
         .. OfAutopilot, .. OfTheParts, .. OfTheHeartbeats, .. OfLeaders, .. OfSnapshots, .. OfTheComparison,
-        .. TypedMutants.All,
+        .. TypedMutants.All, .. JournalMutants.All,
     ];
 
     private static readonly IReadOnlyList<Mutant> OfTheContainers =

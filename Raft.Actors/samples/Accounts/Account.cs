@@ -1,0 +1,55 @@
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+
+namespace Accounts;
+
+public sealed record Deposit(string Reference, long Amount);
+
+public sealed record GetBalance;
+
+public sealed record Deposited(string Reference, long Amount);
+
+/// <summary>The sum of an account after its event with a number.</summary>
+public sealed record Balance(long Number, long Sum);
+
+/// <summary>An ordinary persistent actor. It knows nothing of Raft.</summary>
+public sealed class Account : ReceivePersistentActor
+{
+    private const int SnapshotEvery = 20;
+
+    private long _sum;
+
+    public Account(string id)
+    {
+        PersistenceId = $"account-{id}";
+        Recover<SnapshotOffer>(offer => _sum = ((Balance)offer.Snapshot).Sum);
+        Recover<Deposited>(deposited => _sum += deposited.Amount);
+        Command<GetBalance>(_ => Sender.Tell(Now));
+        Command<Deposit>(deposit => Persist(new Deposited(deposit.Reference, deposit.Amount), deposited =>
+        {
+            _sum += deposited.Amount;
+            Sender.Tell(Now);
+            if (LastSequenceNr % SnapshotEvery == 0)
+                SaveSnapshot(Now);
+        }));
+        Command<SaveSnapshotSuccess>(saved => DeleteSnapshots(new(saved.Metadata.SequenceNr - 1)));
+        Command<DeleteSnapshotsSuccess>(_ => { });
+    }
+
+    public override string PersistenceId { get; }
+
+    private Balance Now => new(LastSequenceNr, _sum);
+}
+
+/// <summary>Tags the events that the projection reads.</summary>
+public sealed class DepositTagger : IWriteEventAdapter
+{
+    public const string Tag = "deposit";
+
+    private static readonly string[] Tags = [Tag];
+
+    public string Manifest(object evt) => "";
+
+    public object ToJournal(object evt) => new Tagged(evt, Tags);
+}

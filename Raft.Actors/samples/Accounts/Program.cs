@@ -1,0 +1,64 @@
+using Accounts;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Hosting.SBR;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
+using Akka.Persistence.Query;
+using Akka.Remote.Hosting;
+using Akka.Streams.Dsl;
+using Raft.Persistence;
+
+var builder = WebApplication.CreateBuilder(args);
+var configuration = builder.Configuration;
+builder.Services.AddAkka("accounts", akka => akka
+    .ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
+    .WithRemoting(configuration["host"], configuration.GetValue<int>("port"))
+    .WithClustering(new ClusterOptions
+    {
+        SeedNodes = [.. configuration["seeds"]!.Split(',').Select(seed => $"akka.tcp://accounts@{seed}")],
+        // The members with a disk keep the journal. After a split, the side with most of them goes on.
+        Roles = configuration["raft:dataFolder"] is null ? [] : ["raft"],
+        SplitBrainResolver = new KeepMajorityOption { Role = "raft" },
+    })
+    .WithRaftPersistence(
+        configuration.GetSection("raft"),
+        journal => journal.AddWriteEventAdapter<DepositTagger>("deposits", [typeof(Deposited)]))
+    .WithShardRegion<Account>(
+        "accounts", id => Props.Create(() => new Account(id)), HashCodeMessageExtractor.Create(50, _ => null),
+        new ShardOptions
+        {
+            StateStoreMode = StateStoreMode.DData,
+            RememberEntities = true,
+            RememberEntitiesStore = RememberEntitiesStore.Eventsourced,
+        }));
+builder.Services.AddSingleton<Statement>().AddHostedService(all => all.GetRequiredService<Statement>());
+builder.Services.AddHealthChecks();
+
+var app = builder.Build();
+foreach (var tag in (string[])["live", "ready"])
+    app.MapHealthChecks($"/health/{tag}", new() { Predicate = check => check.Tags.Contains(tag) });
+app.MapPost("/accounts/{id}", (string id, Deposit deposit) => Ask(id, deposit));
+app.MapGet("/accounts/{id}", (string id) => Ask(id, new GetBalance()));
+app.MapGet("/statement", (Statement statement) => statement.Lines);
+app.MapGet("/events", (ActorSystem system) => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
+    .CurrentAllEvents().Where(stored => stored.Event is Deposited).Select(Line.Of).RunWith(Sink.Seq<Line>(), system));
+app.MapGet("/journal", async (ActorSystem system) =>
+{
+    var status = await RaftPersistence.Get(system).Client.Status(TimeSpan.FromSeconds(5));
+    return new { Leader = status.Leader?.Value, Voters = status.Configuration.Voters.Select(voter => voter.Value) };
+});
+app.Run();
+
+async Task<IResult> Ask(string id, object message)
+{
+    var accounts = await app.Services.GetRequiredService<IRequiredActor<Account>>().GetAsync();
+    try
+    {
+        return Results.Ok(await accounts.Ask<Balance>(new ShardingEnvelope(id, message), TimeSpan.FromSeconds(5)));
+    }
+    catch (AskTimeoutException)
+    {
+        return Results.Problem("The account did not respond. A deposit may be stored all the same.", statusCode: 504);
+    }
+}

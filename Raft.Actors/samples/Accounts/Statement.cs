@@ -1,0 +1,36 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Persistence.Query;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Raft.Persistence;
+
+namespace Accounts;
+
+public sealed record Line(long Offset, string Account, long Number, string Reference, long Amount)
+{
+    public static Line Of(EventEnvelope stored)
+    {
+        var (reference, amount) = (Deposited)stored.Event;
+        return new Line(((Sequence)stored.Offset).Value, stored.PersistenceId, stored.SequenceNr, reference, amount);
+    }
+}
+
+/// <summary>
+/// A projection: the deposits of all accounts, in one order. Each process builds it in memory, from the first event. One
+/// that writes to a database stores the offset with its rows, and continues after it.
+/// </summary>
+public sealed class Statement(ActorSystem system) : BackgroundService
+{
+    private readonly ConcurrentQueue<Line> _lines = [];
+
+    public IEnumerable<Line> Lines => _lines;
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var deposits = system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
+            .EventsByTag(DepositTagger.Tag, Offset.NoOffset());
+        return deposits.Via(stoppingToken.AsFlow<EventEnvelope>(cancelGracefully: true)).Select(Line.Of)
+            .RunForeach(_lines.Enqueue, system);
+    }
+}

@@ -1,0 +1,167 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Akka.Persistence.Query;
+using Akka.Remote.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Persistence;
+using Raft.Specs.Host;
+using Shop;
+
+namespace Raft.Specs.Library.PersistentActors;
+
+/// <summary>The replicated journal in a .NET host, from its first start to a restore.</summary>
+public sealed class JournalHostingSpecs : IAsyncLifetime
+{
+    private readonly TempFolder _folder = TempFolder.InMemory();
+    private readonly List<IHost> _hosts = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await StopAll();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_host_has_adapters_health_checks_and_a_second_journal()
+    {
+        var (section, audit) = (Settings("a").GetSection("raft"), new RaftJournalOptions(isDefault: false, "audit"));
+        var the = await Start(akka => akka
+            .WithRaftPersistence(section, journal => journal.AddEventAdapter<WordsAdapter>("words", [typeof(Words)]).WithHealthCheck())
+            .WithRaftPersistence(section, options: audit));
+        var second = new JournalProbe(the.System, audit.PluginId);
+
+        await the.Write("a", 1, new Words("x y", "red"));
+        await second.Write("a", 1, "z");
+
+        Assert.Equal(["x", "y"], (await the.AllEvents()).Select(one => one.Event));
+        Assert.Equal("z", Assert.Single(await second.AllEvents()).Event);
+        var health = await _hosts[0].Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal((HealthStatus.Healthy, 5), (health.Status, health.Entries.Count));
+        Assert.Equal(["ready"], health.Entries["raft-journal-ready"].Tags.Intersect(["live", "ready"]));
+    }
+
+    [Fact]
+    public void The_test_of_the_manual_runs() =>
+        Assert.Equal("a", Journaled.AfterACrash(Props.Create(typeof(Notebook), "id"), "a", "?"));
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task Settings_that_would_lose_events_stop_the_host()
+    {
+        await (await Start(Settings("a"))).Write("a", 1, "x");
+        await StopAll();
+        var port = FreePort.Next();
+
+        Assert.Contains("the journal of the node node-1", await Problem(() => Start(Settings("a", "node=other"))));
+        Assert.Contains("needs a folder", await Problem(() => Start(Settings(null))));
+        Assert.Contains("did you mean dataFolder", await Problem(() => Start(Settings(null, "dataFoler=x"))));
+        Assert.Contains("with the role raft", await Problem(() => Member(Settings("b"), port, port)));
+
+        static async Task<string> Problem(Func<Task> start) =>
+            Assert.IsType<RaftConfigException>((await Record.ExceptionAsync(start)).GetBaseException()).Message;
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_group_of_one_grows_to_three_members_of_a_cluster_and_serves_a_member_without_a_disk()
+    {
+        await (await Start(Settings("a"))).Write("a", 1, "alone");
+        await StopAll();
+        var seed = FreePort.Next();
+
+        var first = await Member(Settings("a", "autopilot:stabilisation=0s"), seed, seed, "raft");
+        var client = await Member(Settings(null), FreePort.Next(), seed);
+        await client.Write("a", 2, "client");
+        await Member(Settings("b"), FreePort.Next(), seed, "raft");
+        await Member(Settings("c"), FreePort.Next(), seed, "raft");
+        var group = RaftPersistence.Get(first.System).Group!;
+        await Wait.Until(
+            "three members vote",
+            async () => (await group.Client.Status(Wait.Limit)).Configuration is { IsJoint: false, Voters.Count: 3 },
+            () => $"{group.Autopilot}");
+        await group.Stop();
+
+        await client.Write("a", 3, "three");
+        Assert.Equal("1:alone 2:client 3:three /3", (await client.Replay("a")).Text);
+        Assert.Null(RaftPersistence.Get(client.System).Group);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_group_of_one_grows_without_a_cluster()
+    {
+        await (await Start(Settings("1"))).Write("a", 1, "alone");
+        await StopAll();
+        Member[] members = [.. Enumerable.Range(1, 3).Select(i => new Member(new($"node-{i}"), $"127.0.0.1:{FreePort.Next()}"))];
+        List<JournalProbe> nodes = [];
+
+        foreach (var member in members)
+        {
+            nodes.Add(await Start(Settings(
+                $"{nodes.Count + 1}", [$"node={member.Node}", "join=on", .. members.Select(one => $"members:{one.Node}={one.Address}")])));
+            var added = await RaftPersistence.Get(nodes[0].System).Client.Members.AddVoter(member, Wait.Limit);
+            Assert.IsType<CommandAnswer.Committed>(added);
+        }
+
+        await _hosts[0].StopAsync();
+        Assert.Equal("1:alone /1", (await nodes[2].Replay("a")).Text);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task After_a_restore_a_projection_with_a_lost_offset_gets_the_new_events()
+    {
+        var (the, path) = (await Start(Settings("a")), Path.Combine(_folder, "backup"));
+        await the.Write("a", 1, "kept");
+        await the.Save("a", 1, "state");
+        using (var backup = await RaftPersistence.Get(the.System).Client.Backup(Wait.Limit))
+        using (var file = File.Create(path))
+            await backup.WriteTo(file);
+        await the.Write("a", 2, "lost", "too");
+        await StopAll();
+
+        await Journaled.Restore(Settings("b"), path, [new Member(new("node-1"), "localhost:1")]);
+
+        the = await Start(Settings("b"));
+        await the.Write("a", 2, "new");
+        Assert.Equal(("state", "1:kept 2:new /2"), (await the.Load("a"), (await the.Replay("a")).Text));
+        Assert.Equal("new", Assert.Single(await the.AllEvents(Offset.Sequence(3))).Event);
+    }
+
+    private IConfiguration Settings(string? folder, params string[] keys) => new ConfigurationBuilder().AddCommandLine(
+        [.. (folder is null ? keys : [.. keys, $"dataFolder={_folder}/{folder}"]).Select(key => $"raft:{key}")]).Build();
+
+    private Task<JournalProbe> Member(IConfiguration settings, int port, int seed, params string[] roles) =>
+        Start(akka => Journaled.Add(
+            akka.WithRemoting("127.0.0.1", port)
+                .WithClustering(new ClusterOptions { Roles = roles, SeedNodes = [$"akka.tcp://shop@127.0.0.1:{seed}"] }),
+            settings));
+
+    private Task<JournalProbe> Start(IConfiguration settings) => Start(akka => Journaled.Add(akka, settings));
+
+    private async Task<JournalProbe> Start(Action<AkkaConfigurationBuilder> configure)
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddAkka("shop", akka => configure(akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)));
+        builder.Services.AddHealthChecks();
+        var host = builder.Build();
+        _hosts.Add(host);
+        await host.StartAsync();
+        return new JournalProbe(host.Services.GetRequiredService<ActorSystem>());
+    }
+
+    private async Task StopAll()
+    {
+        await Task.WhenAll(_hosts.Select(host => host.StopAsync()));
+        _hosts.ForEach(host => host.Dispose());
+        _hosts.Clear();
+    }
+}

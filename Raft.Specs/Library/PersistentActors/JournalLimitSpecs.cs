@@ -1,0 +1,137 @@
+using Akka.Persistence;
+using Akka.Persistence.Journal;
+using Akka.Persistence.Query;
+using Akka.Streams.Dsl;
+using Raft.Actors.Journal;
+using Raft.Persistence;
+
+namespace Raft.Specs.Library.PersistentActors;
+
+/// <summary>Large and unusual input for the replicated journal, on real threads.</summary>
+public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<JournalSystems>
+{
+    private JournalProbe The => systems.Shared ??= systems.Node("raft.snapshot.every-entries = 20");
+
+    [Fact]
+    public async Task What_is_too_large_is_rejected_alone_with_its_reason()
+    {
+        var large = new byte[JournalLimits.EventBytes - 100];
+        var longTag = new Tagged("x", new[] { new string('t', JournalLimits.NameBytes + 1) });
+
+        var outcomes = await The.TryWrite(
+            "large", 1, "a", new byte[4 << 20], longTag, Enumerable.Repeat<object>(large, 6).ToArray(), large, "b");
+
+        Assert.Collection(
+            outcomes.OfType<WriteMessageRejected>().Select(one => one.Cause.Message).Distinct(),
+            reason => Assert.Equal("An event has 4194304 bytes; the limit is 3145728", reason),
+            reason => Assert.Equal("A persistence id or a tag has 16385 bytes; the limit is 16384", reason),
+            reason => Assert.Matches(@"An atomic write has \d+ or more bytes; the limit is 16777216", reason));
+        Assert.Equal("1:a 10:System.Byte[] 11:b /11", (await The.Replay("large")).Text);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_largest_writes_and_the_largest_snapshot_pass_the_smallest_commands()
+    {
+        var the = systems.Node("raft.max-command-size = 64KiB");
+        var (id, state) = (new string('i', JournalLimits.NameBytes), new byte[JournalLimits.SnapshotBytes - 20]);
+
+        await the.Write(id, 1, [Enumerable.Repeat<object>(new byte[(2 << 20) - 17_000], 8).ToArray()]);
+        await the.Write("many", 1, [Enumerable.Repeat<object>(new byte[1], JournalLimits.WriteItems).ToArray()]);
+        await the.Save(id, 8, state);
+        await the.Delete("many", JournalLimits.WriteItems - 1);
+
+        Assert.Equal(state.Length, Assert.IsType<byte[]>(await the.Load(id)).Length);
+        Assert.Equal(9, (await the.AllEvents()).Count);
+    }
+
+    [Fact]
+    public async Task Ids_and_tags_are_any_text()
+    {
+        string[] texts = ["", "\0", "n", "n\0", "N", "n ", "%';--", "é", "e\u0301", "😀", "\ud83d", "\ud83e", "\ufffd"];
+        foreach (var (i, text) in texts.Index())
+            await The.Write(text, 1, new Tagged($"{i}", new[] { text }));
+        await RaftPersistence.Get(The.System).Client.TakeSnapshot(Wait.Limit);
+
+        foreach (var (i, text) in texts.Index())
+        {
+            var found = Assert.Single(await The.All(The.Query<RaftReadJournal>().CurrentEventsByTag(text)));
+            Assert.Equal((text, text, $"1:{i} /1"), (found.PersistenceId, found.Tags[0], (await The.Replay(text)).Text));
+        }
+    }
+
+    [Fact]
+    public async Task An_event_keeps_the_manifest_of_its_adapter_and_the_id_of_its_writer()
+    {
+        await The.Write("adapted", 1, new Words("a", "adapted"));
+
+        var stored = Assert.Single((await The.Replay("adapted")).Events);
+
+        Assert.Equal(("version 2", "writer"), (stored.Manifest, stored.WriterGuid));
+    }
+
+    [Fact]
+    public async Task A_full_journal_refuses_writes_and_still_recovers_and_deletes()
+    {
+        var the = systems.Node("raft.max-state-size = 100KiB");
+        await the.Save("a", 1, "the only snapshot");
+        await the.Write("a", 1, new byte[200_000]);
+
+        var refused = Assert.IsType<WriteMessageFailure>(Assert.Single(await the.TryWrite("a", 2, "b")));
+        // Akka deletes the number of a snapshot that was not saved.
+        await the.AskSnapshots<SaveSnapshotFailure>(new SaveSnapshot(new("a", 1, JournalProbe.Day(2)), "another"));
+
+        Assert.Equal(JournalProblem.Full, Assert.IsType<RaftJournalException>(refused.Cause).Problem);
+        Assert.Equal([PersistenceHealthStatus.Degraded], await the.Health());
+        Assert.Equal(("the only snapshot", 1), (await the.Load("a"), (await the.Replay("a")).Highest));
+        await the.Delete("a", 1);
+        await the.Write("a", 2, "b");
+        Assert.Equal([PersistenceHealthStatus.Healthy], await the.Health());
+    }
+
+    [Fact]
+    public async Task Writes_are_serialized_only_while_there_is_room_for_them()
+    {
+        var (pending, prepared, stored) = (new Allowance(100, TimeProvider.System), 0, new TaskCompletionSource<int>());
+
+        var writes = Enumerable.Range(0, 9).Select(_ => pending.Use(() => (++prepared, 40), _ => stored.Task)).ToList();
+
+        Assert.Equal((3, 120), (prepared, pending.Used));
+        stored.SetResult(0);
+        await Task.WhenAll(writes);
+        Assert.Equal((9, 0), (prepared, pending.Used));
+    }
+
+    [Fact]
+    public async Task A_query_without_demand_reads_no_further()
+    {
+        var reader = new SlowReader();
+        await The.Write("slow", 1, [.. Enumerable.Repeat(new byte[300_000], 6)]);
+        The.Query<RaftReadJournal>().EventsByPersistenceId("slow", 1, 6).RunWith(Sink.FromSubscriber(reader), The.System);
+        await reader.Take(1);
+        await The.Replay("slow");
+
+        await The.Delete("slow", 5);
+
+        Assert.Equal([2, 6], (await reader.Take(2)).Select(one => one.SequenceNr));
+    }
+
+    [Fact]
+    public async Task Queries_that_begin_during_writes_and_commits_have_each_event_once()
+    {
+        var (rounds, queries) = (SpecRun.Size(quick: 60, all: 400), The.Query<RaftReadJournal>());
+        var live = new List<Task<System.Collections.Immutable.IImmutableList<EventEnvelope>>>();
+        var tagged = new Tagged(new Note("x"), new[] { "busy" });
+        for (var round = 1; round <= rounds; round++)
+        {
+            if (round % 10 == 1)
+                live.Add(The.All(queries.EventsByTag("busy").Take(rounds * 10)));
+            await Task.WhenAll(Enumerable.Range(0, 10).Select(id => The.Write($"busy-{id}", round, tagged)));
+        }
+
+        var stored = await The.All(queries.CurrentEventsByTag("busy"));
+
+        Assert.All(await Task.WhenAll(live), seen => Assert.True(stored.SequenceEqual(seen)));
+        Assert.Equal(stored.Skip(5), await The.All(queries.CurrentEventsByTag("busy", Offset.FromEnd(stored.Count - 5))));
+    }
+}

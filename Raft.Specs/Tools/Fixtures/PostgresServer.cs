@@ -1,0 +1,59 @@
+using Raft.Specs.Host;
+using Raft.Specs.Processes.Shipped;
+
+namespace Raft.Specs.Processes;
+
+/// <summary>A PostgreSQL server with its default settings, in a new folder and on a free port of the loopback.</summary>
+internal sealed class PostgresServer : IAsyncDisposable
+{
+    private const string OfDebian = "/usr/lib/postgresql";
+
+    private readonly TempFolder _folder = TempFolder.Create("postgres");
+    private readonly int _port = FreePort.Next();
+    private HostProcess? _process;
+
+    /// <summary>The folder of its programs, or null if it is not installed.</summary>
+    public static string? Programs { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+        .Concat(Directory.Exists(OfDebian) ? Directory.GetDirectories(OfDebian).Select(one => $"{one}/bin") : [])
+        .FirstOrDefault(folder => File.Exists(Path.Combine(folder, "initdb")));
+
+    // The server refuses to run as root. Then it runs as the user of Debian's package.
+    private static string[] AsOwner => Environment.UserName == "root"
+        ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"]
+        : [];
+
+    public async Task Start()
+    {
+        if (AsOwner.Length > 0)
+            await Tool.Run(_folder, "chown", "postgres", _folder);
+        await Tool.Run(
+            _folder, "env", [.. AsOwner, $"{Programs}/initdb", "-D", _folder, "-U", "postgres", "-E", "UTF8", "-N"]);
+        _process = HostProcess.StartFile(
+            "env", [.. AsOwner, $"{Programs}/postgres", "-D", _folder, "-h", "127.0.0.1", "-p", $"{_port}", "-k", _folder]);
+        await Wait.Until(
+            "PostgreSQL accepts connections", async () => (await Client("pg_isready")).Code == 0, () => _process.Error);
+    }
+
+    /// <summary>Creates a database, and returns its connection string.</summary>
+    public async Task<string> NewDatabase()
+    {
+        var name = $"db{Guid.NewGuid():n}";
+        Assert.Equal((0, ""), await Client("createdb", name));
+        return $"Host=127.0.0.1;Port={_port};Username=postgres;Database={name};Maximum Pool Size=80";
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_process is { HasExited: false })
+        {
+            _process.Signal("QUIT");            // it ends its other processes too
+            await _process.Exit(Wait.Limit);
+            await _process.DisposeAsync();
+        }
+
+        _folder.Dispose();
+    }
+
+    private Task<(int Code, string Printed)> Client(string program, params string[] arguments) => Tool.Try(
+        _folder, $"{Programs}/{program}", ["-h", "127.0.0.1", "-p", $"{_port}", "-U", "postgres", .. arguments]);
+}
