@@ -230,7 +230,7 @@ public sealed class RaftGroupsExtension : IExtension
         shard ??= Latest(group)?.Link.Shard;
         if (Threads.NodeThreads.DispatcherOf(_system) is var path && !_system.Dispatchers.HasDispatcher(path))
             throw new RaftConfigException("raft.use-dispatcher", path, "the actor system has no such dispatcher");
-        var autopilot = AutopilotSettings.Create(config ?? Config);
+        var autopilot = AutopilotSettings.Create(config ?? Config, _system.Settings.HasCluster);
         var setup = new NodeSetup
         {
             Group = group,

@@ -25,6 +25,10 @@ jobs:
             verb: simulate --store --seeds 5000 --seed ${{ github.run_number }}00000
           - name: 50,000 seeds with an operator
             verb: simulate --operator --seeds 50000 --seed ${{ github.run_number }}00000
+          - name: 5,000 seeds with the journal
+            verb: simulate --journal --seeds 5000 --seed ${{ github.run_number }}00000
+          - name: 2,000 seeds with the journal and an operator
+            verb: simulate --journal --operator --seeds 2000 --seed ${{ github.run_number }}00000
           - name: mutants
             verb: simulate --mutants
           - name: chaos, three nodes

@@ -43,13 +43,15 @@ internal sealed record AutopilotSettings
     /// Reads <c>raft.autopilot</c> from the configuration of an actor system. Returns null if it is off.
     /// </summary>
     /// <param name="config">The whole configuration, with the defaults of this library.</param>
+    /// <param name="hasCluster">Whether the system runs Akka.Cluster. Akka.Hosting sets that outside of HOCON.</param>
     /// <exception cref="RaftConfigException">A setting is not valid.</exception>
-    public static AutopilotSettings? Create(Config config)
+    public static AutopilotSettings? Create(Config config, bool hasCluster = false)
     {
         var read = new SettingsReader(config.GetConfig("raft"), "raft");
         if (!read.Switch("autopilot.enabled"))
             return null;
-        if (!config.GetString("akka.actor.provider", "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
+        if (!hasCluster
+            && !config.GetString("akka.actor.provider", "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
             throw read.Bad("autopilot.enabled", "it needs akka.actor.provider = cluster");
         if (!config.GetStringList("akka.cluster.roles").Contains(read.Text("autopilot.role")))
             throw read.Bad("autopilot.role", "it is not in akka.cluster.roles, so this node would not be in the group");

@@ -77,7 +77,9 @@ internal readonly record struct PageItem(long Number, ReadOnlyMemory<byte> Bytes
 
 /// <summary>The answer to a query.</summary>
 /// <param name="Items">The items.</param>
-/// <param name="Reached">The page has all items of the range up to this number. No later one can come before it.</param>
+/// <param name="Reached">
+/// The page has all items of the range up to this number. No later one can come before it.
+/// </param>
 /// <param name="End">The last offset of the journal, or the highest number of the id.</param>
 internal sealed record JournalPage(IReadOnlyList<PageItem> Items, long Reached, long End)
 {

@@ -24,7 +24,8 @@ internal sealed class JournalReader(RowView view, JournalLimits limits)
             JournalRead.LastOfAll => Last(RowTable.Events, default, range),
             JournalRead.Topics => Topics(range),
             JournalRead.Snapshot => Snapshot(query),
-            JournalRead.Part => new(view.Find(RowTable.Parts, default, range.Least) is { } one ? [Whole(one)] : [], 0, 0),
+            JournalRead.Part =>
+                new(view.Find(RowTable.Parts, default, range.Least) is { } one ? [Whole(one)] : [], 0, 0),
             JournalRead.AllEntities => Keys(RowTable.Entities, query, row => EntityHead.Of(row).Highest),
             _ => Keys(RowTable.Snapshots, query, row => row.Number),
         };

@@ -58,7 +58,8 @@ internal sealed class JournalMember
             : long.MaxValue);
 
     /// <summary>A time for which a read can wait at a node: neither the node nor the client gives it up.</summary>
-    public TimeSpan LongestWait => TimeSpan.FromSeconds(Math.Min(2, Raft.Span("election-timeout.max").TotalSeconds) * 0.8);
+    public TimeSpan LongestWait =>
+        TimeSpan.FromSeconds(Math.Min(2, Raft.Span("election-timeout.max").TotalSeconds) * 0.8);
 
     /// <summary>What to check if the group does not respond.</summary>
     public string Advice { get; private set; } = "Check that a majority of its nodes runs";
@@ -108,7 +109,8 @@ internal sealed class JournalMember
             throw Raft.Bad("node", "a process without a node and a dataFolder is a client, which needs Akka.Remote");
         Keyring.Of(_system).Adopt(ClusterSecret.Create(All.GetConfig("raft")));
         if (!IsInCluster)
-            return RaftClient.Connect(_system, _group, Members.Select(one => Address.Parse(RemotePeers.RootOf(one, Self))));
+            return RaftClient.Connect(
+                _system, _group, Members.Select(one => Address.Parse(RemotePeers.RootOf(one, Self))));
         if (_options.DataFolder is { } folder && IsAlone
             && (AutopilotSettings.FounderIn(All) is not { } founder || founder == $"{Self.Host}:{Self.Port}"))
             throw new RaftConfigException("dataFolder", folder, $"only members with the role {Role} keep the journal. "

@@ -22,8 +22,8 @@ internal sealed class NodeName(string? folder, string group)
         var stored = File.Exists(_file) ? File.ReadAllText(_file).Trim() : null;
         return string.IsNullOrEmpty(wanted) ? stored
             : stored is null || stored == wanted ? wanted
-            : throw new RaftConfigException("raft.node", wanted, $"{folder} has the journal of the node {stored}. Under "
-                + "another name it would begin an empty one: use that name, or another folder");
+            : throw new RaftConfigException("raft.node", wanted, $"{folder} has the journal of the node {stored}. "
+                + "Under another name it would begin an empty one: use that name, or another folder");
     }
 
     public void Keep(string name)

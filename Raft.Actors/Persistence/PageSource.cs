@@ -13,7 +13,8 @@ internal sealed class PageSource<T>(Func<QueryCursor> open, Func<PageItem, IEnum
 {
     public override SourceShape<T> Shape { get; } = new(new Outlet<T>("RaftReadJournal.out"));
 
-    protected override GraphStageLogic CreateLogic(Attributes inheritedAttributes) => new Logic(Shape, open, elementsOf);
+    protected override GraphStageLogic CreateLogic(Attributes inheritedAttributes) =>
+        new Logic(Shape, open, elementsOf);
 
     private sealed class Logic : OutGraphStageLogic
     {

@@ -95,11 +95,12 @@ public sealed class RaftPersistence
         var name = new NodeName(options.DataFolder, group);
         options.Node = name.Choose(options.Node) ?? NodeName.First;
         var config = options.ToConfig().WithFallback(RaftSettings.DefaultConfig());
-        var system = ActorSystem.Create(
-            "offline", ConfigurationFactory.ParseString("akka { loglevel = WARNING, actor.provider = local }").WithFallback(config));
+        var local = ConfigurationFactory.ParseString("akka { loglevel = WARNING, actor.provider = local }");
+        var system = ActorSystem.Create("offline", local.WithFallback(config));
         try
         {
-            await work(new OfflineNode(system, group, RaftSettings.Create(config.GetConfig("raft")))).ConfigureAwait(false);
+            await work(new OfflineNode(system, group, RaftSettings.Create(config.GetConfig("raft"))))
+                .ConfigureAwait(false);
             name.Keep(options.Node);
         }
         finally

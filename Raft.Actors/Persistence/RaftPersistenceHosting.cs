@@ -76,7 +76,9 @@ public static class RaftPersistenceHosting
     }
 }
 
-/// <summary>Names a replicated journal, for <c>WithRaftPersistence</c> and for the options of Cluster.Sharding.</summary>
+/// <summary>
+/// Names a replicated journal, for <c>WithRaftPersistence</c> and for the options of Cluster.Sharding.
+/// </summary>
 /// <param name="isDefault">Whether actors without a <c>JournalPluginId</c> use it.</param>
 /// <param name="identifier">The last part of the ids of its plug-ins. Any but "raft" also names its group.</param>
 public sealed class RaftJournalOptions(bool isDefault = true, string identifier = "raft") : JournalOptions(isDefault)

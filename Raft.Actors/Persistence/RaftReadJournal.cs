@@ -112,7 +112,8 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
         var read = _payloads.Read(stored, StoredName.TextOf(stored.Id));
         var tags = Array.ConvertAll(stored.Tags, StoredName.TextOf);
         foreach (var one in _adapters.Get(read.Payload.GetType()).FromJournal(read.Payload, read.Manifest).Events)
-            yield return new(Offset.Sequence(item.Number), read.PersistenceId, stored.Number, one, read.Timestamp, tags);
+            yield return new(
+                Offset.Sequence(item.Number), read.PersistenceId, stored.Number, one, read.Timestamp, tags);
     }
 }
 

@@ -19,6 +19,7 @@ public sealed class PublicApiSpecs
         [
             "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
             "JobSpecs.cs", "Catalog.cs", "Maintenance.cs", "Fragments.cs", "Hall.cs", "MutableBank.cs",
+            "Journaled.cs",
         ];
 
         var problems = Compiler.Compile("Samples", [.. samples.Select(EmbeddingSpecs.Text)]).GetDiagnostics();
@@ -28,6 +29,7 @@ public sealed class PublicApiSpecs
 
     [Theory]
     [InlineData("Raft.Actors")]
+    [InlineData("Raft.Persistence")]
     [InlineData("Raft.TestKit")]
     public void The_public_API_of_a_package_equals_its_approved_file(string assembly)
     {

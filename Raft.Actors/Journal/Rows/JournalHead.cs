@@ -9,7 +9,8 @@ namespace Raft.Actors.Journal;
 /// <param name="Epoch">The <see cref="Machines.CommandContext.Epoch"/> of the last command.</param>
 /// <param name="Chores">The number of uploads and purges in progress. Without any, no command looks for them.</param>
 /// <param name="IsImporting">Whether an import has begun and has not been confirmed.</param>
-internal record struct JournalHead(RowSum Rows, long LastOffset, long LastPart, int Epoch, long Chores, bool IsImporting)
+internal record struct JournalHead(
+    RowSum Rows, long LastOffset, long LastPart, int Epoch, long Chores, bool IsImporting)
 {
     // The letters tell it from the image of another state machine.
     private const int Format = 'J' | ('N' << 8) | ('L' << 16) | (1 << 24);

@@ -68,6 +68,8 @@ internal sealed record RowImage(long Since, JournalHead Head, IEnumerable<Row> R
         var length = reader.Read7BitEncodedInt();
         if (length is < 0 or > JournalLimits.OperationBytes)
             throw new FormatException("impossible length");
-        return reader.ReadBytes(length) is var bytes && bytes.Length == length ? bytes : throw new EndOfStreamException();
+        return reader.ReadBytes(length) is var bytes && bytes.Length == length
+            ? bytes
+            : throw new EndOfStreamException();
     }
 }

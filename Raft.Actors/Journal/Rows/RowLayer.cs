@@ -35,7 +35,9 @@ internal sealed class RowLayer
             yield return rows[at];
     }
 
-    /// <summary>Sets or deletes a row. One that the disk never had leaves no trace, so scans need not pass it.</summary>
+    /// <summary>
+    /// Sets or deletes a row. One that the disk never had leaves no trace, so scans need not pass it.
+    /// </summary>
     /// <param name="row">The row.</param>
     /// <param name="isNew">Whether the state has no row with this key.</param>
     public void Put(Row row, bool isNew)

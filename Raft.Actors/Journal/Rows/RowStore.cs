@@ -64,7 +64,9 @@ internal sealed class RowStore : IDisposable
             _recent.Put(key, isNew: false);
     }
 
-    /// <summary>Reads the present state on any thread. Commands and commits go on, and do not change the view.</summary>
+    /// <summary>
+    /// Reads the present state on any thread. Commands and commits go on, and do not change the view.
+    /// </summary>
     /// <exception cref="IOException">The store is closed.</exception>
     public T Read<T>(Func<RowView, T> read)
     {

@@ -38,7 +38,8 @@ internal sealed class QueryCursor(
 
             watch?.Reset();
             var page = await Read(query with { Range = _left }).ConfigureAwait(false);
-            (_left, _isAtEnd) = (_left with { Least = Math.Max(_left.Least, page.Reached + 1) }, page.Reached >= page.End);
+            (_left, _isAtEnd) =
+                (_left with { Least = Math.Max(_left.Least, page.Reached + 1) }, page.Reached >= page.End);
             if (page.Items.Count > 0)
                 return page.Items;
         }

@@ -12,7 +12,8 @@ internal sealed class RaftContent(JournalClient client, bool hasSnapshots, Cance
     {
         for (var end = long.MaxValue; after < end;)
         {
-            var page = await Read(new(JournalRead.AllEvents, default, Interval.Of(after + 1, end))).ConfigureAwait(false);
+            var page = await Read(new(JournalRead.AllEvents, default, Interval.Of(after + 1, end)))
+                .ConfigureAwait(false);
             foreach (var item in page.Items)
                 yield return (item.Number, EventBody.EventIn(item));
             (after, end) = (page.Reached, Math.Min(end, page.End));

@@ -46,7 +46,8 @@ internal sealed class SqlContent(SqlDatabase sql, SqlTables tables, bool isSourc
     {
         var numbers = new[] { tables.Events, tables.Highest, isSource ? tables.Snapshots : null }.OfType<SqlTable>()
             .Select(one => $"SELECT {one["persistence-id"]} AS id, {one["sequence-number"]} AS nr FROM {one}");
-        return sql.Rows($"SELECT id, max(nr) FROM ({string.Join(" UNION ALL ", numbers)}) AS t WHERE nr > 0 GROUP BY id")
+        return sql
+            .Rows($"SELECT id, max(nr) FROM ({string.Join(" UNION ALL ", numbers)}) AS t WHERE nr > 0 GROUP BY id")
             .Select(row => (StoredName.Of(row.GetString(0)), row.GetInt64(1)));
     }
 
@@ -54,7 +55,8 @@ internal sealed class SqlContent(SqlDatabase sql, SqlTables tables, bool isSourc
     {
         if (tables.Snapshots is not { } all)
             return AsyncEnumerable.Empty<StoredSnapshot>();
-        var columns = all.Select("serializerId", "manifest", "snapshot", "persistence-id", "sequence-number", "created");
+        var columns = all.Select(
+            "serializerId", "manifest", "snapshot", "persistence-id", "sequence-number", "created");
         return sql.Rows($"SELECT {columns} FROM {all}").Select(row => new StoredSnapshot(
             StoredName.Of(row.GetString(3)), row.GetInt64(4), row.GetInt64(5), PayloadIn(row).Write().Written));
     }

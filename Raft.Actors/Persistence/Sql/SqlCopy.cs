@@ -38,9 +38,10 @@ public static class SqlCopy
         await target.Write(tally.Events(source, copied)).ConfigureAwait(false);
         await target.Write(tally.Entities(source)).ConfigureAwait(false);
         await target.Write(tally.Snapshots(source)).ConfigureAwait(false);
-        var report = await CopyTally.Compare(source, target, true, progress, "The journal stays closed. Stop all writers "
-            + "of the database, and import again; if they have deleted anything, into empty data folders")
-            .ConfigureAwait(false);
+        var report = await CopyTally.Compare(
+            source, target, hasWriters: true, progress,
+            "The journal stays closed. Stop all writers of the database, and import again; if they have deleted "
+            + "anything, into empty data folders").ConfigureAwait(false);
         await client.Run(new EndImport(await source.LastOffset().ConfigureAwait(false))).ConfigureAwait(false);
         progress?.Invoke(report);
         return report;
@@ -88,7 +89,7 @@ public static class SqlCopy
 }
 
 /// <summary>
-/// The plug-ins of a <see cref="SqlCopy"/>. If the actor system has the settings of those of Akka.Persistence.Sql, their
+/// The plug-ins of a <see cref="SqlCopy"/>. If the actor system has the settings of Akka.Persistence.Sql, their
 /// <c>table-mapping</c> gives the names of tables and columns. Otherwise these are the default ones.
 /// </summary>
 public sealed record SqlCopyOptions

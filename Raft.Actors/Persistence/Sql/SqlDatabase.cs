@@ -73,7 +73,8 @@ internal sealed class SqlDatabase(DbConnection connection, bool isPostgres, Canc
             yield return rows;
     }
 
-    private async Task<bool> HasSequences() => (await ColumnsOf(null, "sqlite_sequence").ConfigureAwait(false)).Count > 0;
+    private async Task<bool> HasSequences() =>
+        (await ColumnsOf(null, "sqlite_sequence").ConfigureAwait(false)).Count > 0;
 
     private DbCommand Command(string sql, object?[] values)
     {

@@ -26,7 +26,8 @@ internal sealed record SqlTable(string Name, string InSql, Dictionary<string, st
 /// <param name="Highest">The highest numbers of the plug-in's <c>delete-compatibility-mode</c>, or null.</param>
 /// <param name="Snapshots">The snapshots, or null if they are not copied.</param>
 /// <param name="Separator">It is between the tags in a column.</param>
-internal sealed record SqlTables(SqlTable Events, SqlTable? Tags, SqlTable? Highest, SqlTable? Snapshots, string Separator)
+internal sealed record SqlTables(
+    SqlTable Events, SqlTable? Tags, SqlTable? Highest, SqlTable? Snapshots, string Separator)
 {
     // The names of the plug-in's default mapping. Each column but the two optional ones must exist.
     private static readonly Config Usual = ConfigurationFactory.ParseString(
@@ -73,7 +74,8 @@ internal sealed record SqlTables(SqlTable Events, SqlTable? Tags, SqlTable? High
         {
             var plugins = Akka.Persistence.Persistence.Instance.Apply(system);
             await plugins.JournalFor(options.SqlJournalId)
-                .Ask<object>(asker => new ReplayMessages(0, 0, 0, "-", asker), StartLimit, default).ConfigureAwait(false);
+                .Ask<object>(asker => new ReplayMessages(0, 0, 0, "-", asker), StartLimit, default)
+                .ConfigureAwait(false);
             if (options.CopiesSnapshots)
                 await plugins.SnapshotStoreFor(options.SqlSnapshotStoreId)
                     .Ask(new LoadSnapshot("-", SnapshotSelectionCriteria.Latest, 1), StartLimit).ConfigureAwait(false);

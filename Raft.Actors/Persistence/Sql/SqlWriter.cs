@@ -22,7 +22,8 @@ internal sealed class SqlWriter(SqlDatabase sql, SqlTables tables)
             var (id, tags) = (StoredName.TextOf(one.Id), Array.ConvertAll(one.Tags, StoredName.TextOf));
             await AddEvent(offset, id, one.Number, EventBody.Read(one.Body), tags).ConfigureAwait(false);
             foreach (var tag in tables.Tags is null ? [] : tags)
-                await Add(tables.Tags!, id, one.Number, ("ordering-id", offset), ("tag-value", tag)).ConfigureAwait(false);
+                await Add(tables.Tags!, id, one.Number, ("ordering-id", offset), ("tag-value", tag))
+                    .ConfigureAwait(false);
         }
     }
 

@@ -17,8 +17,8 @@ public sealed record Line(long Offset, string Account, long Number, string Refer
 }
 
 /// <summary>
-/// A projection: the deposits of all accounts, in one order. Each process builds it in memory, from the first event. One
-/// that writes to a database stores the offset with its rows, and continues after it.
+/// A projection: the deposits of all accounts, in one order. Each process builds it in memory, from the first event.
+/// One that writes to a database stores the offset with its rows, and continues after it.
 /// </summary>
 public sealed class Statement(ActorSystem system) : BackgroundService
 {

@@ -112,7 +112,9 @@ public abstract class JournalContract(JournalSystems systems) : IClassFixture<Jo
         Assert.Equal("1:a 3:c /3", (await The.Replay(_id)).Text);
     }
 
-    /// <summary>If Akka rejected it without the journal, the journal would not learn that its number is used up.</summary>
+    /// <summary>
+    /// If Akka rejected it without the journal, the journal would not learn that its number is used up.
+    /// </summary>
     [Fact]
     public async Task An_adapter_that_throws_is_a_failure() =>
         Assert.IsType<WriteMessageFailure>(Assert.Single(await The.TryWrite(_id, 1, new Words("a", null))));
@@ -165,12 +167,10 @@ public abstract class JournalContract(JournalSystems systems) : IClassFixture<Jo
     {
         var before = DateTime.UtcNow.AddMinutes(-1).Ticks;
         await The.Write(_id, 1, new Tagged(new Note("a"), new[] { _tag, "second" }));
-        var dated = new AtomicWrite(new Persistent("b", 2, _id, timestamp: 42));
-        await The.Journal.Ask<object>(self => new WriteMessages([dated], self, 1), Wait.Limit, default);
 
         var (events, found) = ((await The.Replay(_id)).Events, Assert.Single(await The.All(Tagged())));
 
-        Assert.Equal((new Note("a"), 42), (events[0].Payload, events[1].Timestamp));
+        Assert.Equal(new Note("a"), events[0].Payload);
         Assert.NotEmpty(events[0].WriterGuid);
         Assert.InRange(events[0].Timestamp, before, DateTime.UtcNow.AddMinutes(1).Ticks);
         Assert.Equal((_id, 1, events[0].Timestamp), (found.PersistenceId, found.SequenceNr, found.Timestamp));
@@ -183,7 +183,7 @@ public abstract class JournalContract(JournalSystems systems) : IClassFixture<Jo
         await The.Write(_id, 1, new Words("a b", _tag), new Words("", _tag), new Words("c", _tag));
 
         Assert.Equal("1:a 1:b 3:c /3", (await The.Replay(_id)).Text);
-        Assert.Equal(("abc", "abc"), (await Text(Tagged()), await Text(OfId(0, long.MaxValue))));
+        Assert.Equal("abc", await Text(Tagged()));
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class JournalGuaranteeSpecs : IDisposable
 {
     private readonly RaftTestCluster _cluster = new(
         node => RaftPersistence.Get(node.System),
-        hocon: RaftPersistence.Hocon + JournalSystems.Types + "raft.scrub-interval = 30s");
+        hocon: RaftPersistence.Hocon + JournalSystems.Types);
 
     private readonly TestNode _leader, _follower, _third;
 
@@ -41,7 +41,7 @@ public sealed class JournalGuaranteeSpecs : IDisposable
         Assert.All(_cluster.Wait(answers)[^5..], state => Assert.Equal("abcdefghij", state));
         _cluster.Advance(TimeSpan.FromSeconds(3));
         Assert.Equal(50, seen.Count);
-        Assert.Equal(Run(_follower, the => the.AllEvents()), seen);
+        Assert.Equal(string.Concat(Run(_follower, the => the.AllEvents())), string.Concat(seen));
     }
 
     [Fact]
@@ -102,7 +102,8 @@ public sealed class JournalGuaranteeSpecs : IDisposable
 
         Run(_leader, the => the.Delete("a", 11));
 
-        Assert.Equal(JournalProblem.StaleWriter, Assert.Throws<RaftJournalException>(() => _cluster.Wait(replay)).Problem);
+        Assert.Equal(
+            JournalProblem.StaleWriter, Assert.Throws<RaftJournalException>(() => _cluster.Wait(replay)).Problem);
     }
 
     [Theory]

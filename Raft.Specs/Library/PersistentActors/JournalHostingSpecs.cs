@@ -34,7 +34,9 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
     {
         var (section, audit) = (Settings("a").GetSection("raft"), new RaftJournalOptions(isDefault: false, "audit"));
         var the = await Start(akka => akka
-            .WithRaftPersistence(section, journal => journal.AddEventAdapter<WordsAdapter>("words", [typeof(Words)]).WithHealthCheck())
+            .WithRaftPersistence(
+                section,
+                journal => journal.AddEventAdapter<WordsAdapter>("words", [typeof(Words)]).WithHealthCheck())
             .WithRaftPersistence(section, options: audit));
         var second = new JournalProbe(the.System, audit.PluginId);
 
@@ -100,13 +102,15 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
     {
         await (await Start(Settings("1"))).Write("a", 1, "alone");
         await StopAll();
-        Member[] members = [.. Enumerable.Range(1, 3).Select(i => new Member(new($"node-{i}"), $"127.0.0.1:{FreePort.Next()}"))];
+        Member[] members =
+            [.. Enumerable.Range(1, 3).Select(i => new Member(new($"node-{i}"), $"127.0.0.1:{FreePort.Next()}"))];
         List<JournalProbe> nodes = [];
 
         foreach (var member in members)
         {
             nodes.Add(await Start(Settings(
-                $"{nodes.Count + 1}", [$"node={member.Node}", "join=on", .. members.Select(one => $"members:{one.Node}={one.Address}")])));
+                $"{nodes.Count + 1}",
+                [$"node={member.Node}", "join=on", .. members.Select(one => $"members:{one.Node}={one.Address}")])));
             var added = await RaftPersistence.Get(nodes[0].System).Client.Members.AddVoter(member, Wait.Limit);
             Assert.IsType<CommandAnswer.Committed>(added);
         }
@@ -137,12 +141,14 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
     }
 
     private IConfiguration Settings(string? folder, params string[] keys) => new ConfigurationBuilder().AddCommandLine(
-        [.. (folder is null ? keys : [.. keys, $"dataFolder={_folder}/{folder}"]).Select(key => $"raft:{key}")]).Build();
+        [.. (folder is null ? keys : [.. keys, $"dataFolder={_folder}/{folder}"]).Select(key => $"raft:{key}")])
+        .Build();
 
     private Task<JournalProbe> Member(IConfiguration settings, int port, int seed, params string[] roles) =>
         Start(akka => Journaled.Add(
             akka.WithRemoting("127.0.0.1", port)
-                .WithClustering(new ClusterOptions { Roles = roles, SeedNodes = [$"akka.tcp://shop@127.0.0.1:{seed}"] }),
+                .WithClustering(
+                    new ClusterOptions { Roles = roles, SeedNodes = [$"akka.tcp://shop@127.0.0.1:{seed}"] }),
             settings));
 
     private Task<JournalProbe> Start(IConfiguration settings) => Start(akka => Journaled.Add(akka, settings));
@@ -153,9 +159,10 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         builder.Services.AddAkka("shop", akka => configure(akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend)));
         builder.Services.AddHealthChecks();
         var host = builder.Build();
+        var system = host.Services.GetRequiredService<ActorSystem>();
         _hosts.Add(host);
         await host.StartAsync();
-        return new JournalProbe(host.Services.GetRequiredService<ActorSystem>());
+        return new JournalProbe(system);
     }
 
     private async Task StopAll()

@@ -56,7 +56,8 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
         foreach (var (i, text) in texts.Index())
         {
             var found = Assert.Single(await The.All(The.Query<RaftReadJournal>().CurrentEventsByTag(text)));
-            Assert.Equal((text, text, $"1:{i} /1"), (found.PersistenceId, found.Tags[0], (await The.Replay(text)).Text));
+            Assert.Equal(
+                (text, text, $"1:{i} /1"), (found.PersistenceId, found.Tags[0], (await The.Replay(text)).Text));
         }
     }
 
@@ -68,6 +69,9 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
         var stored = Assert.Single((await The.Replay("adapted")).Events);
 
         Assert.Equal(("version 2", "writer"), (stored.Manifest, stored.WriterGuid));
+        // Akka.Persistence.Sql runs no adapters in this query, so the contract's specs cannot ask for it.
+        var found = await The.All(The.Query<RaftReadJournal>().CurrentEventsByPersistenceId("adapted", 1, 1));
+        Assert.Equal("a", Assert.Single(found).Event);
     }
 
     [Fact]
@@ -107,7 +111,8 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     {
         var reader = new SlowReader();
         await The.Write("slow", 1, [.. Enumerable.Repeat(new byte[300_000], 6)]);
-        The.Query<RaftReadJournal>().EventsByPersistenceId("slow", 1, 6).RunWith(Sink.FromSubscriber(reader), The.System);
+        The.Query<RaftReadJournal>().EventsByPersistenceId("slow", 1, 6)
+            .RunWith(Sink.FromSubscriber(reader), The.System);
         await reader.Take(1);
         await The.Replay("slow");
 
@@ -131,7 +136,8 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
 
         var stored = await The.All(queries.CurrentEventsByTag("busy"));
 
-        Assert.All(await Task.WhenAll(live), seen => Assert.True(stored.SequenceEqual(seen)));
-        Assert.Equal(stored.Skip(5), await The.All(queries.CurrentEventsByTag("busy", Offset.FromEnd(stored.Count - 5))));
+        Assert.All(await Task.WhenAll(live), seen => Assert.Equal(string.Concat(stored), string.Concat(seen)));
+        var last = await The.All(queries.CurrentEventsByTag("busy", Offset.FromEnd(stored.Count - 5)));
+        Assert.Equal(string.Concat(stored.Skip(5)), string.Concat(last));
     }
 }

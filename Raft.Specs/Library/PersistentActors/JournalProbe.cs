@@ -8,7 +8,9 @@ using Raft.Actors.Timing;
 
 namespace Raft.Specs.Library.PersistentActors;
 
-/// <summary>Speaks to the default plug-ins of an actor system as a persistent actor does, in real or virtual time.</summary>
+/// <summary>
+/// Speaks to the default plug-ins of an actor system as a persistent actor does, in real or virtual time.
+/// </summary>
 internal sealed class JournalProbe(ActorSystem system, string plugin = "")
 {
     public ActorSystem System => system;
@@ -26,22 +28,28 @@ internal sealed class JournalProbe(ActorSystem system, string plugin = "")
     public Task<IImmutableList<EventEnvelope>> AllEvents(Offset? after = null) =>
         All(Query<ICurrentAllEventsQuery>().CurrentAllEvents(after ?? Offset.NoOffset()));
 
-    /// <summary>One call with a write for each value; an <c>object[]</c> is atomic. Returns each event's outcome.</summary>
+    /// <summary>
+    /// One call with a write for each value; an <c>object[]</c> is atomic. Returns each event's outcome.
+    /// </summary>
     public Task<List<object>> TryWrite(string id, long first, params object[] writes)
     {
         var next = first;
         var all = writes.Select(write => new AtomicWrite((write as object[] ?? [write])
-            .Select(one => new Persistent(one, next++, id, writerGuid: "writer")).ToImmutableList<IPersistentRepresentation>())).ToList();
-        return Call(Journal, self => new WriteMessages(all, self, 1), got => got.Count > next - first ? got[1..] : null);
+            .Select(one => new Persistent(one, next++, id, writerGuid: "writer"))
+            .ToImmutableList<IPersistentRepresentation>())).ToList();
+        return Call(
+            Journal, self => new WriteMessages(all, self, 1), got => got.Count > next - first ? got[1..] : null);
     }
 
     public async Task Write(string id, long first, params object[] writes) => Assert.All(
-        await TryWrite(id, first, writes).ConfigureAwait(false), one => Assert.True(one is WriteMessageSuccess, $"{one}"));
+        await TryWrite(id, first, writes).ConfigureAwait(false),
+        one => Assert.True(one is WriteMessageSuccess, $"{one}"));
 
     public Task<Replayed> Replay(string id, long from = 1, long to = long.MaxValue, long max = long.MaxValue) =>
         Call(Journal, self => new ReplayMessages(from, to, max, id, self), got => got[^1] switch
         {
-            RecoverySuccess end => new Replayed([.. got.OfType<ReplayedMessage>().Select(one => one.Persistent)], end.HighestSequenceNr),
+            RecoverySuccess end => new Replayed(
+                [.. got.OfType<ReplayedMessage>().Select(one => one.Persistent)], end.HighestSequenceNr),
             ReplayMessagesFailure failure => throw failure.Cause,
             _ => null,
         });
@@ -53,13 +61,15 @@ internal sealed class JournalProbe(ActorSystem system, string plugin = "")
         new[] { ((JournalHealthCheckResponse)got[0]).Result.Status });
 
     public Task<T> AskSnapshots<T>(object request)
-        where T : class => Call(Snapshots, _ => request, got => got[0] as T ?? throw new InvalidDataException($"{got[0]}"));
+        where T : class =>
+            Call(Snapshots, _ => request, got => got[0] as T ?? throw new InvalidDataException($"{got[0]}"));
 
     public Task Save(string id, long number, object state, int day = 1) =>
         AskSnapshots<SaveSnapshotSuccess>(new SaveSnapshot(new SnapshotMetadata(id, number, Day(day)), state));
 
     public async Task<object?> Load(string id, SnapshotSelectionCriteria? criteria = null, long upTo = long.MaxValue) =>
-        (await AskSnapshots<LoadSnapshotResult>(new LoadSnapshot(id, criteria ?? SnapshotSelectionCriteria.Latest, upTo))
+        (await AskSnapshots<LoadSnapshotResult>(
+            new LoadSnapshot(id, criteria ?? SnapshotSelectionCriteria.Latest, upTo))
             .ConfigureAwait(false)).Snapshot?.Snapshot;
 
     public static DateTime Day(int day) => new(2020, 1, day, 0, 0, 0, DateTimeKind.Utc);

@@ -49,7 +49,8 @@ public sealed class JournalSystems : IAsyncLifetime
 
     internal JournalProbe Start(string hocon)
     {
-        var config = ConfigurationFactory.ParseString($"akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n{Types}{hocon}")
+        var config = ConfigurationFactory
+            .ParseString($"akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n{Types}{hocon}")
             .WithFallback(RaftPersistence.DefaultConfig()).WithFallback(SqlPlugin.Defaults());
         _systems.Add(ActorSystem.Create("journal", config));
         return new JournalProbe(_systems[^1]);
@@ -107,7 +108,9 @@ internal sealed class NoteSerializer(ExtendedActorSystem system) : SerializerWit
         manifest == "note" ? new Note(Encoding.UTF8.GetString(bytes)) : throw new NotSupportedException(manifest);
 }
 
-/// <summary>An event that its adapter tags, and reads as one event for each word. Without a tag the adapter throws.</summary>
+/// <summary>
+/// An event that its adapter tags, and reads as one event for each word. Without a tag the adapter throws.
+/// </summary>
 internal sealed record Words(string Text, string? Tag);
 
 internal sealed class WordsAdapter : IEventAdapter
@@ -131,7 +134,8 @@ internal sealed class Notebook(string id) : UntypedPersistentActor
     public static IActorRef In(ActorSystem system, string id) => system.ActorOf(Props.Create(typeof(Notebook), id));
 
     protected override void OnRecover(object message) =>
-        _state += message switch { SnapshotOffer offer => $"[{offer.Snapshot}]", RecoveryCompleted => "", _ => message };
+        _state +=
+            message switch { SnapshotOffer offer => $"[{offer.Snapshot}]", RecoveryCompleted => "", _ => message };
 
     protected override void OnCommand(object message)
     {

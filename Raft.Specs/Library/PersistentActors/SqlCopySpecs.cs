@@ -15,7 +15,8 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
 {
     private const string Old = "tag-write-mode = Csv, tag-read-mode = Csv, delete-compatibility-mode = true";
     private const string OnRaft = $$"""
-        akka.persistence { journal.plugin = {{RaftPersistence.JournalId}}, snapshot-store.plugin = {{RaftPersistence.SnapshotStoreId}} }
+        akka.persistence.journal.plugin = {{RaftPersistence.JournalId}}
+        akka.persistence.snapshot-store.plugin = {{RaftPersistence.SnapshotStoreId}}
         """;
 
     private static readonly string[] Ids = ["a", "ü 'b'", "many", "gone"];
@@ -95,7 +96,8 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
                 + $"{one.Event} {one.Timestamp} {string.Join(',', one.Tags.Order())}"),
         ];
         foreach (var id in Ids)
-            lines.Add($"{(await the.Replay(id)).Text} {await the.Load(id)} {await the.Load(id, new(9, JournalProbe.Day(1)))}");
+            lines.Add($"{(await the.Replay(id)).Text} {await the.Load(id)} "
+                + $"{await the.Load(id, new(9, JournalProbe.Day(1)))}");
         return lines;
     }
 

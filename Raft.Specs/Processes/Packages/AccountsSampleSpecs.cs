@@ -94,7 +94,8 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         known = _acknowledged.Count;
         Line[]?[] seen = [];
         await Until($"all members are back after {after}", async () =>
-            (await Task.WhenAll(Members.Select(member => Get<Balance>(member, "accounts/0")))).All(one => one is not null)
+            (await Task.WhenAll(Members.Select(member => Get<Balance>(member, "accounts/0"))))
+                .All(one => one is not null)
             && (seen = await Projections()).All(lines => lines?.Length >= known));
         _projections.AddRange(seen!);
         output.WriteLine($"{_clock.Elapsed.TotalSeconds:F0} s: {known} events after {after}");
@@ -119,7 +120,8 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         }
 
         return await holds();
-    }, () => string.Join("\n\n", _processes.Values.Select(one => string.Concat((one.Output + one.Error).TakeLast(4000)))));
+    }, () => string.Join(
+        "\n\n", _processes.Values.Select(one => string.Concat((one.Output + one.Error).TakeLast(4000)))));
 
     private async Task Write(int account)
     {
@@ -143,10 +145,12 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         var address = new Uri($"http://127.0.0.1:{_ports[member].Http}/{path}");
         try
         {
-            using var response = await (posted is null ? _http.GetAsync(address) : _http.PostAsJsonAsync(address, posted));
+            using var response =
+                await (posted is null ? _http.GetAsync(address) : _http.PostAsJsonAsync(address, posted));
             return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>() : default;
         }
-        catch (Exception down) when (down is HttpRequestException or TaskCanceledException or System.Net.Sockets.SocketException)
+        catch (Exception down)
+            when (down is HttpRequestException or TaskCanceledException or System.Net.Sockets.SocketException)
         {
             return default;
         }

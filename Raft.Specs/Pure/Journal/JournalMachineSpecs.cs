@@ -146,11 +146,13 @@ public sealed class JournalMachineSpecs : IDisposable
         var image = DurableStore.BytesOf(_machine.Capture());
         Assert.Equal(
             "d29203de 63f85c66 10e72e7b f74250fb",
-            $"{Crc32C.Of(command.Span):x} {Crc32C.Of(result.Span):x} {Crc32C.Of(image):x} {_machine.StateHash >> 32:x}");
+            $"{Crc32C.Of(command.Span):x} {Crc32C.Of(result.Span):x} {Crc32C.Of(image):x} "
+            + $"{_machine.StateHash >> 32:x}");
     }
 
     private static Append Write(byte[] id, long after, int count = 1) => new(
-        id, after, after + count, [.. Enumerable.Range(1, count).Select(i => JournalEvent.Of(id, after + i, [Red], A))]);
+        id, after, after + count,
+        [.. Enumerable.Range(1, count).Select(i => JournalEvent.Of(id, after + i, [Red], A))]);
 
     private JournalResult Run(JournalOperation operation) => JournalResult.Read(
         _machine.Apply(_at = _at with { Index = _at.Index + 1 }, JournalRequests.Command(operation)), 1)[0];

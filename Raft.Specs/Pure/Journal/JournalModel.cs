@@ -14,10 +14,12 @@ namespace Raft.Specs.Pure.Journal;
 internal sealed record JournalModel
 {
     /// <summary>Limits that a few small events reach.</summary>
-    public static readonly JournalLimits Limits = new() { DeleteStep = 2, UploadMs = 500, PageItems = 7, PageBytes = 400 };
+    public static readonly JournalLimits Limits =
+        new() { DeleteStep = 2, UploadMs = 500, PageItems = 7, PageBytes = 400 };
 
     /// <summary>Each is the beginning of the next, and the first is empty.</summary>
-    public static readonly ReadOnlyMemory<byte>[] Names = [.. Enumerable.Range(0, 3).Select(length => new byte[length])];
+    public static readonly ReadOnlyMemory<byte>[] Names =
+        [.. Enumerable.Range(0, 3).Select(length => new byte[length])];
 
     public ImmutableArray<long> Highest { get; private init; } = [0, 0, 0];
 
@@ -49,7 +51,8 @@ internal sealed record JournalModel
         JournalQuery[] queries =
         [
             new(JournalRead.AllEvents), new(JournalRead.Ids),
-            .. Names.SelectMany(name => new JournalQuery[] { new(JournalRead.EventsOfId, name), new(JournalRead.EventsOfTag, name) }),
+            .. Names.SelectMany(name =>
+                new JournalQuery[] { new(JournalRead.EventsOfId, name), new(JournalRead.EventsOfTag, name) }),
         ];
         foreach (var query in queries)
         {
@@ -83,7 +86,8 @@ internal sealed record JournalModel
             && page.Reached <= Math.Min(page.End, query.Range.Most), "a wrong page", query);
     }
 
-    private static bool Same(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) => one.Span.SequenceEqual(other.Span);
+    private static bool Same(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) =>
+        one.Span.SequenceEqual(other.Span);
 
     private static void Require(bool holds, string problem, object? subject)
     {
@@ -107,7 +111,8 @@ internal sealed record JournalModel
 
         Require(machine.Ask(query).Items.Count == 0, "a deleted snapshot", query);
 
-        byte[] Part(long number) => machine.Ask(new(JournalRead.Part, default, new(number, 0))).Items[0].Bytes.ToArray();
+        byte[] Part(long number) =>
+            machine.Ask(new(JournalRead.Part, default, new(number, 0))).Items[0].Bytes.ToArray();
     }
 
     private JournalModel After(JournalOperation? operation, JournalResult result, long clockMs)
@@ -120,12 +125,14 @@ internal sealed record JournalModel
         var without = this with { Uploads = Uploads.Remove(number) };
         return operation switch
         {
-            Append one when one.After != Highest[one.Id.Length] => If(result == new JournalResult(Fenced, Highest[one.Id.Length]), this),
+            Append one when one.After != Highest[one.Id.Length] =>
+                If(result == new JournalResult(Fenced, Highest[one.Id.Length]), this),
             Append one => If(result.Outcome == Done, Store(one)),
             DeleteEvents one => If(
                 result.Outcome <= Unfinished && result.Number == Math.Min(one.UpTo, Highest[one.Id.Length]),
                 Delete(one.Id.Length, result)),
-            Purge => result.Outcome == Done ? this with { Events = Events.RemoveAll(one => IsDeleted(one.Event)) } : this,
+            Purge =>
+                result.Outcome == Done ? this with { Events = Events.RemoveAll(one => IsDeleted(one.Event)) } : this,
             DeleteSnapshots some => If(result.Outcome <= Unfinished, this with
             {
                 Snapshots = Snapshots.RemoveAll(one => Same(one.Id, some.Id) && some.Numbers.Has(one.Number)
@@ -138,7 +145,11 @@ internal sealed record JournalModel
             }),
             AddPart part when (number == 0 ? part.Expected : upload.Missing) is > 0 and var missing => If(
                 result.Outcome == Done,
-                this with { Uploads = without.Uploads.Add(result.Number, ([.. upload.Bytes ?? [], .. part.Bytes.Span], missing - 1, clockMs)) }),
+                this with
+                {
+                    Uploads = without.Uploads.Add(
+                        result.Number, ([.. upload.Bytes ?? [], .. part.Bytes.Span], missing - 1, clockMs)),
+                }),
             RunUpload => without.After(Read(upload.Bytes) as Append, result, clockMs),
             _ => If(result.Outcome == Invalid, this),
         };

@@ -32,7 +32,8 @@ internal static class JournalRequests
             2 => new Purge(),
             3 or 4 => new SaveSnapshot(id, Near(), random.Next(4), 0, Bytes(random)),
             5 => new SaveSnapshot(id, Near(), random.Next(4), upload, default),
-            6 or 7 => new DeleteSnapshots(id, new(random.Next(3) == 0 ? Near() : 0, Near()), new(random.Next(2), random.Next(2, 4))),
+            6 or 7 => new DeleteSnapshots(
+                id, new(random.Next(3) == 0 ? Near() : 0, Near()), new(random.Next(2), random.Next(2, 4))),
             8 => new AddPart(0, random.Next(3), Events(random, id, highest).ToBytes()),
             9 => new AddPart(upload, 0, Bytes(random)),
             10 => new RunUpload(upload),

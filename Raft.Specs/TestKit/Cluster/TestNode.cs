@@ -81,6 +81,13 @@ public sealed class TestNode
         _groups.Clear();
         _system = _cluster.World.StartSystem(Name, _config, new NodeSurroundings(Surround));
         _cluster.World.Network.Register(Name, _system, null);
+        if (_config.HasPath("akka.persistence.query"))
+        {
+            // The first stream would block the world's only thread until the supervisor of streams has started.
+            Akka.Streams.ActorMaterializerExtensions.Materializer(_system);
+            _cluster.World.Queue.Drain();
+        }
+
         _start(this);
     }
 

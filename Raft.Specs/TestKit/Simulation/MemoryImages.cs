@@ -61,6 +61,8 @@ internal class MemoryImages : IImageStore
     public virtual string? SetAside(LedgerSnapshot record, bool isReset)
     {
         _images.Clear();
+        if (Path.IsPathRooted(StateFolder) && Directory.Exists(StateFolder))    // only a test cluster has real files
+            Directory.Delete(StateFolder, recursive: true);
         return null;
     }
 

@@ -3,7 +3,9 @@ using Raft.Specs.Processes.Shipped;
 
 namespace Raft.Specs.Processes;
 
-/// <summary>A PostgreSQL server with its default settings, in a new folder and on a free port of the loopback.</summary>
+/// <summary>
+/// A PostgreSQL server with its default settings, in a new folder and on a free port of the loopback.
+/// </summary>
 internal sealed class PostgresServer : IAsyncDisposable
 {
     private const string OfDebian = "/usr/lib/postgresql";
@@ -13,9 +15,10 @@ internal sealed class PostgresServer : IAsyncDisposable
     private HostProcess? _process;
 
     /// <summary>The folder of its programs, or null if it is not installed.</summary>
-    public static string? Programs { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+    public static string? Programs { get; } =
+        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
         .Concat(Directory.Exists(OfDebian) ? Directory.GetDirectories(OfDebian).Select(one => $"{one}/bin") : [])
-        .FirstOrDefault(folder => File.Exists(Path.Combine(folder, "initdb")));
+        .FirstOrDefault(folder => File.Exists($"{folder}/initdb") && File.Exists($"{folder}/createdb"));
 
     // The server refuses to run as root. Then it runs as the user of Debian's package.
     private static string[] AsOwner => Environment.UserName == "root"
@@ -29,7 +32,8 @@ internal sealed class PostgresServer : IAsyncDisposable
         await Tool.Run(
             _folder, "env", [.. AsOwner, $"{Programs}/initdb", "-D", _folder, "-U", "postgres", "-E", "UTF8", "-N"]);
         _process = HostProcess.StartFile(
-            "env", [.. AsOwner, $"{Programs}/postgres", "-D", _folder, "-h", "127.0.0.1", "-p", $"{_port}", "-k", _folder]);
+            "env",
+            [.. AsOwner, $"{Programs}/postgres", "-D", _folder, "-h", "127.0.0.1", "-p", $"{_port}", "-k", _folder]);
         await Wait.Until(
             "PostgreSQL accepts connections", async () => (await Client("pg_isready")).Code == 0, () => _process.Error);
     }
@@ -46,7 +50,7 @@ internal sealed class PostgresServer : IAsyncDisposable
     {
         if (_process is { HasExited: false })
         {
-            _process.Signal("QUIT");            // it ends its other processes too
+            _process.Signal("INT");             // it ends its other processes too
             await _process.Exit(Wait.Limit);
             await _process.DisposeAsync();
         }

@@ -110,7 +110,9 @@ internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received
         return actor;
     }
 
-    /// <summary>Writes while a condition about the actor's number of events holds. The response is that number.</summary>
+    /// <summary>
+    /// Writes while a condition about the actor's number of events holds. The response is that number.
+    /// </summary>
     private sealed record Load(string? Tag, int AtOnce, Func<int, bool> GoesOn)
     {
         public static readonly Load None = new(null, 1, _ => false);
@@ -135,7 +137,8 @@ internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received
             }
 
             var last = _events + load.AtOnce;
-            PersistAll(Enumerable.Repeat<object>(load.Tag is { } tag ? new Tagged(_event, new[] { tag }) : _event, load.AtOnce), _ =>
+            object one = load.Tag is { } tag ? new Tagged(_event, new[] { tag }) : _event;
+            PersistAll(Enumerable.Repeat(one, load.AtOnce), _ =>
             {
                 if (++_events == last)
                     Self.Forward(load);

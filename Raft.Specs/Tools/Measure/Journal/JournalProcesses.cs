@@ -43,7 +43,8 @@ internal sealed class JournalProcesses : IAsyncDisposable
         process.Type(line);
         await Wait.Until($"'{line}' is done", () => process.HasExited || Answers().Length > 1, () => process.Output);
         Assert.False(process.HasExited, $"{process.Output}\n{process.Error}");
-        return [.. Answers()[1].Split('\n')[0].Split(' ').Select(one => double.Parse(one, CultureInfo.InvariantCulture))];
+        var numbers = Answers()[1].Split('\n')[0].Split(' ');
+        return [.. numbers.Select(one => double.Parse(one, CultureInfo.InvariantCulture))];
 
         string[] Answers() => $"\n{process.Output[known..]}".Split(mark);
     }

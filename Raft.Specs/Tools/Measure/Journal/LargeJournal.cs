@@ -23,7 +23,7 @@ internal sealed record LargeJournal(long Bytes, long HeapBytes)
         say($"{events:N0} events of {JournalProcess.EventBytes} bytes in {clock.Elapsed.TotalSeconds:F0} s, with "
             + $"{status.Term - first.Term} elections: a journal of {status.StateBytes >> 20} MiB, in a data folder of "
             + $"{Folders.BytesIn(nodes.FolderOf(away)) >> 20} MiB");
-        say($"heaps of {HeapBytes >> 20} MiB; the processes had at most {nodes.All.Max(one => one.Memory.Peak) >> 20} MiB");
+        say($"heaps of {HeapBytes >> 20} MiB; a process had up to {nodes.All.Max(one => one.Memory.Peak) >> 20} MiB");
 
         await CatchUp(nodes, away, writer);
         await nodes.All[away].Kill();
@@ -33,7 +33,8 @@ internal sealed record LargeJournal(long Bytes, long HeapBytes)
         clock.Restart();
         nodes.Restart(away);
         var behind = end - (await nodes.Status(away)).Applied;
-        say($"a follower started in {clock.Elapsed.TotalSeconds:F1} s, with {nodes.All[away].Cpu.TotalSeconds:F1} s of CPU");
+        say($"a follower started in {clock.Elapsed.TotalSeconds:F1} s, "
+            + $"with {nodes.All[away].Cpu.TotalSeconds:F1} s of CPU");
         var recovery = await nodes.Ask(away, "recover last");
         say($"{behind:N0} entries behind, it recovered the last {recovery[0]} events in {recovery[1]:F0} ms");
         await CatchUp(nodes, away, writer);
