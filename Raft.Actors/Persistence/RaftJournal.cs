@@ -23,27 +23,37 @@ internal sealed class RaftJournal : AsyncWriteJournal
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         var query = new JournalQuery(JournalRead.Highest, StoredName.Of(persistenceId));
-        return (await _order.Run(persistenceId, _ => Client.Read(query, cancellationToken)).ConfigureAwait(false)).End;
+        var page = await _order.Run(persistenceId, _ => Client.Read(query, cancellationToken)).ConfigureAwait(false);
+        if (page.End <= fromSequenceNr)         // no replay follows
+            _journal.Recoveries.End(persistenceId);
+        return page.End;
     }
 
     public override async Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback)
     {
-        var (id, reached) = (StoredName.Of(persistenceId), long.MaxValue);
+        var (id, reached) = (StoredName.Of(persistenceId), default(long?));
+        var newer = _journal.Recoveries.End(persistenceId);
         for (var next = max > 0 ? From(fromSequenceNr) : null; next is not null;)
         {
             var page = await next.ConfigureAwait(false);
-            if (page.DeletedTo > reached)
+            if (reached is null ? await HasMissedSnapshot(page).ConfigureAwait(false) : page.DeletedTo > reached)
                 throw new RaftJournalException(
                     JournalProblem.StaleWriter,
                     $"Another actor has deleted events of {persistenceId} during this recovery. It must begin again");
             reached = page.Reached;
             // The node reads the next page while this one is deserialized.
-            next = reached < Math.Min(toSequenceNr, page.End) && page.Items.Count < max ? From(reached + 1) : null;
+            next = reached < Math.Min(toSequenceNr, page.End) && page.Items.Count < max
+                ? From(page.Reached + 1)
+                : null;
             for (var i = 0; i < page.Items.Count && max > 0; i++, max--)
                 recoveryCallback(_payloads.Read(EventBody.EventIn(page.Items[i]), persistenceId));
         }
+
+        // Deleted events before the first page are usual: an actor may delete events without any snapshot.
+        async Task<bool> HasMissedSnapshot(JournalPage first) => first.DeletedTo >= fromSequenceNr
+            && newer is { } query && (await Client.Read(query).ConfigureAwait(false)).Items.Count > 0;
 
         Task<JournalPage> From(long number) =>
             Client.Read(new JournalQuery(JournalRead.EventsOfId, id, Interval.Of(number, toSequenceNr)));

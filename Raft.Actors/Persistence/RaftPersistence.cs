@@ -59,6 +59,8 @@ public sealed class RaftPersistence
 
     internal JournalTail Tail { get; }
 
+    internal Recoveries Recoveries { get; } = new();
+
     /// <summary>
     /// <see cref="Hocon"/> with the settings of the library. Without Akka.Hosting, make it the fallback of the
     /// configuration with which the actor system starts.

@@ -26,6 +26,7 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
             JournalRead.Snapshot, StoredName.Of(persistenceId), NumbersOf(criteria), TicksOf(criteria));
         var found = await _order.Run(persistenceId, _ => Client.Load(query, one => Client.Read(one, cancellationToken)))
             .ConfigureAwait(false);
+        _journal.Recoveries.Loaded(persistenceId, query, found?.Number ?? 0);
         return found is null ? null : new SelectedSnapshot(
             new SnapshotMetadata(persistenceId, found.Number, new DateTime(found.Ticks, DateTimeKind.Utc)),
             _payloads.Read(Payload.Read(found.Bytes)));
@@ -34,6 +35,7 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
     protected override Task SaveAsync(
         SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
+        _journal.Recoveries.End(metadata.PersistenceId);
         return _order.Run(metadata.PersistenceId, since => Client.Save(Serialize, since));
 
         StoredSnapshot Serialize() => new(

@@ -44,7 +44,7 @@ internal sealed class WriteCall(List<AtomicWrite> writes, JournalClient client, 
         do
         {
             var more = Serialize(id);
-            bytes += more.Sum(one => one.Bytes.Length + JournalCommand.Overhead);
+            bytes += more.Sum(one => one.Bytes.Length + ((1 + one.Tags.Length) * JournalCommand.Overhead));
             // The next portion serializes it again, so that no bytes wait outside the limit.
             if (events.Count > 0 && bytes + id.Length > client.PartBytes / 2)
                 break;

@@ -36,7 +36,7 @@ internal sealed class RaftContent(JournalClient client, bool hasSnapshots, Cance
     }
 
     public Task Write(IAsyncEnumerable<(long Offset, JournalEvent Event)> events) =>
-        InPortions(events, one => one.Event.Bytes.Length, async some =>
+        InPortions(events, one => one.Event.Bytes.Length + (one.Event.Tags.Length * sizeof(long)), async some =>
         {
             var import = new ImportEvents(some.ConvertAll(one => one.Event), some.ConvertAll(one => one.Offset));
             var result = await client.Write(() => import, Now).ConfigureAwait(false);

@@ -13,6 +13,8 @@ var builder = WebApplication.CreateBuilder(args);
 var configuration = builder.Configuration;
 builder.Services.AddAkka("accounts", akka => akka
     .ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
+    // The host ends its requests first, and then stops the actors.
+    .AddHocon("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off", HoconAddMode.Prepend)
     .WithRemoting(configuration["host"], configuration.GetValue<int>("port"))
     .WithClustering(new ClusterOptions
     {

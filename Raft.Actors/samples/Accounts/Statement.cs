@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Persistence.Query;
-using Akka.Streams;
 using Akka.Streams.Dsl;
 using Raft.Persistence;
 
@@ -30,7 +29,6 @@ public sealed class Statement(ActorSystem system) : BackgroundService
     {
         var deposits = system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
             .EventsByTag(DepositTagger.Tag, Offset.NoOffset());
-        return deposits.Via(stoppingToken.AsFlow<EventEnvelope>(cancelGracefully: true)).Select(Line.Of)
-            .RunForeach(_lines.Enqueue, system);
+        return deposits.Select(Line.Of).RunForeach(_lines.Enqueue, system).WaitAsync(stoppingToken);
     }
 }
