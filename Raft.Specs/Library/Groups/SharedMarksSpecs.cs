@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Persistence;
 using Microsoft.Data.Sqlite;
 using Raft.Actors;
 using Raft.Actors.Driver;

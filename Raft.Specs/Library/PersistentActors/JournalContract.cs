@@ -287,7 +287,7 @@ public abstract class JournalContract(JournalSystems systems) : IClassFixture<Jo
     private ISinkQueue<string> Follow(Source<EventEnvelope, Akka.NotUsed> query) =>
         query.Select(one => $"{one.Event}").RunWith(Sink.Queue<string>(), The.System);
 
-    private object Tag(string text) => new Tagged(text, new[] { _tag });
+    private Tagged Tag(string text) => new(text, new[] { _tag });
 
     private Source<EventEnvelope, Akka.NotUsed> Tagged(Offset? offset = null) =>
         The.Query<ICurrentEventsByTagQuery>().CurrentEventsByTag(_tag, offset ?? Offset.NoOffset());

@@ -52,7 +52,7 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
 
     [Fact]
     public void The_test_of_the_manual_runs() =>
-        Assert.Equal("a", Journaled.AfterACrash(Props.Create(typeof(Notebook), "id"), "a", "?"));
+        Assert.Equal("a", Journaled.AfterACrash(Props.Create<Notebook>("id"), "a", "?"));
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]

@@ -78,7 +78,7 @@ internal sealed class JournalProbe(ActorSystem system, string plugin = "")
         where T : class
     {
         var done = SystemTime.Of(system).NewSource<T>();
-        var collector = system.ActorOf(Props.Create(typeof(Collector<T>), done, result));
+        var collector = system.ActorOf(Props.Create<Collector<T>>(done, result));
         target.Tell(request(collector), collector);
         return done.Task.WaitAsync(Wait.Limit);
     }

@@ -131,7 +131,7 @@ internal sealed class Notebook(string id) : UntypedPersistentActor
 
     public override string PersistenceId => id;
 
-    public static IActorRef In(ActorSystem system, string id) => system.ActorOf(Props.Create(typeof(Notebook), id));
+    public static IActorRef In(ActorSystem system, string id) => system.ActorOf(Props.Create<Notebook>(id));
 
     protected override void OnRecover(object message) =>
         _state +=
