@@ -140,7 +140,8 @@ public sealed class LargeRequestSpecs : IDisposable
         });
         var (first, place) = (_random.Next(Keys), _random.Next(request.Success.Count + 1));
         var delete = new DeleteRangeRequest { Key = KeyOf(first), RangeEnd = KeyOf(first + 3), PrevKv = true };
-        if (_random.Next(8) is > 1 and var kind)
+        // Without a write, many reads would return up to 256 MiB, which only takes time here.
+        if (_random.Next(8) is var kind && (kind > 1 || request.Success.Count > 3))
             request.Success.Insert(
                 place, kind == 2 ? new() { RequestDeleteRange = delete } : PutOf(first, LargestValue - 90_000));
         return request;
