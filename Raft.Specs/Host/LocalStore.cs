@@ -75,6 +75,14 @@ internal sealed class LocalStore
         }
     }
 
+    /// <summary>Installs a snapshot, and returns the state machine.</summary>
+    public KeyValueMachine Restore(Stream image, long index)
+    {
+        lock (_machine)
+            _machine.Restore(image, _index = index);
+        return _machine;
+    }
+
     private CommandAnswer Apply(ClientCommand command)
     {
         (var before, BeforeNextCommand) = (BeforeNextCommand, null);

@@ -131,8 +131,7 @@ public class WatchApiSpecs
         using var image = new MemoryStream();
         sent.Capture().WriteTo(image);
         image.Position = 0;
-        var machine = node.Watches.NewMachine();
-        machine.Restore(image, 90);
+        var machine = node.Store.Restore(image, 90);
 
         Assert.Equal(""" lost {"event":"lost","index":90,"after":1,"keys":1}""", await watch.Next());
         Assert.StartsWith(" item", await watch.Next(), StringComparison.Ordinal);
@@ -253,7 +252,9 @@ public class WatchApiSpecs
         using (var first = await Watch.Open(node, ""))
         {
             await first.Next();
-            await Refused(node, "", HttpStatusCode.ServiceUnavailable, "Too many clients watch this node.");
+            await Refused(
+                node, "", HttpStatusCode.ServiceUnavailable,
+                "Too many clients watch this node. See raft.host.watch.max-watchers.");
         }
 
         // The node needs some time to detect the closed connection.

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using Google.Protobuf;
-using Grpc.Core;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Etcd.Protocol;

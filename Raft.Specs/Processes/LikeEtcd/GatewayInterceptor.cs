@@ -28,13 +28,13 @@ internal sealed partial class GatewayInterceptor(HttpClient http, Spelling spell
         TRequest request, ClientInterceptorContext<TRequest, TResponse> context,
         AsyncUnaryCallContinuation<TRequest, TResponse> continuation) => spelling == Spelling.Grpc
         ? continuation(request, context)
-        : new(Send<TResponse>(context.Method, (IMessage)request, context.Options.Headers?.GetValue("token")),
+        : new(Send(context.Method, (IMessage)request, context.Options.Headers?.GetValue("token")),
             Task.FromResult(Metadata.Empty), () => Status.DefaultSuccess, () => [], () => { });
 
     [GeneratedRegex("""("(?:ID|TTL|lease|limit|version|\w*revision)": )"(-?\d+)["]""")]
     private static partial Regex QuotedNumber();
 
-    private async Task<T> Send<T>(IMethod method, IMessage message, string? token)
+    private async Task<T> Send<TRequest, T>(Method<TRequest, T> method, IMessage message, string? token)
     {
         var json = Formatter.Format(message);
         using var request = new HttpRequestMessage(HttpMethod.Post, $"/v3/{GatewayPaths.Of(method)[0]}")
