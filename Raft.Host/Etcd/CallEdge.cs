@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
+using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store;
 
 namespace Raft.Host.Etcd;
@@ -45,15 +46,16 @@ internal sealed class CallEdge(EtcdCalls calls)
     public ServerStreamingServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
         IMethod method, ServerStreamingServerMethod<TRequest, TResponse> serve)
         where TRequest : class
-        where TResponse : class => (request, responses, call) =>
-        Count(method, call, request, () => serve(request, new Responses<TResponse>(responses, call), call));
+        where TResponse : class => (request, responses, call) => Count(
+            method, call, request, () => serve(request, new Responses<TResponse>(responses, this, call), call));
 
     public DuplexStreamingServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
         IMethod method, DuplexStreamingServerMethod<TRequest, TResponse> serve)
         where TRequest : class
         where TResponse : class => (requests, responses, call) => Count(
         method, call, request: null,
-        () => serve(new Requests<TRequest>(requests, this, call), new Responses<TResponse>(responses, call), call));
+        () => serve(
+                new Requests<TRequest>(requests, this, call), new Responses<TResponse>(responses, this, call), call));
 
     private async Task Count(IMethod method, ServerCallContext call, object? request, Func<Task> serve)
     {
@@ -167,7 +169,8 @@ internal sealed class CallEdge(EtcdCalls calls)
     }
 
     /// <summary>A write also ends when the service ends the call: its client may never read.</summary>
-    private sealed class Responses<T>(IServerStreamWriter<T> responses, ServerCallContext call) : IServerStreamWriter<T>
+    private sealed class Responses<T>(IServerStreamWriter<T> responses, CallEdge edge, ServerCallContext call)
+        : IServerStreamWriter<T>
     {
         private readonly Caller _caller = EtcdCalls.CallerOf(call);
 
@@ -177,7 +180,9 @@ internal sealed class CallEdge(EtcdCalls calls)
         {
             // A cancelled write resets the stream, and the client would not learn the reason.
             _caller.Cancel.ThrowIfCancellationRequested();
-            return responses.WriteAsync(message, _caller.Cancel);
+            return message is ILongResponse { IsLong: true } large
+                ? LongResponseWriter.Write(large, call, edge, _caller.Cancel)
+                : responses.WriteAsync(message, _caller.Cancel);
         }
     }
 }

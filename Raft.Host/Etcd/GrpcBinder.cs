@@ -29,7 +29,7 @@ internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, 
             var response = await serve(request, call);
             responses.WriteOptions = WithTrailers;
             await (response is ILongResponse { IsLong: true } large
-                ? LongResponseWriter.Write(large, call, edge)
+                ? LongResponseWriter.Write(large, call, edge, call.CancellationToken)
                 : responses.WriteAsync(response));
         });
     }

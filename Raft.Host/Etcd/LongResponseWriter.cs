@@ -22,18 +22,20 @@ internal sealed class LongResponseWriter
 
     private LongResponseWriter(PipeWriter body, CancellationToken cancel) => (_body, _cancel) = (body, cancel);
 
-    /// <summary>Writes the only response of a call.</summary>
-    public static async Task Write(ILongResponse response, ServerCallContext call, CallEdge edge)
+    /// <summary>Writes a response. No other write of the call may be in progress.</summary>
+    public static async Task Write(
+        ILongResponse response, ServerCallContext call, CallEdge edge, CancellationToken cancel)
     {
         var context = call.GetHttpContext();
-        var writer = new LongResponseWriter(context.Response.BodyWriter, call.CancellationToken);
+        var writer = new LongResponseWriter(context.Response.BodyWriter, cancel);
         if (writer.SizeOf(response) > int.MaxValue)
             throw edge.Busy(Limit.MessageSize);
-        await context.Response.StartAsync(call.CancellationToken);
+        await context.Response.StartAsync(cancel);
         try
         {
             writer.WritePrefix(response);
             await writer.Write(response);
+            await writer._body.FlushAsync(cancel);
         }
         catch
         {
@@ -49,6 +51,8 @@ internal sealed class LongResponseWriter
             .Prepend((0, new TxnResponse { Header = all.Header, Succeeded = all.Succeeded })),
         ResponseOp one => [((int)one.ResponseCase, one.Inner!)],
         // A clone has only the fields of Protobuf.
+        WatchResponse watch => watch.EachEvent.Select(one => (WatchResponse.EventsFieldNumber, (IMessage)one))
+            .Prepend((0, watch.Clone())),
         RangeResponse range => Pairs(range, some => new RangeResponse { Kvs = { some } }).Prepend((0, range.Clone())),
         _ => Pairs(response, some => new DeleteRangeResponse { PrevKvs = { some } })
             .Prepend((0, ((DeleteRangeResponse)response).Clone())),

@@ -177,6 +177,8 @@ internal sealed class WatchStream(
             response.Events.Add(news.Changes[part].Select(change => StoreMapping.Event(change, withPrevious)));
         else
             response.SetChanges(news.Changes, part, withPrevious);
+        // Fragments are short, and the gateway has its events already.
+        response.IsLong = news.Bytes > 2 * WatchEngine.PageBytes && response.Changes.Length == news.Changes.Count;
         return responses.WriteAsync(response);
     }
 

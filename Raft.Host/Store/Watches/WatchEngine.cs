@@ -194,7 +194,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
             _parked.Add(watch);
         else if (!watch.IsCurrent)
             group.Due.AddLast(watch.Turn);
-        return changes.Count == 0 ? null : new WatchNews(watch, changes, upTo);
+        return changes.Count == 0 ? null : new WatchNews(watch, changes, upTo) { Bytes = bytes };
     }
 
     /// <summary>

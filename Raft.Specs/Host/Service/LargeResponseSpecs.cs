@@ -66,6 +66,29 @@ public sealed class LargeResponseSpecs : ServiceFixture
     }
 
     [Fact]
+    public async Task A_watch_gets_a_large_revision_in_one_response_and_goes_on()
+    {
+        var items = await Fill();
+        using var watch = Client.Open("Watch", Ana);
+        var create = new WatchCreateRequest { Key = All.Key, RangeEnd = All.RangeEnd, PrevKv = true, WatchId = 7 };
+        await watch.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }.ToByteArray());
+        await Next();
+
+        await Client.Http("DELETE", "/v1/kv?prefix=a/", token: Ana);
+        var deleted = await Next();
+        await Put("a/next");
+
+        Assert.True(deleted.WatchId == 7 && items.SequenceEqual(deleted.Events.Select(one => one.PrevKv)));
+        Assert.Equal(Bytes("a/next"), Assert.Single((await Next()).Events).Kv.Key);
+
+        async Task<WatchResponse> Next()
+        {
+            Assert.True(await watch.ResponseStream.MoveNext(default));
+            return WatchResponse.Parser.ParseFrom(watch.ResponseStream.Current);
+        }
+    }
+
+    [Fact]
     public async Task A_file_leaves_the_disk_to_the_node_and_ends_when_nobody_reads_it()
     {
         var free = long.MaxValue;
