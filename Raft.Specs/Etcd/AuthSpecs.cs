@@ -171,6 +171,7 @@ public sealed class AuthSpecs : IAsyncLifetime
     [InlineData("bob", Secret)]
     [InlineData("nobody", Secret)]
     [InlineData("", Secret)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Only_the_password_of_the_user_gives_a_token(string name, string password)
     {
         var root = await Enable();

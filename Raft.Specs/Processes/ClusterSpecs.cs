@@ -84,6 +84,7 @@ public sealed class ClusterSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Invalid_requests_are_refused_and_the_node_continues()
     {
         await using var cluster = await ProcessCluster.Start(1);

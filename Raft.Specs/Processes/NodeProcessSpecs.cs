@@ -49,6 +49,7 @@ public sealed class NodeProcessSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_second_process_on_the_same_data_names_the_first()
     {
         await using var cluster = await ProcessCluster.Start(1);
@@ -108,6 +109,7 @@ public sealed class NodeProcessSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_port_in_use_is_reported_in_one_line_and_changes_nothing()
     {
         await using var cluster = await ProcessCluster.Start(1);

@@ -67,6 +67,7 @@ public sealed class WriteSpecs(WriteSpecs.ThreeNodes nodes) : IClassFixture<Writ
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Writes_from_64_connections_succeed_once_each_in_far_fewer_journal_rows()
     {
         const int connections = 64;

@@ -14,6 +14,7 @@ public sealed partial class OldProgramSpecs
 
     [Theory]
     [MemberData(nameof(Versions))]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_samples_of_a_release_compile(string version)
     {
         var problems = Compile(Release.Of(version)).GetDiagnostics();

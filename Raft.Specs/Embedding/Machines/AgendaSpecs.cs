@@ -176,6 +176,7 @@ public sealed class AgendaSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_command_needs_little_more_with_100_000_timers_than_with_ten()
     {
         var (machine, index) = (new Diary().Core, 0);

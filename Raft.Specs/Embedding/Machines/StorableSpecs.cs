@@ -11,6 +11,7 @@ public sealed class StorableSpecs
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Random_values_of_all_types_come_back_exactly(bool isGenerated)
     {
         var json = isGenerated ? RandomValues.Generated.Default.Options : null;

@@ -17,6 +17,7 @@ public sealed class LargeResponseSpecs : ServiceFixture
     private readonly Random _random = new(1);
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Each_order_and_limit_has_the_items_of_a_model()
     {
         var items = await Fill();

@@ -24,6 +24,7 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
     [Theory]
     [InlineData("4MiB", "32000b", "")]
     [InlineData("64000b", "4MiB", "a secret of sixteen bytes")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Every_caller_gets_the_whole_answer_or_a_true_one(string nodeFrame, string frame, string secret)
     {
         var (a, b, c) = (System(nodeFrame, secret), System(nodeFrame, secret), System(frame, secret));

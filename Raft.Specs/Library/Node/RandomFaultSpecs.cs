@@ -7,7 +7,7 @@ namespace Raft.Specs.Library.Node;
 /// </summary>
 public sealed class RandomFaultSpecs : NodeSpecs
 {
-    private static readonly int Runs = SpecRun.Size(quick: 2, all: 6);
+    private static readonly int Runs = SpecRun.Size(quick: 1, all: 6);
 
     [Theory]
     [InlineData(100)]

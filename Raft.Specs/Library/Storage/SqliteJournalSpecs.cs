@@ -71,6 +71,7 @@ public sealed class SqliteJournalSpecs : StoragePluginSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_node_writes_while_others_read_a_long_journal()
     {
         var journal = Start<SqliteJournal>();

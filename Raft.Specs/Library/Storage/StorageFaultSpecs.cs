@@ -16,6 +16,7 @@ public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.Configurati
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void What_the_journal_answered_or_replayed_once_survives_every_failure_of_the_disk()
     {
         for (var seed = 1; seed <= SpecRun.Size(quick: 2, all: 40); seed++)

@@ -82,6 +82,7 @@ public sealed partial class DemoSpecs : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_nodes_of_a_killed_demo_end_too()
     {
         await using var demo = Start(1);

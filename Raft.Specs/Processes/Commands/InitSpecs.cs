@@ -13,6 +13,7 @@ public sealed class InitSpecs : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Nodes_on_this_machine_elect_a_leader_and_serve()
     {
         var nodes = await Start(2);

@@ -116,6 +116,7 @@ public sealed class LargeAnswerSpecs
     [InlineData(1, false)]
     [InlineData(1000, false)]
     [InlineData(1000, true)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_thousand_requests_for_large_results_wait_for_the_budget_and_none_is_lost(int clients, bool isRead)
     {
         const int size = 128 * 1024;

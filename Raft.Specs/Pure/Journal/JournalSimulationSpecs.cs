@@ -23,6 +23,7 @@ public sealed class JournalSimulationSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void No_operation_and_no_mistake_of_an_operator_loses_an_event_or_repeats_an_offset()
     {
         var met = new HashSet<Subject>();

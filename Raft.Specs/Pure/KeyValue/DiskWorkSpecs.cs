@@ -27,6 +27,7 @@ public sealed class DiskWorkSpecs : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Random_transactions_load_no_more_rows_and_bytes_than_they_are_charged(int seed)
     {
         var (random, large) = (new Random(seed), 0);

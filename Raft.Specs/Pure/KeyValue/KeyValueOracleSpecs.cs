@@ -31,6 +31,7 @@ public sealed class KeyValueOracleSpecs : IDisposable
     [InlineData(3, 30, 100_000)]
     [InlineData(4, 95, long.MaxValue)]
     [InlineData(5, 80, 0)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Any_writes_give_what_a_sorted_dictionary_holds(int seed, int percentOfWrites, long memoryBytes)
     {
         var random = new Random(seed);

@@ -15,6 +15,7 @@ public sealed class PagedReadsSpecs
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Reads_of_many_pages_give_the_results_of_the_model_while_others_write(int seed, bool isOnDisk)
     {
         var (random, model, pages) = (new Random(seed), new StoreModel(), 0);

@@ -85,6 +85,7 @@ public sealed class StoreDiskSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Constant_writes_of_the_same_keys_need_no_more_disk()
     {
         const int keys = 8000, valueBytes = 1000;

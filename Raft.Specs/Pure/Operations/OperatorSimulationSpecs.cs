@@ -4,6 +4,7 @@ namespace Raft.Specs.Pure.Operations;
 public sealed class OperatorSimulationSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void No_sequence_of_operations_and_mistakes_loses_a_write_and_all_pairs_meet()
     {
         var pairs = new PairCoverage();

@@ -13,6 +13,7 @@ public sealed class HeartbeatsUnderLoadSpecs
     [Theory]
     [InlineData(8, 64, 10, 1)]
     [InlineData(1, 3000, 0.5, 5)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_leader_whose_followers_answer_stays_the_leader_when_the_load_ends(
         int uncommitted, int clients, double thinkMs, double slowness)
     {
