@@ -61,6 +61,19 @@ public sealed class PackageSpecs : IDisposable
             StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_journal_pins_the_library()
+    {
+        var version = typeof(PackageSpecs).Assembly.GetName().Version!.ToString(3);
+
+        using var package = await Pack("Raft.Actors/Persistence", "RaftAkka.Persistence");
+
+        Assert.Contains(
+            $"<dependency id=\"RaftAkka.Actors\" version=\"[{version}]\"",
+            TextOf(package, "RaftAkka.Persistence.nuspec"), StringComparison.Ordinal);
+    }
+
     private async Task<ZipArchive> Pack(string project, string id, params string[] options)
     {
         await _packages.Pack(project, options);
