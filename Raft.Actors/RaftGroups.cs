@@ -312,11 +312,12 @@ public sealed class RaftGroupsExtension : IExtension
         try
         {
             var last = Latest(group);
-            var isDeleted = await new ReplicaDeletion(_system, group, settings ?? last?.Settings ?? Settings())
-                .Run(last?.Link.Work, ask, cancel).ConfigureAwait(false);
-            if (isDeleted)
-                _groups.TryRemove(group, out _);
-            return isDeleted;
+            settings ??= last?.Settings ?? Settings();
+            var tombstone = await new ReplicaDeletion(_system, group, settings).Run(last?.Link.Work, ask, cancel)
+                .ConfigureAwait(false);
+            if (tombstone is not null && last?.Settings.Node == settings.Node)
+                last.Link.WasDeleted(tombstone);
+            return tombstone is not null;
         }
         finally
         {

@@ -21,32 +21,33 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
     private readonly string _owner = RaftNode.NameOnDisk(group, settings.Node);
     private readonly Ledger _ledger = new();
 
-    /// <summary>Deletes the replica. Returns false if it has never stored anything.</summary>
+    /// <summary>Deletes the replica. Returns its tombstone, or null if it has never stored anything.</summary>
     /// <param name="work">The work of its nodes in this actor system, or null.</param>
     /// <param name="ask">How to ask the group whether the replica is removed; null to delete it in any case.</param>
     /// <param name="cancel">Cancels the deletion before the tombstone.</param>
-    public async Task<bool> Run(
+    public async Task<ReplicaDeleted?> Run(
         BackgroundWork? work, (RaftClient? Through, TimeSpan Timeout)? ask, CancellationToken cancel)
     {
         await AwaitEnd(work, cancel).ConfigureAwait(false);
         var records = new PluginRecords(system, settings, _owner);
         var (number, last) = await records.Last().ConfigureAwait(false);
-        if (last is not ReplicaDeleted)
+        if (last is not ReplicaDeleted tombstone)
         {
             if (await Read(records, number, mayBeDamaged: ask is null).ConfigureAwait(false) is not { } end)
-                return false;
+                return null;
             // The group a-b with the node c has the same persistence id as the group a with the node b-c.
             if (_ledger.Bootstrap is { } disk && disk.Node != settings.Node)
                 throw Refusal($"the data under its name belongs to the node {disk.Node} of another group");
-            if (ask is var (through, timeout))
-                await ConfirmRemoval(through, timeout, cancel).ConfigureAwait(false);
+            tombstone = new ReplicaDeleted(ask is var (through, timeout)
+                ? await ConfirmRemoval(through, timeout, cancel).ConfigureAwait(false)
+                : _ledger.Configuration);
             cancel.ThrowIfCancellationRequested();
-            await records.Write(number = end + 1, new ReplicaDeleted()).ConfigureAwait(false);
+            await records.Write(number = end + 1, tombstone).ConfigureAwait(false);
         }
 
         await ReplicaEraser.Erase(system, settings, _owner, number).ConfigureAwait(false);
         system.Log.Info("The replica {0} of group {1} is deleted", settings.Node, group);
-        return true;
+        return tombstone;
     }
 
     private async Task AwaitEnd(BackgroundWork? work, CancellationToken cancel)
@@ -84,7 +85,8 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         return Math.Max(highest, covered);
     }
 
-    private async Task ConfirmRemoval(RaftClient? through, TimeSpan timeout, CancellationToken cancel)
+    private async Task<ClusterConfiguration> ConfirmRemoval(
+        RaftClient? through, TimeSpan timeout, CancellationToken cancel)
     {
         using var own = through is null ? ConnectToMembers() : null;
         var client = through ?? own!;
@@ -97,6 +99,7 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         var proof = new RemovalProof(settings.Node, HistoryIdentity.TextOf(_ledger), _ledger.DataEpoch);
         if (proof.Objection(confirmed.AppliedIndex, status) is { } objection)
             throw Refusal(objection);
+        return status.Configuration;
     }
 
     private RaftClient ConnectToMembers()

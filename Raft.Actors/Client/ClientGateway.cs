@@ -59,7 +59,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     /// <summary>A request of the process, and the caller that waits for its answer.</summary>
     public sealed record Submit(
         IClientRequest Request, TimeSpan Timeout, TaskCompletionSource<ClientAnswer> Waiting,
-        string? TraceParent = null, int Shards = 0)
+        string? TraceParent = null, (int Number, int Count) Shard = default)
         : INoSerializationVerificationNeeded, IWaiter
     {
         /// <summary>Its number in <see cref="ClientCalls"/>. Only the gateway uses it.</summary>

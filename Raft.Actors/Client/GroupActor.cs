@@ -25,10 +25,12 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     private readonly TimeSpan _timeout;
     private readonly RaftClient? _local;
     private readonly GroupSubscribers? _subscribers;
+    private readonly bool _checksSenders = true;
     private TypedRequests? _requests;
     private int _pending;
 
-    public GroupActor(TypedRequests requests, TimeSpan timeout) => (_requests, _timeout) = (requests, timeout);
+    public GroupActor(TypedRequests requests, TimeSpan timeout, bool checksSenders) =>
+        (_requests, _timeout, _checksSenders) = (requests, timeout, checksSenders);
 
     public GroupActor(RaftClient local, TimeSpan timeout, Func<Leadership> leadership)
     {
@@ -42,9 +44,9 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     public static Props Props(RaftClient local, TimeSpan timeout, Func<Leadership> leadership) =>
         Akka.Actor.Props.Create(() => new GroupActor(local, timeout, leadership));
 
-    /// <summary>The proxy of a group.</summary>
-    public static Props Props(TypedRequests requests, TimeSpan timeout) =>
-        Akka.Actor.Props.Create(() => new GroupActor(requests, timeout));
+    /// <summary>The proxy of a group. One that stands in for a node checks remote senders as the node does.</summary>
+    public static Props Props(TypedRequests requests, TimeSpan timeout, bool checksSenders = false) =>
+        Akka.Actor.Props.Create(() => new GroupActor(requests, timeout, checksSenders));
 
     protected override void PreStart()
     {
@@ -73,7 +75,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
         {
             case Done done: Finish(done); break;
             case Status: Unhandled(message); break;     // two actors must not send failures to and fro
-            case var _ when _subscribers is not null && Sender.IsRemote() && NeedsSecret:
+            case var _ when _checksSenders && Sender.IsRemote() && NeedsSecret:
                 Refuse("the group has a raft.secret, and this message has no tag. Remote actors must use "
                     + "TypedClient.ProxyProps with RaftClient.Connect");
                 break;
@@ -100,7 +102,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
 
         if (created.Machine is { } machine)
         {
-            _requests = TypedRequests.Of(machine, _local!, Context.System);
+            _requests = TypedRequests.Of(machine, Context.System)(_local!);
             _subscribers!.Use(machine);
         }
 
@@ -114,7 +116,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
         // Akka's JSON needs the JIT, so a native program leaves out the check of its members.
         if (_requests?.Wrap(message, out problem) is not { } request)
             Refuse(problem);
-        else if (RuntimeFeature.IsDynamicCodeSupported && _local is not null && Sender.IsRemote()
+        else if (RuntimeFeature.IsDynamicCodeSupported && _checksSenders && Sender.IsRemote()
             && AkkaFormat.Of(Context.System).DoubtfulMemberOf(TypedRequests.ContentOf(request)) is { } member)
             Refuse($"{member} is zero, as it is from a sender with an older version, because Akka's JSON knows no "
                 + "defaults. Send this message with TypedClient.ProxyProps");

@@ -22,7 +22,7 @@ public sealed class RaftClient : IDisposable
 
     private readonly Task<string> _ended;
     private readonly CancellationToken _ending;     // cancelled with _ended, and cheaper to wait for
-    private int _shards;
+    private (int Number, int Count) _shard;
 
     /// <param name="gateway">A <see cref="ClientGateway"/>.</param>
     /// <param name="ended">Completes when the gateway has stopped. The result is the reason, as a sentence.</param>
@@ -106,13 +106,13 @@ public sealed class RaftClient : IDisposable
     /// <inheritdoc/>
     public override int GetHashCode() => _ended.GetHashCode();
 
-    /// <summary>This client, for requests that a shard refuses unless there are so many shards.</summary>
-    internal RaftClient AsOneOf(int shards)
+    /// <summary>This client, for requests that a shard refuses unless it has this number of so many.</summary>
+    internal RaftClient AsShard(int number, int count)
     {
-        if (Link is not null && Link.Shard?.Differs(shards) != true)
+        if (Link is not null && Link.Shard?.RefusalOf(number, count) is null)
             return this;
         var copy = (RaftClient)MemberwiseClone();
-        copy._shards = shards;
+        copy._shard = (number, count);
         return copy;
     }
 
@@ -286,7 +286,7 @@ public sealed class RaftClient : IDisposable
 
         var waiting = Time.NewSource<ClientAnswer>();
         using var traced = RaftTracing.HasListeners ? RaftTracing.StartRequest(request.GetType().Name) : null;
-        var submit = new ClientGateway.Submit(request, timeout, waiting, RaftTracing.ParentOf(traced), _shards);
+        var submit = new ClientGateway.Submit(request, timeout, waiting, RaftTracing.ParentOf(traced), _shard);
         Gateway.Tell(submit, ActorRefs.NoSender);
         // Ends the wait if the gateway stops or the caller cancels.
         using var ended = _ending.UnsafeRegister(static s => ((ClientGateway.Submit)s!).Abandon(), submit);

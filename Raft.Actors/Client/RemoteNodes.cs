@@ -22,12 +22,15 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
 
     private List<Address> _members = [];
     private List<Address> _rumours = [];
-    private bool _isLost = true;
+    private volatile bool _isLost = true;
     private string? _refused;
     private long _epoch;
 
     /// <summary>The name of the group's history, or 0. Nodes of another one refuse a request that has it.</summary>
     public long History { get; private set; }
+
+    /// <summary>Whether no member with a leader has answered the last request. Any thread can read it.</summary>
+    public bool IsLost => _isLost;
 
     /// <summary>The nodes to try. Without any, requests go nowhere, and are sent again later.</summary>
     public IReadOnlyList<IActorRef> Nodes =>
@@ -37,9 +40,10 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
     ];
 
     /// <summary>Takes the answer to <see cref="AnyStatus"/>. Returns whether its sender can serve requests.</summary>
-    public bool Learn(ClientAnswer answer, IActorRef sender)
+    public bool Learn(ClientAnswer answer, IActorRef sender) => !(_isLost = !Serves(answer, sender));
+
+    private bool Serves(ClientAnswer answer, IActorRef sender)
     {
-        _isLost = true;
         if (answer is not NodeStatus status)
             return false;
         var from = AddressOf(sender);
@@ -63,7 +67,7 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
         _rumours = members;
         if (status.Leader is null || !status.Configuration.IsMember(status.Node))
             return false;
-        (_members, _isLost) = (members, false);
+        _members = members;
         if (isNamed)
             (History, _epoch) = (history, status.Configuration.Epoch);
         return true;

@@ -10,13 +10,13 @@ namespace Raft.Actors.Client;
 /// </summary>
 /// <param name="shards">
 /// A client for each group, in the same order everywhere. Groups that were started as shards refuse the commands and
-/// queries of a client with another number of groups.
+/// queries of a client with another number of groups, or with another order than that of their numbers.
 /// </param>
 public sealed class ShardedClient(IReadOnlyList<RaftClient> shards)
 {
     /// <summary>The clients of all groups, for example to read all of them.</summary>
     public IReadOnlyList<RaftClient> Shards { get; } = shards.Count > 0
-        ? [.. shards.Select(shard => shard.AsOneOf(shards.Count))]
+        ? [.. shards.Select((shard, index) => shard.AsShard(index + 1, shards.Count))]
         : throw new ArgumentException("a sharded client needs at least one group", nameof(shards));
 
     /// <summary>Connects to shards in other processes: see <see cref="RaftClient.Connect"/>.</summary>

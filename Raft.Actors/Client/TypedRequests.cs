@@ -7,11 +7,14 @@ namespace Raft.Actors.Client;
 /// <summary>The messages of a typed machine, for an actor that does not know its types.</summary>
 internal abstract class TypedRequests
 {
-    /// <summary>The requests of a machine, sent with a client.</summary>
-    public static TypedRequests Of(IObjectMachine machine, RaftClient client, ActorSystem system) =>
-        machine is ITypedMachine typed
-            ? typed.Accept(new Factory(client, system))
-            : new MachineRequests(new MachineClient(() => Task.FromResult(client), null, null));
+    /// <summary>The requests of a machine, for any client. The function does not keep the machine.</summary>
+    public static Func<RaftClient, TypedRequests> Of(IObjectMachine machine, ActorSystem system)
+    {
+        var json = machine.Bytes.Json;
+        return machine is ITypedMachine typed
+            ? typed.Accept(new Factory(system, json))
+            : client => new MachineRequests(new MachineClient(() => Task.FromResult(client), null, json));
+    }
 
     /// <summary>The command or the query in an envelope, or else the message itself.</summary>
     public static object ContentOf(object message) =>
@@ -41,13 +44,14 @@ internal abstract class TypedRequests
     /// <summary>The response without a value, for a command or for a query.</summary>
     protected abstract object Without(object request, CommandAnswer command, ReadAnswer query);
 
-    private sealed class Factory(RaftClient client, ActorSystem system) : ITypedMachine.IVisitor<TypedRequests>
+    private sealed class Factory(ActorSystem system, System.Text.Json.JsonSerializerOptions? json)
+        : ITypedMachine.IVisitor<Func<RaftClient, TypedRequests>>
     {
-        public TypedRequests Visit<TCommand, TQuery, TAnswer>()
+        public Func<RaftClient, TypedRequests> Visit<TCommand, TQuery, TAnswer>()
             where TCommand : notnull
             where TQuery : notnull
             where TAnswer : notnull =>
-            new TypedRequests<TCommand, TQuery, TAnswer>(new TypedClient<TCommand, TQuery, TAnswer>(client, system));
+            client => new TypedRequests<TCommand, TQuery, TAnswer>(new(client, system) { Json = json });
     }
 }
 

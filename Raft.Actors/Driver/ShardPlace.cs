@@ -23,10 +23,10 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
     /// <summary>Whether a peer or a client has another number. Earlier versions tell none, which is 0.</summary>
     public bool Differs(int told) => told != 0 && told != Count;
 
-    /// <summary>Why a client with another number is refused, or null.</summary>
-    public string? RefusalOf(int told) => Differs(told)
-        ? $"{Name} has {Count} shards, and the client has {told}, so it looks for keys in the wrong groups. Give the "
-            + $"ShardedClient all {Count} groups"
+    /// <summary>Why a client is refused that takes the group for another shard, or null.</summary>
+    public string? RefusalOf(int number, int count) => count != 0 && (number, count) != (Index + 1, Count)
+        ? $"{Name} has {Count} shards, and the client takes {Group} for number {number} of {count}, so it looks for "
+            + $"keys in the wrong groups. Give the ShardedClient all {Count} groups, in the order of their numbers"
         : null;
 
     /// <summary>The number of shards that a disk demands. It is <see cref="Count"/> if that fits.</summary>

@@ -6,6 +6,7 @@ using Akka.Event;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -37,6 +38,9 @@ internal sealed class HostedGroup(
     /// <summary>The group's place if it is a shard, or null.</summary>
     public Driver.ShardPlace? Shard { get; init; }
 
+    /// <summary>For a shard whose typed machine has been created: its requests, for any client.</summary>
+    public Func<RaftClient, TypedRequests>? Requests { get; private set; }
+
     /// <summary>The group, or null before its start.</summary>
     public RaftGroup? Group => _group;
 
@@ -49,8 +53,12 @@ internal sealed class HostedGroup(
     }
 
     /// <summary>Waits until the started node has read its disk. It fails with the reason if the node cannot.</summary>
-    public async Task WhenRecovered() =>
-        await (await Task.WhenAny(_group!.Link.Started, _group.Stopped).ConfigureAwait(false)).ConfigureAwait(false);
+    public async Task WhenRecovered()
+    {
+        var end = await Task.WhenAny(_group!.Link.Started, _group.Stopped).ConfigureAwait(false);
+        if (!_group.Link.IsMovedShard)
+            await end.ConfigureAwait(false);
+    }
 
     /// <summary>Whether the node runs.</summary>
     public HealthCheckResult Live() => Live(_group);
@@ -114,6 +122,8 @@ internal sealed class HostedGroup(
     private IStateMachine Create(ActorSystem system)
     {
         var created = machine(services(system), system);
+        if (Shard is not null && created is IObjectMachine typed)
+            Requests ??= TypedRequests.Of(typed, system);
         Replace(created, system);
         return created;
     }

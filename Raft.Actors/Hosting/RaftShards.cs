@@ -9,34 +9,41 @@ public sealed class RaftShards
 {
     private static readonly ConditionalWeakTable<IActorRef, RaftShards> Routers = [];
 
-    private readonly IReadOnlyList<RaftGroup> _first;
-    private readonly RaftGroupsExtension _groups;
     private readonly Func<object, string> _keyOf;
 
-    internal RaftShards(IReadOnlyList<RaftGroup> groups, Func<object, string> keyOf)
+    internal RaftShards(ActorSystem system, IReadOnlyList<HostedGroup> nodes, Func<object, string> keyOf)
     {
-        (_first, _groups, _keyOf) = (groups, RaftGroups.Get(groups[0].System), keyOf);
-        Routers.Add(Router = groups[0].System.ActorOf(ShardRouter.Props(this)), this);
+        _keyOf = keyOf;
+        Routes = [.. nodes.Select(node => new ShardRoute(node, () => Groups))];
+        Routers.Add(Router = system.ActorOf(ShardRouter.Props(this)), this);
     }
 
-    /// <summary>All shards in their order, for example to query each.</summary>
-    public IReadOnlyList<RaftGroup> Groups => [.. _first.Select(Latest)];
+    /// <summary>This process's nodes of all shards in their order, also those that are no members.</summary>
+    public IReadOnlyList<RaftGroup> Groups => [.. Routes.Select(route => route.Group)];
 
     /// <summary>
-    /// Passes each command and query to the <see cref="RaftGroup.Node"/> of its key, and each subscription to all.
+    /// Passes each command and query to the shard of its key, and each subscription to all nodes of this process.
     /// </summary>
     public IActorRef Router { get; }
 
-    /// <summary>The shard that has a key.</summary>
-    public RaftGroup For(string key) => Latest(_first[ShardedClient.ShardOf(key, _first.Count)]);
+    internal IReadOnlyList<ShardRoute> Routes { get; }
+
+    /// <summary>This process's node of the shard that has a key.</summary>
+    public RaftGroup For(string key) => RouteOf(key).Group;
+
+    /// <summary>
+    /// The present client of the shard that has a key. It uses other hosts if this one has no running member, so get it
+    /// for each request, and do not dispose of it.
+    /// </summary>
+    public RaftClient ClientFor(string key) => RouteOf(key).Client;
 
     internal static RaftShards Of(IActorRef router) => Routers.TryGetValue(router, out var shards)
         ? shards
         : throw new ArgumentException($"{router} is not from WithRaftShards", nameof(router));
 
     /// <summary>The shard of a command or a query.</summary>
-    internal RaftGroup ForRequest(object request) =>
-        For(_keyOf(request) ?? throw new ArgumentException("the key is null", nameof(request)));
+    internal ShardRoute ForRequest(object request) =>
+        RouteOf(_keyOf(request) ?? throw new ArgumentException("the key is null", nameof(request)));
 
-    private RaftGroup Latest(RaftGroup first) => _groups.Latest(first.Name) ?? first;
+    private ShardRoute RouteOf(string key) => Routes[ShardedClient.ShardOf(key, Routes.Count)];
 }

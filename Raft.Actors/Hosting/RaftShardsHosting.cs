@@ -44,13 +44,12 @@ public static class RaftShardsHosting
         return akka.WithSettingsOf(nodes[0])
             .WithActors((system, registry) =>
             {
-                shards = new RaftShards(nodes.ConvertAll(node => node.StartIn(system)), keyOf);
+                nodes.ForEach(node => node.StartIn(system));
+                shards = new RaftShards(system, nodes, keyOf);
                 registry.Register<TMachine>(shards.Router);
             })
             .AddStartup((_, _) => Task.WhenAll(nodes.Select(node => node.WhenRecovered())))
-            .WithChecks(
-                name, () => ShardsHealth.Of(shards, HostedGroup.Live),
-                () => ShardsHealth.Of(shards, HostedGroup.Ready));
+            .WithChecks(name, () => ShardsHealth.Live(shards), () => ShardsHealth.Ready(shards));
     }
 
     /// <summary>Waits until the shards have started, and returns them.</summary>

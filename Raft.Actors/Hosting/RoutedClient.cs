@@ -10,7 +10,7 @@ namespace Raft.Actors.Hosting;
 internal sealed class RoutedClient<TMachine>(RaftShards shards, TimeSpan? timeout) : IRaftClient<TMachine>
     where TMachine : RaftMachine
 {
-    private readonly ConditionalWeakTable<RaftGroup, IRaftClient<TMachine>> _clients = [];
+    private readonly ConditionalWeakTable<RaftClient, IRaftClient<TMachine>> _clients = [];
 
     public Task<TReply> Send<TReply>(IRaftCommand<TReply> command, CancellationToken cancel) =>
         For(command).Send(command, cancel);
@@ -27,6 +27,9 @@ internal sealed class RoutedClient<TMachine>(RaftShards shards, TimeSpan? timeou
 
     public Props ProxyProps() => ShardRouter.Props(shards);
 
-    private IRaftClient<TMachine> For(object request) =>
-        _clients.GetValue(shards.ForRequest(request), group => group.Client.For<TMachine>(timeout));
+    private IRaftClient<TMachine> For(object request)
+    {
+        var route = shards.ForRequest(request);
+        return _clients.GetValue(route.Client, client => client.For<TMachine>(timeout, route.Group.Link.Json));
+    }
 }

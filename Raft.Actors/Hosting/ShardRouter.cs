@@ -25,7 +25,7 @@ internal sealed class ShardRouter(RaftShards shards) : UntypedActor
 
     private void Broadcast(object message)
     {
-        foreach (var group in shards.Groups)
+        foreach (var group in shards.Groups.Where(group => !group.Stopped.IsCompleted))
             group.Node.Forward(message);
     }
 
@@ -33,11 +33,11 @@ internal sealed class ShardRouter(RaftShards shards) : UntypedActor
     {
         try
         {
-            var group = shards.ForRequest(request);
-            if (group.Stopped.IsCompleted)
-                Refuse(new InvalidOperationException($"this process's node of {group.Name} has stopped"));
+            var route = shards.ForRequest(request);
+            if (route.Actor is { } actor)
+                actor.Forward(message);
             else
-                group.Node.Forward(message);
+                Refuse(new InvalidOperationException($"this process's node of {route.Group.Name} has stopped"));
         }
         catch (Exception broken)
         {

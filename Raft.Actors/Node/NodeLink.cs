@@ -10,11 +10,12 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile TaskCompletionSource<IStateMachine?> _created = Timing.SystemTime.NewSource<IStateMachine?>(time);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _stopped = Timing.SystemTime.NewSource<bool>(time);
+    private volatile Protocol.ClusterConfiguration? _members;
     private volatile string? _snapshotProblem;
     private volatile string? _effectProblem;
     private volatile Protocol.Divergence? _divergence;
     private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
-    private volatile bool _isBehind, _isCutOff;
+    private volatile bool _isDeleted, _isBehind, _isCutOff;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -27,6 +28,19 @@ internal sealed class NodeLink(TimeProvider time)
 
     /// <summary>The group's place if it is a shard, or null.</summary>
     public Driver.ShardPlace? Shard { get; init; }
+
+    /// <summary>The members that the node has known last, or null before it has read its disk.</summary>
+    public Protocol.ClusterConfiguration? Members
+    {
+        get => _members;
+        set => _members = value;
+    }
+
+    /// <summary>Whether the replica has a tombstone.</summary>
+    public bool IsDeleted => _isDeleted;
+
+    /// <summary>Whether it is a deleted replica of a shard. A host starts all shards, so that is no fault.</summary>
+    public bool IsMovedShard => IsDeleted && Shard is not null;
 
     /// <summary>Creates a state machine; null after the stop.</summary>
     public Func<IStateMachine>? Factory { private get; set; }
@@ -110,6 +124,8 @@ internal sealed class NodeLink(TimeProvider time)
         States.End();
         _stopped.TrySetResult(true);
     }
+
+    public void WasDeleted(Protocol.ReplicaDeleted tombstone) => (_members, _isDeleted) = (tombstone.Members, true);
 
     public void HasStarted() => _started.TrySetResult();
 

@@ -296,7 +296,7 @@ internal sealed class NodeTelemetry : TurnObserver
         var replica = _driver.Role.Replica;
         if (!ReferenceEquals(_members, replica.Ledger.Configuration))
         {
-            _members = replica.Ledger.Configuration;
+            _setup.Link.Members = _members = replica.Ledger.Configuration;
             _events.Publish(new ConfigurationChanged(_setup.Group, replica.Self, _members));
         }
 

@@ -25,7 +25,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly Transport _transport = Transport.Of(Context.System);
     private readonly NodeAnswers _answers;
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
-    private JournalReplay? _replay;                   // null after recovery, or after a tombstone
+    private JournalReplay? _replay;                   // null after recovery
     private int _pendingEffects;                      // effects whose results will still arrive
     private bool _isResuming;
     private bool _isExpiryTimed;
@@ -95,8 +95,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             case SnapshotOffer { Snapshot: LedgerSnapshot snapshot } offer:
                 _driver.Recover(snapshot, offer.Metadata.SequenceNr);
                 break;
-            case ReplicaDeleted: _replay = null; break;
-            case RecoveryCompleted when _replay is null:
+            case ReplicaDeleted tombstone: _setup.Link.WasDeleted(tombstone); break;
+            case RecoveryCompleted when _setup.Link.IsDeleted:
                 // A crash may have interrupted the deletion.
                 After(
                     ReplicaEraser.Erase(Context.System, _setup.Settings, PersistenceId, LastSequenceNr),

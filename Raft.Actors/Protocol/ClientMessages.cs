@@ -79,6 +79,9 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
 
     /// <summary>The number of shards among which the client has chosen this group, or 0.</summary>
     public int Shards { get; init; }
+
+    /// <summary>The group's position among those shards, from 1; or 0.</summary>
+    public int ShardNumber { get; init; }
 }
 
 /// <summary>The answer to a <see cref="ClientCall"/>.</summary>

@@ -86,11 +86,13 @@ public sealed record RecoveryForced(ClusterConfiguration Configuration, string N
 public sealed record EntrySkipped(long Index, string Note) : RaftEvent;
 
 /// <summary>The tombstone of a replica. Earlier versions cannot read it, so they do not start either.</summary>
-internal sealed record ReplicaDeleted : RaftEvent
+/// <param name="Members">The members at that time, through which its host can still reach the group.</param>
+internal sealed record ReplicaDeleted(ClusterConfiguration Members) : RaftEvent
 {
     /// <summary>Why the node does not start.</summary>
     public const string Reason = "this replica was deleted, and with an empty log it could start a second group. To "
-        + "have a replica here again, give it another raft.node and raft.join = on, and add it to the group";
+        + "have a replica here again, add one with a new node name and raft.join = on. Keep the node name of the "
+        + "other groups of this process, because their data is stored under it";
 }
 
 /// <summary>The number of shards of a name. It has its own persistence id, and is in no node's ledger.</summary>

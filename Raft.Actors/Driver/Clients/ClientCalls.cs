@@ -273,7 +273,8 @@ internal sealed partial class ClientCalls(
                 TraceParent = call.TraceParent,
                 Version = CallerVersion.Present,
                 FrameBytes = settings.FrameBytes,
-                Shards = call.Waiter?.Shards ?? 0,
+                Shards = call.Waiter?.Shard.Count ?? 0,
+                ShardNumber = call.Waiter?.Shard.Number ?? 0,
             });
     }
 

@@ -20,8 +20,8 @@ internal interface IClientEffects
 /// <summary>Waits for the answer to one request.</summary>
 internal interface IWaiter
 {
-    /// <inheritdoc cref="ClientCall.Shards"/>
-    int Shards => 0;
+    /// <summary>The shard that the caller takes the group for, from 1; or zeros.</summary>
+    (int Number, int Count) Shard => default;
 
     /// <summary>Gets the answer. Called once.</summary>
     void Complete(ClientAnswer answer);

@@ -29,7 +29,8 @@ internal sealed class RequestServer(
     {
         if (!node.Gate.Admits(call))
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} belongs to another history"));
-        else if (call.Request is ClientCommand or ClientRead && node.Settings.Shard?.RefusalOf(call.Shards) is { } why)
+        else if (call.Request is ClientCommand or ClientRead
+            && node.Settings.Shard?.RefusalOf(call.ShardNumber, call.Shards) is { } why)
             requests.Answer(caller, new CommandAnswer.Refused(why));
         else if (node.Comparison.Refusal is { } diverged && call.Request is ClientCommand or ClientRead or GetBackup)
             requests.Answer(caller, Requests.Refusal(call, diverged));

@@ -92,12 +92,13 @@ internal static class ClientCodec
         to.Number(8, call.FrameBytes);
         to.Fixed64(9, call.History);
         to.Number(10, call.Shards);
+        to.Number(11, call.ShardNumber);
     }
 
     private static ClientCall ReadCall(WireReader from)
     {
         long call = 0, history = 0;
-        var (timeoutMs, version, frameBytes, shards) = (0, 0, 0, 0);
+        var (timeoutMs, version, frameBytes, shards, shardNumber) = (0, 0, 0, 0, 0);
         var isForwarded = false;
         string? traceParent = null;
         var manifest = "";
@@ -114,6 +115,7 @@ internal static class ClientCodec
                 case 8: frameBytes = from.SmallNumber(); break;
                 case 9: history = from.Fixed64(); break;
                 case 10: shards = from.SmallNumber(); break;
+                case 11: shardNumber = from.SmallNumber(); break;
                 case 4: manifest = from.Text(); break;
                 case 5: body = from.Message(); break;
                 default: from.Skip(); break;
@@ -128,6 +130,7 @@ internal static class ClientCodec
             FrameBytes = frameBytes,
             History = history,
             Shards = shards,
+            ShardNumber = shardNumber,
         };
     }
 

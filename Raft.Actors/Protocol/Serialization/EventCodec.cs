@@ -14,15 +14,22 @@ internal static class EventCodec
         Format.Record<LedgerSnapshot>("LS", Write, ReadLedgerSnapshot),
         Format.Record<ImagePart>("IP", Write, ReadImagePart),
         Format.Record<HighWaterMark>("HW", Write, ReadHighWaterMark),
-        Format.Record<ReplicaDeleted>("XD", (_, _) => { }, ReadReplicaDeleted),
+        Format.Record<ReplicaDeleted>("XD", (to, e) => LogCodec.Write(to, 1, e.Members), ReadReplicaDeleted),
         Format.Record<ShardsCounted>("XS", (to, e) => to.Numbers(e.Count), ReadShardsCounted),
     ];
 
     private static ReplicaDeleted ReadReplicaDeleted(WireReader from)
     {
+        var members = ClusterConfiguration.Empty;
         while (from.Next())
-            from.Skip();
-        return new ReplicaDeleted();
+        {
+            if (from.Field == 1)
+                members = LogCodec.ReadConfiguration(from.Message());
+            else
+                from.Skip();
+        }
+
+        return new ReplicaDeleted(members);
     }
 
     private static ShardsCounted ReadShardsCounted(WireReader from)

@@ -3,10 +3,12 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Specs.Host;
 using Shop;
 using static Raft.Specs.Library.Groups.GroupHosts;
@@ -20,6 +22,7 @@ public sealed class HostedShardsSpecs : IDisposable
     private static readonly string[] Accounts = ["ana", "bob", "eve", "joe"];
 
     private readonly TempFolder _folder = TempFolder.Create("shards");
+    private readonly int[] _ports = [FreePort.Next(), FreePort.Next()];
 
     public void Dispose() => _folder.Dispose();
 
@@ -87,13 +90,89 @@ public sealed class HostedShardsSpecs : IDisposable
         }
     }
 
-    private async Task<IHost> Start<TMachine>(int count)
+    [Fact]
+    public Task Both_hosts_serve_all_keys_at_each_step_of_a_move() => Move<Bank>(async (bank, account) =>
+    {
+        await (await bank.GetShardsClient()).Send(new Deposit(account, 1));
+        return (await bank.ActorRef.Ask<TypedReadAnswer<long>>(new BalanceOf(account), MaxWait)).Value;
+    });
+
+    [Fact]
+    public Task The_shards_of_a_mutable_machine_move_too() => Move<Mutable.Bank>(async (bank, account) =>
+    {
+        var (shards, deposit) = (await bank.GetRaftShards(), new Mutable.Deposit(account, 1));
+        Assert.IsType<ReadAnswer.Value>(await shards.ClientFor(account).Barrier(MaxWait));
+        return (await shards.Router.Ask<TypedAnswer<Mutable.Balance>>(deposit, MaxWait)).Value!.Amount;
+    });
+
+    /// <summary>After the last step, only its tombstones tell the old host where the shards are.</summary>
+    private async Task Move<TMachine>(Func<IRequiredActor<TMachine>, string, Task<long>> addOne)
+        where TMachine : class, IStateMachine
+    {
+        IHost[] hosts = [await Start<TMachine>(2), await Start<TMachine>(2, node: 1)];
+        var balance = 0;
+        await BothServe();
+        for (var shard = 0; shard < 2; shard++)
+        {
+            var old = (await BankOf(hosts[0]).GetRaftShards()).Groups[shard];
+            var next = (await BankOf(hosts[1]).GetRaftShards()).Groups[shard];
+            await old.Client.Members.AddVoter(new Member(next.Settings.Node, $"127.0.0.1:{_ports[1]}"), MaxWait);
+            await next.Client.Members.Remove(old.Settings.Node, MaxWait);
+            await Wait.Until("the old node knows of its removal", () => !old.Link.Members!.IsMember(old.Settings.Node));
+            await BothServe();
+
+            await old.Stop();
+            Assert.True(await RaftGroups.Get(old.System).Delete(old.Name, MaxWait));
+            Assert.True(await RaftGroups.Get(old.System).Delete(old.Name, MaxWait));
+            await BothServe();
+
+            await End(hosts[0]);
+            hosts[0] = await Start<TMachine>(2);
+            await BothServe();
+        }
+
+        await End(hosts[1]);
+        await Becomes(hosts[0], HealthStatus.Unhealthy);
+        await End(hosts[0]);
+
+        async Task BothServe()
+        {
+            foreach (var host in hosts)
+            {
+                await Becomes(host, HealthStatus.Healthy);
+                balance++;
+                foreach (var account in (string[])["ana", "größe"])     // one of each shard
+                    Assert.Equal(balance, await addOne(BankOf(host), account));
+            }
+        }
+
+        static IRequiredActor<TMachine> BankOf(IHost host) =>
+            host.Services.GetRequiredService<IRequiredActor<TMachine>>();
+    }
+
+    private static Task Becomes(IHost host, HealthStatus status) => Wait.Until(
+        $"the host is {status}",
+        async () => (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status == status,
+        limit: MaxWait);
+
+    private static async Task End(IHost host)
+    {
+        using (host)
+            await host.StopAsync();
+    }
+
+    private async Task<IHost> Start<TMachine>(int count, int node = 0)
         where TMachine : class, IStateMachine
     {
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings
         {
             DisableDefaults = true,
-            Args = ["--raft:node=a", $"--raft:members:a=127.0.0.1:{FreePort.Next()}", $"--raft:dataFolder={_folder}"],
+            Args =
+            [
+                $"--raft:node=h{node}", $"--raft:dataFolder={_folder}/{node}",
+                $"--raft:join={(node > 0 ? "on" : "off")}",
+                .. _ports.Take(node + 1).Select((port, i) => $"--raft:members:h{i}=127.0.0.1:{port}"),
+            ],
         });
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("shop", akka => akka

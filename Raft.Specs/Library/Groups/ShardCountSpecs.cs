@@ -72,13 +72,18 @@ public sealed class ShardCountSpecs
     }
 
     [Fact]
-    public async Task A_client_with_another_number_is_refused_here_and_in_another_process()
+    public async Task A_client_with_another_number_or_order_is_refused_here_and_in_another_process()
     {
         await using var hosts = new GroupHosts(others: 1);
         var groups = hosts[0].StartShards("p", 2, Ballast.Create);
         var right = Connect(2);
+        ShardedClient[] mistakes =
+        [
+            Connect(3), new([right.Shards[0]]), new([groups[0].Client]),
+            new([right.Shards[1], right.Shards[0]]), new([groups[1].Client, groups[0].Client]),
+        ];
 
-        foreach (var wrong in (ShardedClient[])[Connect(3), new([right.Shards[0]]), new([groups[0].Client])])
+        foreach (var wrong in mistakes)
         {
             var write = await wrong.For("").Execute(new byte[4], MaxWait);
             var read = await wrong.For("").Read(new byte[1], ReadConsistency.Stale, MaxWait);

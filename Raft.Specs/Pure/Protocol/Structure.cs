@@ -32,7 +32,7 @@ internal static class Structure
         nameof(AppendEntries.Hashes), nameof(NodeStatus.Divergence), nameof(StateHash.State),
         nameof(VoteReply.LacksState), nameof(LedgerSnapshot.Lost), nameof(HighWaterMark.DivergedAt),
         nameof(HighWaterMark.IsCopy), nameof(LedgerSnapshot.IsFromLeader), nameof(PeerEnvelope.Shards),
-        nameof(NodeStatus.AreMembersCommitted),
+        nameof(NodeStatus.AreMembersCommitted), nameof(ClientCall.ShardNumber),
     ];
 
     /// <summary>The newer parts of a type.</summary>
