@@ -20,7 +20,7 @@ internal sealed class JournalDeletes(RowStore rows, int budget)
         var purge = rows.View.Find(RowTable.Purges, delete.Id);
         if (upTo > head.DeletedTo)
         {
-            rows.Put((head with { DeletedTo = upTo }).ToRow(delete.Id), old);
+            rows.Put((head with { DeletedTo = upTo }).ToRow(delete.Id.ToArray()), old);
             if (purge is null)
             {
                 rows.Put(purge = new Row(RowTable.Purges, delete.Id, 0, JournalFields.ValueOf(head.DeletedTo)));

@@ -78,6 +78,8 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
         var head = EntityHead.Of(old);
         if (expected is { } known && known != head.Highest)
             return new(Fenced, head.Highest);
+        // The rows of an id share one copy of it. Otherwise each comparison in their tree would read another command.
+        id = old is not null && !old.Name.Equals(id) ? old.Name : id.ToArray();
         if (!head.IsListed && events.Count > 0)
         {
             rows.Put(new Row(RowTable.Ids, default, rows.Head.LastOffset + 1, id));

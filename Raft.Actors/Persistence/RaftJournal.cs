@@ -55,8 +55,16 @@ internal sealed class RaftJournal : AsyncWriteJournal
         async Task<bool> HasMissedSnapshot(JournalPage first) => first.DeletedTo >= fromSequenceNr
             && newer is { } query && (await Client.Read(query).ConfigureAwait(false)).Items.Count > 0;
 
-        Task<JournalPage> From(long number) =>
-            Client.Read(new JournalQuery(JournalRead.EventsOfId, id, Interval.Of(number, toSequenceNr)));
+        // The first page shows all acknowledged deletes. Events never change, so later pages need only a node that has
+        // the last one.
+        async Task<JournalPage> From(long number)
+        {
+            var query = new JournalQuery(JournalRead.EventsOfId, id, Interval.Of(number, toSequenceNr));
+            var near = reached is null ? null : await Client.Group.Peek(query).ConfigureAwait(false);
+            return near is { IsImporting: false } && near.End >= toSequenceNr
+                ? near
+                : await Client.Read(query).ConfigureAwait(false);
+        }
     }
 
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(

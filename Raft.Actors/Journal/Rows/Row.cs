@@ -84,7 +84,7 @@ internal sealed class Row
     private sealed class KeyOrder : IComparer<Row>
     {
         public int Compare(Row? x, Row? y) =>
-            (x!.Name.Length | y!.Name.Length) != 0 && x.Name.Span.SequenceCompareTo(y.Name.Span) is not 0 and var order
+            !x!.Name.Equals(y!.Name) && x.Name.Span.SequenceCompareTo(y.Name.Span) is not 0 and var order
                 ? order
                 : x.Number.CompareTo(y.Number);
     }

@@ -44,13 +44,16 @@ internal sealed class RowLayer
     {
         var rows = _tables[(int)row.Table];
         row.IsNew = isNew;
-        if (!rows.Add(row))
+        if (!isNew || !rows.Add(row))
         {
-            var old = Find(row)!;
-            rows.Remove(old);
-            (Bytes, row.IsNew) = (Bytes - BytesOf(old), old.IsNew);
-            if (row.IsDeleted && old.IsNew)
-                return;
+            if (Find(row) is { } old)
+            {
+                rows.Remove(old);
+                (Bytes, row.IsNew) = (Bytes - BytesOf(old), old.IsNew);
+                if (row.IsDeleted && old.IsNew)
+                    return;
+            }
+
             rows.Add(row);
         }
 

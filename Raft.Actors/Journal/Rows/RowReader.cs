@@ -8,7 +8,7 @@ internal sealed class RowReader(Database database) : IDisposable
 {
     private const int Exact = 0;
 
-    // For each table: backward, exact and forward. A statement is not here while it runs.
+    // For each table: backward, exact and forward. That of a scan is not here while it runs.
     private readonly Statement?[] _unused = new Statement?[Row.Tables.Count * 3];
 
     public Database Database => database;
@@ -21,12 +21,23 @@ internal sealed class RowReader(Database database) : IDisposable
         return new RowView(head is null ? default : JournalHead.Read(head), new RowLayer(), null, this);
     }
 
-    public Row? Find(Row key) => From(key, Exact).FirstOrDefault();
+    public Row? Find(Row key)
+    {
+        var select = _unused[PlaceOf(key, Exact)] ??= database.Prepare(SelectOf(key.Table, Exact));
+        try
+        {
+            return RowFile.BindKey(select, key).Step() ? RowIn(select, key.Table, key.Name, key.Number) : null;
+        }
+        finally
+        {
+            select.Reset();
+        }
+    }
 
     /// <summary>The rows of a table from a key on.</summary>
     public IEnumerable<Row> From(Row key, int direction)
     {
-        var (place, hasNames) = (((int)key.Table * 3) + direction + 1, RowFile.HasNames(key.Table));
+        var (place, hasNames) = (PlaceOf(key, direction), RowFile.HasNames(key.Table));
         var select = _unused[place] ?? database.Prepare(SelectOf(key.Table, direction));
         _unused[place] = null;
         try
@@ -36,10 +47,7 @@ internal sealed class RowReader(Database database) : IDisposable
             {
                 if (hasNames && select.Blob(3) is var next && !next.SequenceEqual(name.Span))
                     name = next.ToArray();
-                var row = new Row(key.Table, name, select.Number(0), select.Blob(1).ToArray());
-                yield return row.Checksum == select.Number(2)
-                    ? row
-                    : throw database.DamageOf($"a row of {key.Table} has a wrong checksum");
+                yield return RowIn(select, key.Table, name, select.Number(0));
             }
         }
         finally
@@ -56,6 +64,13 @@ internal sealed class RowReader(Database database) : IDisposable
             statement?.Dispose();
         database.Dispose();
     }
+
+    private Row RowIn(Statement select, RowTable table, ReadOnlyMemory<byte> name, long number) =>
+        new Row(table, name, number, select.Blob(1).ToArray()) is var row && row.Checksum == select.Number(2)
+            ? row
+            : throw database.DamageOf($"a row of {table} has a wrong checksum");
+
+    private static int PlaceOf(Row key, int direction) => ((int)key.Table * 3) + direction + 1;
 
     private static string SelectOf(RowTable table, int direction) =>
         $"SELECT * FROM {table} WHERE " + (direction, RowFile.HasNames(table)) switch

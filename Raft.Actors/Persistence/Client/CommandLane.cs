@@ -3,8 +3,9 @@ using Raft.Actors.Journal;
 namespace Raft.Persistence;
 
 /// <summary>
-/// Puts the operations of all actors of a process into few commands. It never waits for more: what arrives while two
-/// commands are in progress becomes the next one.
+/// Puts the operations of all actors of a process into few commands. It never waits for more: what arrives while a
+/// command is in progress becomes the next one. A command costs the nodes as much as a hundred small events, so a
+/// second one at the same time must be large.
 /// </summary>
 /// <param name="group">The group.</param>
 /// <param name="mayGrow">Whether it is the lane of writes. Deletes have their own, which a full journal serves.</param>
@@ -13,6 +14,7 @@ internal sealed class CommandLane(GroupCalls group, bool mayGrow)
     private const int MostInProgress = 2, MostOperations = 1024;
 
     private readonly Queue<Waiting> _waiting = [];
+    private long _waitingBytes;
     private int _inProgress;
 
     /// <param name="operation">The operation. It must fit into a command.</param>
@@ -21,7 +23,11 @@ internal sealed class CommandLane(GroupCalls group, bool mayGrow)
     {
         var waiting = new Waiting(operation, since);
         lock (_waiting)
+        {
             _waiting.Enqueue(waiting);
+            _waitingBytes += operation.Length;
+        }
+
         SendNext(ended: 0);
         return waiting.Task;
     }
@@ -33,7 +39,8 @@ internal sealed class CommandLane(GroupCalls group, bool mayGrow)
         {
             _inProgress -= ended;
             var room = group.CommandBytes - JournalCommand.Overhead;
-            while (_inProgress < MostInProgress && batch?.Count != MostOperations && _waiting.TryPeek(out var next))
+            var maySend = _inProgress < (_waitingBytes > room / 4 ? MostInProgress : 1);
+            while (maySend && batch?.Count != MostOperations && _waiting.TryPeek(out var next))
             {
                 if (group.IsLate(next.Since))
                     (late ??= []).Add(_waiting.Dequeue());
@@ -41,6 +48,7 @@ internal sealed class CommandLane(GroupCalls group, bool mayGrow)
                     (batch ??= []).Add(_waiting.Dequeue());
                 else
                     break;
+                _waitingBytes -= next.Operation.Length;
             }
 
             _inProgress += batch is null ? 0 : 1;

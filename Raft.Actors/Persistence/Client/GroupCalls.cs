@@ -75,6 +75,13 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
         TimeSpan Left() => (limit ?? timeout) - Time.GetElapsedTime(since);
     }
 
+    /// <summary>
+    /// Reads what this process's node has now, without a round trip. Null if it has none, or is busy.
+    /// </summary>
+    public async Task<JournalPage?> Peek(JournalQuery query) => client.Link is { IsBehind: false }
+        && await client.Read(query.ToBytes(), ReadConsistency.Stale, TimeSpan.Zero).ConfigureAwait(false)
+            is ReadAnswer.Value value ? JournalPage.Read(value.Result) : null;
+
     private static TimeSpan AtLeastOnce(TimeSpan left) => left > Pause ? left : Pause;
 
     private RaftJournalException Unavailable(string reason) =>

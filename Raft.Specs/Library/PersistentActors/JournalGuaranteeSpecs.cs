@@ -94,19 +94,6 @@ public sealed class JournalGuaranteeSpecs : IDisposable
     }
 
     [Fact]
-    public void A_recovery_fails_if_another_process_deletes_the_events_before_it()
-    {
-        Run(_leader, the => the.Write("a", 1, [.. Enumerable.Repeat(new byte[300_000], 12)]));
-        var replay = _cluster.Start(() => new JournalProbe(_follower.System).Replay("a"));
-        _cluster.Advance(TimeSpan.FromMilliseconds(10));
-
-        Run(_leader, the => the.Delete("a", 11));
-
-        Assert.Equal(
-            JournalProblem.StaleWriter, Assert.Throws<RaftJournalException>(() => _cluster.Wait(replay)).Problem);
-    }
-
-    [Fact]
     public void A_recovery_fails_if_another_process_replaces_its_events_by_a_newer_snapshot()
     {
         Run(_leader, the => the.Write("a", 1, "a", "b", "c"));

@@ -107,6 +107,19 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     }
 
     [Fact]
+    public async Task A_recovery_fails_if_the_events_ahead_of_it_are_deleted()
+    {
+        await The.Write("hole", 1, [new Note("first"), .. Enumerable.Repeat(new byte[300_000], 5)]);
+        var notes = (NoteSerializer)The.System.Serialization.FindSerializerFor(Note.Bad);
+        notes.BeforeRead = () => DeleteElsewhere("hole", 5);
+
+        var failure = await Record.ExceptionAsync(() => The.Replay("hole"));
+
+        notes.BeforeRead = null;
+        Assert.Equal(JournalProblem.StaleWriter, Assert.IsType<RaftJournalException>(failure).Problem);
+    }
+
+    [Fact]
     public async Task A_query_without_demand_reads_no_further()
     {
         var reader = new SlowReader();
@@ -140,4 +153,8 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
         var last = await The.All(queries.CurrentEventsByTag("busy", Offset.FromEnd(stored.Count - 5)));
         Assert.Equal(string.Concat(stored.Skip(5)), string.Concat(last));
     }
+
+    // Not through the journal's actor, on whose thread the replay may run.
+    private void DeleteElsewhere(string id, long upTo) =>
+        RaftPersistence.Get(The.System).Journal.Run(new JournalOperation.DeleteEvents(StoredName.Of(id), upTo)).Wait();
 }

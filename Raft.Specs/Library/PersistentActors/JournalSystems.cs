@@ -97,6 +97,8 @@ internal sealed class NoteSerializer(ExtendedActorSystem system) : SerializerWit
 {
     public override int Identifier => -4711;
 
+    public Action? BeforeRead { get; set; }
+
     public override string Manifest(object o) => "note";
 
     public override byte[] ToBinary(object obj) =>
@@ -104,8 +106,11 @@ internal sealed class NoteSerializer(ExtendedActorSystem system) : SerializerWit
             ? throw new NotSupportedException("a bad note")
             : Encoding.UTF8.GetBytes($"{obj}");
 
-    public override object FromBinary(byte[] bytes, string manifest) =>
-        manifest == "note" ? new Note(Encoding.UTF8.GetString(bytes)) : throw new NotSupportedException(manifest);
+    public override object FromBinary(byte[] bytes, string manifest)
+    {
+        BeforeRead?.Invoke();
+        return manifest == "note" ? new Note(Encoding.UTF8.GetString(bytes)) : throw new FormatException(manifest);
+    }
 }
 
 /// <summary>

@@ -10,7 +10,7 @@ namespace Raft.Specs.Measure;
 internal sealed record LargeJournal(long Bytes, long HeapBytes)
 {
     private const int MissedBytes = 12_000_000, MostReceivedBytes = 25_000_000;
-    private const int Missed = MissedBytes / JournalProcess.EventBytes;
+    private const int Missed = MissedBytes / JournalProcess.EventBytes, Last = 3000;
 
     public async Task<bool> Run(Action<string> say)
     {
@@ -27,8 +27,8 @@ internal sealed record LargeJournal(long Bytes, long HeapBytes)
 
         await CatchUp(nodes, away, writer);
         await nodes.All[away].Kill();
-        await nodes.Ask(writer, $"store missed {Missed - 100}");
-        await nodes.Ask(writer, "store last 100");
+        await nodes.Ask(writer, $"store missed {Missed - Last}");
+        await nodes.Ask(writer, $"store last {Last}");
         var end = (await nodes.Status(writer)).Applied;
         clock.Restart();
         nodes.Restart(away);
@@ -40,8 +40,8 @@ internal sealed record LargeJournal(long Bytes, long HeapBytes)
         await CatchUp(nodes, away, writer);
         var received = (await nodes.Ask(away, "received"))[0];
         say($"it had missed {MissedBytes / 1e6:F0} MB of events, and received {received / 1e6:F1} MB");
-        return recovery[0] == 100 && received is > MissedBytes and < MostReceivedBytes
-            && (await nodes.Ask(away, "recover missed"))[0] == Missed - 100;
+        return recovery[0] == Last && received is > MissedBytes and < MostReceivedBytes
+            && (await nodes.Ask(away, "recover missed"))[0] == Missed - Last;
     }
 
     private static async Task CatchUp(JournalProcesses nodes, int node, int other)
