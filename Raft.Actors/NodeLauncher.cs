@@ -57,7 +57,8 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         var gateway = system.ActorOf(ClientGateway.Props(client));
         var group = new RaftGroup(
             system, setup.Group, settings, guardian,
-            new RaftClient(gateway, client.Ended.Task) { Time = time, Link = link, Group = setup.Group }, stopped.Task);
+            new RaftClient(gateway, client.Ended.Task) { Time = time, Link = link, Group = setup.Group, Memory = plan },
+            stopped.Task);
         link.Runner = handlers => AgendaRunner.Props(group.Name, settings.Node, group.Client, handlers);
         link.Front = GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership);
         return group;

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Akka.Actor;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
+using Raft.Actors.Memory;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
@@ -42,6 +43,9 @@ public sealed class RaftClient : IDisposable
 
     /// <summary>The time of the actor system.</summary>
     internal TimeProvider Time { get; init; } = MachineClock.Instance;
+
+    /// <summary>The memory plan in which its results count.</summary>
+    internal MemoryPlan Memory { get; init; } = MemoryPlans.OfProcess;
 
     /// <summary>The node in this process, or null for a remote client.</summary>
     internal NodeLink? Link { get; init; }
@@ -132,6 +136,7 @@ public sealed class RaftClient : IDisposable
         return new RaftClient(system.ActorOf(ClientGateway.Props(setup)), setup.Ended.Task)
         {
             Time = SystemTime.Of(system),
+            Memory = Transport.Of(system).Memory,
             Group = group,
             End = remote is null ? null : setup.Ended,
         };

@@ -11,7 +11,7 @@ namespace Raft.Actors.Node;
 /// </summary>
 internal sealed class MemoryPlans(bool isSimulated) : IExtension
 {
-    private static readonly MemoryPlan OfProcess = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    public static readonly MemoryPlan OfProcess = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     private readonly ConcurrentDictionary<long, MemoryPlan> _own = new();
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Node;
@@ -23,9 +24,13 @@ internal sealed class Transport : IExtension
         var amount = MemoryPlans.AmountOf(new SettingsReader(config.GetConfig("raft") ?? Config.Empty, "raft"));
         var budget = AnswerMemory.BudgetOf(amount);
         (Outgoing, Incoming, _address) = (new(budget), new(budget), system.Provider.DefaultAddress);
-        var counted = MemoryPlans.Of(system).For(amount).Observe(() => Outgoing.Used + Incoming.Used);
+        Memory = MemoryPlans.Of(system).For(amount);
+        var counted = Memory.Observe(() => Outgoing.Used + Incoming.Used);
         system.WhenTerminated.ContinueWith(_ => counted.Dispose(), TaskScheduler.Default);
     }
+
+    /// <summary>The memory plan of the system.</summary>
+    public MemoryPlan Memory { get; }
 
     /// <summary>The size of the largest message. Akka.Remote drops a larger one.</summary>
     public int FrameBytes { get; }

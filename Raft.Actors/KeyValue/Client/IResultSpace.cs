@@ -32,6 +32,9 @@ internal sealed class ResultInMemory(long mostBytes) : IResultSpace
     private RangeCollector? _range;
     private long _bytes;
 
+    /// <summary>The size of the result so far.</summary>
+    public long Bytes => _bytes;
+
     public long PageBytes => Budget.PageBytes;
 
     public bool Keep(long bytes) => (_bytes += bytes) <= mostBytes;

@@ -23,7 +23,8 @@ public interface ITransactionStore
 
     /// <summary>
     /// Reads a range at one revision. The reply is <see cref="KeyValueReply.Ranged"/> with all items up to the limit,
-    /// or <see cref="StoreProblem.ResultTooLarge"/> if they need more than a quarter of this process's memory.
+    /// or <see cref="StoreProblem.ResultTooLarge"/> if they need more than a quarter of <c>raft.memory</c>. All
+    /// reads share that quarter: a large one may wait, and is <see cref="KeyValueReply.Busy"/> after its time limit.
     /// </summary>
     /// <param name="range">What to read.</param>
     /// <param name="freshness">The consistency of the answer.</param>

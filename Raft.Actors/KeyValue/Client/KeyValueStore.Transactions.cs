@@ -7,11 +7,6 @@ namespace Raft.Actors.Client;
 /// <summary>Transactions, and reads of the history.</summary>
 public sealed partial class KeyValueStore : ITransactionStore, IServedStore
 {
-    // The result of one read may have this part of the memory of the process.
-    private const int MemoryShare = 4;
-
-    private static readonly long MaxReadBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / MemoryShare;
-
     private readonly Lazy<SemaphoreSlim> _retries = new(static () => new SemaphoreSlim(1));
 
     private static Freshness Latest => new(ReadConsistency.Linearizable);
@@ -24,7 +19,7 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
         if (TransactionRules.ProblemOf(transaction) is { } problem)
             return Task.FromResult<KeyValueReply>(new KeyValueReply.Rejected(problem, 0));
         return !transaction.HasWrites
-            ? Pages(Latest, new ResultInMemory(MaxReadBytes), timeout, cancel).Read(transaction)
+            ? InMemory(space => Pages(Latest, space, timeout, cancel).Read(transaction), timeout, cancel)
             : transaction.IsExtended ? ExecuteExtended(transaction, place, timeout, cancel)
             : Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel);
     }
@@ -34,7 +29,7 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
         RangeRead range, Freshness freshness, TimeSpan timeout, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(range);
-        return Pages(freshness, new ResultInMemory(MaxReadBytes), timeout, cancel).Read(range);
+        return InMemory(space => Pages(freshness, space, timeout, cancel).Read(range), timeout, cancel);
     }
 
     /// <inheritdoc/>
@@ -55,6 +50,10 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
 
     private static Task<KeyValueReply> Invalid() =>
         Task.FromResult<KeyValueReply>(new KeyValueReply.Rejected(StoreProblem.InvalidRequest, 0));
+
+    private Task<KeyValueReply> InMemory(
+        Func<IResultSpace, Task<KeyValueReply>> read, TimeSpan timeout, CancellationToken cancel) =>
+        ReadMemory.Of(client.Memory).Run(read, timeout, client.Time, cancel);
 
     private PagedReads Pages(
         Freshness freshness, IResultSpace space, TimeSpan timeout, CancellationToken cancel) =>
