@@ -19,16 +19,19 @@ internal readonly record struct ClientMemory(long Bytes)
     public long Bodies => Part(12);
 
     /// <summary>Responses. Small ones may use an eighth more.</summary>
-    public long Responses => Part(24);
+    public long Responses => Part(24) - Shifted;
 
     /// <summary>Connections, open calls and watches.</summary>
-    public long Connections => Math.Max(Part(17), 32 << 20);
+    public long Connections => Math.Max(Part(17), 32 << 20) + (Shifted / 8 * 9);
 
     /// <summary>The changes that wait to be sent to watches.</summary>
     public long Changes => Part(4);
 
     /// <summary>The old items that reads in progress keep beyond the history.</summary>
     public long Pins => Part(4);
+
+    // Responses can wait or go to the disk, connections cannot. So from 512 MiB to 1 GiB their growth goes to these.
+    private long Shifted => Math.Clamp(Part(24) - (48 << 20), 0, 48 << 20);
 
     /// <summary>The share by <c>raft.memory</c>.</summary>
     /// <exception cref="RaftConfigException">That setting cannot be used.</exception>

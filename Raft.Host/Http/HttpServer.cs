@@ -124,7 +124,8 @@ public sealed class HttpServer : IAsyncDisposable
             new ConnectionGate(settings.MaxConnections, settings.Limits.MaxConnectionsPerAddress)
             {
                 Memory = service.Connections,
-            });
+            },
+            RequestLimits.CallsThatFit(service.Connections));
         builder.Services.AddSingleton(service.Limits);
         var other = more?.Invoke(service);
         other?.AddTo(builder.Services);

@@ -7,8 +7,8 @@ namespace Raft.Host.Server;
 /// <summary>Gives each request of each protocol its <see cref="Caller"/>, and records its end.</summary>
 internal static class Callers
 {
-    // What the web server takes of a response before a write waits for the client.
-    private const int Http1StreamBytes = 64 * 1024, Http2StreamBytes = 8 * 1024;
+    // What the web server takes of a response before a write waits, beyond the memory of its connection.
+    private const int Http1StreamBytes = 52 * 1024, Http2StreamBytes = 4 * 1024;
 
     /// <summary>The caller of a request that this class has passed on.</summary>
     public static Caller Of(HttpContext context) => context.Features.Get<Caller>()!;
@@ -44,6 +44,7 @@ internal static class Callers
         var shown = new Credentials(token, token is null ? context.Features.Get<ClientCertificate>()?.Name : null);
         var caller = new Caller(service, shown, context.Connection.RemoteIpAddress, Disconnected(context))
         {
+            Abort = context.Abort,
             StreamBytes = HttpProtocol.IsHttp2(context.Request.Protocol) ? Http2StreamBytes : Http1StreamBytes,
             Note = service.Audit is null ? null : new AuditNote(context.Request.Method, path(context)),
         };

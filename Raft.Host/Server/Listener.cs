@@ -36,8 +36,10 @@ internal static class Listener
     /// <param name="tls">Returns the current certificates; null for plain HTTP.</param>
     /// <param name="maxBodyBytes">The largest body.</param>
     /// <param name="gate">Limits the connections.</param>
+    /// <param name="calls">The most calls of one connection of HTTP/2.</param>
     public static WebApplicationBuilder Prepare(
-        IPEndPoint address, HttpLimits asked, Func<HttpTls>? tls, long maxBodyBytes, ConnectionGate gate)
+        IPEndPoint address, HttpLimits asked, Func<HttpTls>? tls, long maxBodyBytes, ConnectionGate gate,
+        long calls = MaxStreams)
     {
         // A client that closes its connection during a watch reads its end, and no error.
         AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.FinOnError", true);
@@ -63,7 +65,7 @@ internal static class Listener
             limits.MaxRequestLineSize = asked.MaxHeaderBytes * 2;
             limits.MaxRequestHeadersTotalSize = asked.MaxHeaderBytes * 2;
             limits.MaxRequestBufferSize = Math.Max(MaxBufferedBytes, asked.MaxHeaderBytes * 2);
-            limits.Http2.MaxStreamsPerConnection = MaxStreams;
+            limits.Http2.MaxStreamsPerConnection = (int)Math.Clamp(calls, 1, MaxStreams);
             limits.Http2.InitialStreamWindowSize = MaxBufferedBytes * 2;
             limits.Http2.InitialConnectionWindowSize = MaxBufferedBytes * 4;
             kestrel.Listen(address, listen =>

@@ -14,11 +14,12 @@ namespace Raft.Host.Store;
 internal sealed class Caller(StoreService service, Credentials shown, IPAddress? from, CancellationToken disconnected)
     : IDisposable
 {
-    // Streams and watches leave a quarter of the memory for connections to other requests.
-    private const int StreamEighths = 6;
+    // Watches leave room for the streams that keep leases alive, and these for other requests.
+    private const int WatchEighths = 6, StreamEighths = 7;
 
     private MemoryBudget.Share? _memory, _stream;
     private OpenCall? _open;
+    private bool _isOver;
 
     public IPAddress? From => from;
 
@@ -45,6 +46,9 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
 
     /// <summary>What the web server buffers if this becomes a stream whose client does not read.</summary>
     public int StreamBytes { get; init; }
+
+    /// <summary>Breaks off the response, as a lost connection does. Any thread may call it.</summary>
+    public Action? Abort { get; init; }
 
     /// <summary>Its part of the memory for responses.</summary>
     public MemoryBudget.Share Memory => _memory ??= service.Responses.For(from);
@@ -92,18 +96,18 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     public OpenCall KeepOpen()
     {
         if (_open is null)
-            GrowStream(StreamBytes);
+            GrowStream(StreamBytes, StreamEighths);
         return _open ??= service.OpenCalls.Add(shown, disconnected);
     }
 
     /// <summary>Counts memory that an open call keeps, or frees it if the number is negative.</summary>
     /// <exception cref="RefusalException">The node cannot spare it.</exception>
-    public void GrowStream(long bytes)
+    public void GrowStream(long bytes, int eighths = WatchEighths)
     {
         _stream ??= service.Connections.For(from);
         if (bytes < 0)
             _stream.Force(_stream.Size + bytes);
-        else if (!_stream.ResizeWithin(StreamEighths, _stream.Size + bytes))
+        else if (!_stream.ResizeWithin(eighths, _stream.Size + bytes))
             throw RefusalException.Of(Limit.ConnectionMemory);
     }
 
@@ -172,8 +176,27 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
             Memory.Force(bytes, Memory.Use);
     }
 
+    /// <summary>Lets the node break off this stream if its unread events keep other requests waiting.</summary>
+    public void YieldIfStalled() => Memory.Evict = () => ThreadPool.QueueUserWorkItem(_ =>
+    {
+        // After the end of the request, the web server uses its context for another one.
+        lock (Memory)
+        {
+            if (_isOver)
+                return;
+            service.Limits.Refused(Limit.StalledWatch);
+            Abort?.Invoke();
+        }
+    });
+
     public void Dispose()
     {
+        if (_memory?.Evict is not null)
+        {
+            lock (_memory)
+                _isOver = true;
+        }
+
         _memory?.Dispose();
         _stream?.Dispose();
         _open?.Dispose();

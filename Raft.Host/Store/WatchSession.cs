@@ -32,6 +32,8 @@ internal sealed class WatchSession : IDisposable
     {
         (_engine, Caller, _mostBytes, _reserve) = (hub.Engine, caller, mostBytes / 4 * 3, Reserve);
         caller.KeepOpen();
+        caller.GrowStream(0);       // also an empty stream counts among the watches
+        caller.YieldIfStalled();
         lock (_engine)
             _group = _engine.Open(() => _due?.TrySetResult()) ?? throw TooMany;
     }

@@ -84,8 +84,8 @@ internal static class StoreProblemText
             + "read outside of a transaction.",
         StoreProblem.ResultTooLarge =>
             $"The result is too large: that of a write may have {StoreLimits.MaxResultBytes >> 20} MiB, and that "
-            + "of a read must fit into the memory for responses. Set a limit and read in pages, or request no "
-            + "previous values.",
+            + "of a read in the library a quarter of raft.memory. Request no previous values, read outside of the "
+            + "write, or set a limit.",
         StoreProblem.LeaseTooLarge =>
             $"The keys and values of a lease may have {StoreLimits.MaxChangedBytes >> 20} MiB, with "
             + $"{ItemPages.ItemOverhead} bytes more for each key. Use another lease.",

@@ -17,6 +17,9 @@ internal static class RequestJson
     // A nested transaction has three levels of JSON, and Protobuf allows 50 of them.
     private const int MaxDepth = 150;
 
+    private const NumberStyles Spellings =
+        NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+
     /// <summary>Reads the messages of a body. An empty body has none.</summary>
     /// <param name="json">The body.</param>
     /// <param name="type">The type of the messages.</param>
@@ -106,7 +109,7 @@ internal static class RequestJson
     private static object? ReadInteger<T>(ref Utf8JsonReader reader)
         where T : IBinaryInteger<T> =>
         reader.TokenType is JsonTokenType.Number or JsonTokenType.String
-        && T.TryParse(reader.ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        && T.TryParse(reader.ValueSpan, Spellings, CultureInfo.InvariantCulture, out var number)
             ? number
             : null;
 

@@ -9,9 +9,12 @@ namespace Raft.Host.Http;
 internal sealed class RequestLimits(HttpLimits limits, MemoryBudget calls) : IDisposable
 {
     // What the web server and gRPC need for an open call with a small message.
-    private const int CallBytes = 24 * 1024;
+    private const int CallBytes = 12 * 1024;
 
     private readonly RequestRate _rate = new(limits.MaxRequestsPerSecond);
+
+    /// <summary>How many calls one connection may open. Its client lets further ones wait, without an error.</summary>
+    public static long CallsThatFit(MemoryBudget calls) => calls.MostOfOne / 4 * 3 / CallBytes;
 
     public void Dispose() => _rate.Dispose();
 

@@ -13,6 +13,10 @@ internal sealed record Limit(string Problem, string? Setting)
     public static readonly Limit ResponseMemory = new(
         "The node has no memory left for more responses, or for more to this address.", Http + "max-response-memory");
 
+    public static readonly Limit StalledWatch = new(
+        "A watch was broken off, because its client did not read and others waited for its memory.",
+        ResponseMemory.Setting);
+
     public static readonly Limit ResponseSize = new(
         "The result is too large for the memory for responses.", ResponseMemory.Setting);
 

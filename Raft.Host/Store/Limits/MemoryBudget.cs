@@ -17,7 +17,7 @@ internal enum MemoryUse
     /// <summary>The pages of a large read. It ends at the node's own pace. New ones wait at a quarter.</summary>
     Pages,
 
-    /// <summary>Events of a watch, whose client may never read. New ones wait at 5/8, and small ones at 3/4.</summary>
+    /// <summary>Events of a watch, whose client may never read. Full pages wait at 5/8, and others at 3/4.</summary>
     Events,
 }
 
@@ -38,17 +38,25 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
     /// <summary>The largest response that counts as small.</summary>
     public const int SmallBytes = 64 * 1024;
 
+    // A watch that is behind asks for full pages. One that keeps up passes it.
+    private const int FewEventsBytes = 512 * 1024;
+
     private static readonly Account Unused = new();
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<IPAddress, Account> _held = [];
     private readonly Account _all = new();
     private readonly LinkedList<Waiter> _waiting = [];
+    private readonly Dictionary<Share, long> _unreadSince = [];     // the events that can be evicted
 
     // The accounts in which a request waits only for estimates to end. They admit no further estimates.
     private readonly HashSet<Account> _draining = [];
 
     /// <summary>The most bytes of one address.</summary>
     public long MostOfOne { get; } = Math.Max(budget / 2, least);
+
+    /// <summary>The clock.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>The bytes in use.</summary>
     public long Used => _all.Total;
@@ -78,11 +86,14 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
         || (Fits(_all, budget, share, size, use) && Fits(AccountOf(share), share.MostOfOne, share, size, use));
 
     private bool Fits(Account account, long most, Share share, long size, MemoryUse use, long ending = 0) =>
-        account.Total - ending + size - share.Size <= most + (size <= smallBytes ? most / 8 : 0) && use switch
+        (account.Total - ending + size - share.Size <= most + (size <= smallBytes ? most / 8 : 0)
+            // A worst case rarely comes true, so one at a time may overdraw. If it does, it shuts out the next one.
+            || (use == MemoryUse.Estimate && account[use] == ending && account.Lasting <= most / 4 * 3))
+        && use switch
         {
             MemoryUse.Estimate => size <= smallBytes || !_draining.Contains(account),
             MemoryUse.Pages => share.Use == use || account[use] <= most / 4,
-            MemoryUse.Events => account[use] <= most / 8 * (size <= smallBytes ? 6 : 5),
+            MemoryUse.Events => account[use] <= most / 8 * (size <= FewEventsBytes ? 6 : 5),
             _ => true,
         };
 
@@ -96,6 +107,10 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
         _all.Move(share, size, use);
         own.Move(share, size, use);
         (share.Size, share.Use) = (size, use);
+        if (share.Evict is not null && use == MemoryUse.Events && size > 0)
+            _unreadSince[share] = Time.GetTimestamp();
+        else if (share.Evict is not null)
+            _unreadSince.Remove(share);
         if (own.Total == 0)
             _held.Remove(share.From);
     }
@@ -129,6 +144,32 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
         }
     }
 
+    /// <summary>
+    /// Evicts the watches whose events have been unread for the longest time, as many as a request needs. A client has
+    /// two seconds, and one more for each MiB. It loses nothing: it continues from its last revision.
+    /// </summary>
+    private void EvictFor(Waiter waiter)
+    {
+        var ((share, size, use, _), own) = (waiter, AccountOf(waiter.Share));
+        // Estimates and pages end by themselves.
+        var kind = use == MemoryUse.Events ? use : MemoryUse.Data;
+        var lacksOwn = Lacks(own, share.MostOfOne);
+        if (_unreadSince.Count == 0 || !(lacksOwn || Lacks(_all, budget)))
+            return;
+        var stalled = _unreadSince.Where(one => (!lacksOwn || one.Key.From.Equals(share.From))
+            && Time.GetElapsedTime(one.Value).TotalSeconds >= 2 + (one.Key.Size >> 20));
+        foreach (var (holder, _) in stalled.OrderBy(one => one.Value).ToList())
+        {
+            _unreadSince.Remove(holder);
+            holder.Evict!();
+            if ((size -= holder.Size) <= 0)
+                break;
+        }
+
+        bool Lacks(Account account, long most) =>
+            !Fits(account, most, share, size, kind, account[MemoryUse.Estimate] + account[MemoryUse.Pages]);
+    }
+
     private void DrainFor(Waiter waiter)
     {
         var ((share, size, use, _), own) = (waiter, AccountOf(waiter.Share));
@@ -147,6 +188,9 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
         public long Size { get; set; }
 
         public MemoryUse Use { get; set; }
+
+        /// <summary>Begins to end a stream whose events are not read, or null. It must not block.</summary>
+        public Action? Evict { get; set; }
 
         /// <summary>Changes its size; returns false if that is too much.</summary>
         public bool Resize(long size, MemoryUse use = MemoryUse.Data)
@@ -203,16 +247,17 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
                 owner.DrainFor(waiter.Value);
             }
 
-            while (true)
+            for (var left = timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout; ;)
             {
-                await waiter.Value.Served.Task.WaitAsync(timeout, cancel)
+                await waiter.Value.Served.Task.WaitAsync(left < Interval && left.Ticks >= 0 ? left : Interval, cancel)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 lock (owner._held)
                 {
                     if (waiter.List is null)
                         return true;
-                    timeout = TimeSpan.FromSeconds(1);
-                    if (use == MemoryUse.Pages && owner._all[use] > 0 && !cancel.IsCancellationRequested)
+                    owner.EvictFor(waiter.Value);
+                    if (((left -= Interval).Ticks > 0 || (use == MemoryUse.Pages && owner._all[use] > 0))
+                        && !cancel.IsCancellationRequested)
                         continue;
                     owner._waiting.Remove(waiter);
                     if (owner._draining.Count > 0)

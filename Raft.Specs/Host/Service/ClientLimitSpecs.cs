@@ -53,10 +53,72 @@ public sealed class ClientLimitSpecs
     [Fact]
     public void Watches_whose_clients_do_not_read_leave_memory_for_reads()
     {
-        var budget = new MemoryBudget(80, least: 80);
+        var budget = new MemoryBudget(8 * MiB, least: 8 * MiB);
 
-        Assert.Equal(6, Enumerable.Range(0, 9).Count(_ => budget.For(null).Resize(10, MemoryUse.Events)));
-        Assert.True(budget.For(null).Resize(20, MemoryUse.Pages));
+        Assert.Equal(6, Enumerable.Range(0, 9).Count(_ => budget.For(null).Resize(MiB, MemoryUse.Events)));
+        Assert.True(budget.For(null).Resize(100_000, MemoryUse.Events));
+        Assert.True(budget.For(null).Resize(MiB, MemoryUse.Pages));
+    }
+
+    [Fact]
+    public async Task A_waiting_watch_evicts_the_one_that_has_stalled_longest()
+    {
+        var (clock, evicted) = (new Clock(), new List<int>());
+        var budget = new MemoryBudget(8 * MiB, least: 8 * MiB) { Time = clock };
+        foreach (var number in Enumerable.Range(0, 6))
+        {
+            var share = budget.For(new IPAddress(number));
+            (share.Evict, clock.Seconds) = (() => evicted.Add(number), number == 4 ? 0 : 1);
+            share.Resize(MiB, MemoryUse.Events);
+        }
+
+        await budget.For(null).WaitFor(MiB, TimeSpan.Zero, default, MemoryUse.Events);
+        Assert.Empty(evicted);
+        clock.Seconds = 9;
+        await budget.For(null).WaitFor(MiB, TimeSpan.Zero, default, MemoryUse.Events);
+
+        Assert.Equal([4], evicted);
+    }
+
+    [Fact]
+    public async Task A_stream_that_does_not_read_is_broken_off_for_one_that_does()
+    {
+        await using var node = await Start(new HttpLimits());
+        using ThreeProtocols paused = new(node.Address), healthy = new(node.Address);
+        var all = ByteString.CopyFrom(0);
+        var create = new WatchRequest { CreateRequest = new() { Key = all, RangeEnd = all, StartRevision = 1 } };
+        await node.Set("a", new string('v', 1_000_000));
+        var streams = Enumerable.Range(0, 7).Select(n => (n < 6 ? paused : healthy).Open("Watch", null)).ToList();
+        foreach (var stream in streams)
+        {
+            await stream.RequestStream.WriteAsync(create.ToByteArray());
+            Assert.True(await stream.ResponseStream.MoveNext());
+        }
+
+        Assert.True(await streams[^1].ResponseStream.MoveNext());
+        Assert.Single(WatchResponse.Parser.ParseFrom(streams[^1].ResponseStream.Current).Events);
+        streams.ForEach(stream => stream.Dispose());
+    }
+
+    [Fact]
+    public void One_worst_case_at_a_time_passes_beside_slow_readers()
+    {
+        var budget = new MemoryBudget(48, least: 40);
+        budget.For(null).Force(20);
+
+        Assert.Equal(1, Enumerable.Range(0, 3).Count(_ => budget.For(null).Resize(32, MemoryUse.Estimate)));
+    }
+
+    [Fact]
+    public async Task A_burst_of_calls_on_one_connection_waits()
+    {
+        await using var node = await Start(new HttpLimits { MaxConnectionMemory = 4 * MiB });
+        using var client = new ThreeProtocols(node.Address, () => new() { EnableMultipleHttp2Connections = false });
+        await client.Grpc("LeaseLeases", []);
+
+        var calls = await Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => client.Grpc("LeaseLeases", [])));
+
+        Assert.All(calls, call => Assert.Equal(Status.DefaultSuccess, call.Status));
     }
 
     [Fact]
@@ -74,6 +136,7 @@ public sealed class ClientLimitSpecs
         Assert.Contains("max-connection-memory", responses[^1].CancelReason, StringComparison.Ordinal);
         await Send(new WatchRequest { CancelRequest = new() { WatchId = responses[0].WatchId } });
         Assert.False((await Send(create)).Canceled);
+        Assert.Equal(Status.DefaultSuccess, (await client.Grpc("LeaseKeepAlive", [8, 1])).Status);
         Assert.Equal(503, (await client.Http("GET", "/v1/watch")).Status);
         Assert.Equal(200, (await client.Http("PUT", "/v1/kv/a", "1")).Status);
         await client.Must<RangeResponse>("Range", new RangeRequest { Key = ByteString.CopyFromUtf8("a") });

@@ -41,6 +41,7 @@ public sealed class EtcdUserInputSpecs : ServiceFixture
     [InlineData("RoleGrantPermission", """{"perm":{"key":"eg==","range_end":"YQ=="}}""", "invalid auth management")]
     [InlineData("Txn", """{"compare":[{"key":"YQ==","result":9}]}""", "no result")]
     [InlineData("Txn", """{"compare":[{"key":"YQ==","target":9}]}""", "no target")]
+    [InlineData("LeaseGrant", """{"ID":" 7","TTL":9}""", "int64")]
     public async Task What_is_not_understood_is_refused(string method, string request, string reason) =>
         Assert.Contains(reason, (await Client.Json(method, request, Admin)).Status.Detail, StringComparison.Ordinal);
 
