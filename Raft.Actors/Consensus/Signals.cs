@@ -20,6 +20,9 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>The sender's history, or null if the message has none.</summary>
     public HistoryClaim? History { get; init; }
 
+    /// <summary>The shares of its memory that the sender has exceeded.</summary>
+    public Memory.Shortage Shortage { get; init; }
+
     /// <summary>Where the message came from. Only the effects of the node know what that is.</summary>
     public object? Origin { get; init; }
 
@@ -33,6 +36,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
             Epoch = envelope.Epoch,
             Level = envelope.Level,
             History = envelope.History,
+            Shortage = envelope.Shortage,
             Origin = origin,
             TraceParent = envelope.TraceParent,
         };

@@ -1,4 +1,5 @@
 using Raft.Actors.Memory;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
 
@@ -13,6 +14,7 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     /// <summary>The index and the page checksums of a state on the disk need about this fraction of its size.</summary>
     private const int IndexShare = 512;
 
+    private readonly SortedDictionary<NodeId, (Shortage Of, TimeSpan At)> _peers = [];
     private MachineMemory _machine;
 
     public MemoryPlan.Account Account { get; } =
@@ -56,12 +58,49 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     /// </summary>
     public bool IsFull => Room <= 0 && node.Applier.StateBytes > 0;
 
+    /// <summary>
+    /// What this node tells its leader, whose process may have more memory or fewer groups. It waits until a share is
+    /// clearly exceeded, so that among equal nodes the leader's own count decides, which is never out of date.
+    /// </summary>
+    public Shortage Shortage =>
+        (IsExceeded(MemoryShare.State) && IsFull ? Shortage.State : 0)
+        | (IsExceeded(MemoryShare.Leases) && RoomForLeases <= 0 ? Shortage.Leases : 0)
+        | (IsExceeded(MemoryShare.History) && HasTooMuchHistory ? Shortage.History : 0);
+
+    public long RoomForLeases => Account.Room(MemoryShare.Leases, Account[MemoryShare.Leases]);
+
+    public bool HasTooMuchHistory => Account[MemoryShare.History] > Account.Allowance(MemoryShare.History);
+
     private long Lasting => _machine.Fixed + node.Applier.SessionBytes;
 
     /// <summary>Describes a share that is used up, for clients and for the log output.</summary>
     public string Describe(string what, MemoryShare share) =>
         $"{what} on {node.Settings.Node}: {Account.Plan.Used(share)} bytes, of a share of "
         + $"{Account.Plan.LimitOf(share)} in raft.memory";
+
+    /// <summary>Records the <see cref="Shortage"/> of a peer.</summary>
+    public void Heard(NodeId peer, Shortage shortage)
+    {
+        if (shortage == Shortage.None || !node.Ledger.Configuration.IsMember(peer))
+            _peers.Remove(peer);
+        else
+            _peers[peer] = (shortage, node.Now);
+    }
+
+    /// <summary>A member that lacks memory, or null. One that has fallen silent holds nobody back.</summary>
+    public NodeId? MemberShortOf(Shortage shortage)
+    {
+        if (_peers.Count == 0)
+            return null;
+        var since = node.Now - (2 * (node.Settings.Consensus.IdlePause + node.Settings.Consensus.ElectionTimeoutMax));
+        foreach (var (peer, (of, at)) in _peers)
+        {
+            if (of.HasFlag(shortage) && at > since && node.Ledger.Configuration.IsMember(peer))
+                return peer;
+        }
+
+        return null;
+    }
 
     /// <summary>Reports what the node holds now.</summary>
     public void Measure()
@@ -77,12 +116,14 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
         Account[MemoryShare.State] = Lasting + _machine.Movable + _machine.History + _machine.Leases;
     }
 
+    private bool IsExceeded(MemoryShare share) => Account.Plan.Used(share) > Account.Plan.LimitOf(share) / 16 * 17;
+
     private MachineMemory MeasureMachine()
     {
-        var (applier, size) = (node.Applier, node.Applier.StateBytes);
+        var (applier, size) = (node.Applier, Math.Clamp(node.Applier.StateBytes, 0, 1L << 48));
         var measured = (node.Machine as IMeasuredMachine)?.Measure(MovableBytes);
         if (!applier.Disk.IsOpen)
-            return measured ?? new MachineMemory(size > 0 ? size : imageBytes());
+            return measured ?? new MachineMemory((size > 0 ? size : imageBytes()) * node.Machine.Copies);
         var memory = measured ?? new MachineMemory(0, Math.Min(size, MovableBytes), applier.UncommittedBytes);
         return memory with { Fixed = memory.Fixed + (size / IndexShare) };
     }

@@ -41,6 +41,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             Level = node.Applier.MachineLevel,
             History = Replica.History.ClaimFor(to),
             Shards = node.Settings.Shard?.Count ?? 0,
+            Shortage = node.Memory.Shortage,
         };
 
     /// <summary>Whether an envelope has the right address. Only then is it opened.</summary>
@@ -55,6 +56,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         if (sender == Sender.Ours)
         {
             effects.RecordSender(received);
+            node.Memory.Heard(received.From, received.Shortage);
             return true;
         }
 

@@ -65,6 +65,9 @@ public interface IStateMachine
     /// <summary>Whether snapshots are restored into a second machine, by the node or by the machine itself.</summary>
     internal bool HasSecond => CreateEmpty() is not null;
 
+    /// <summary>How many copies of the state are in memory while a snapshot is checked or installed.</summary>
+    internal int Copies => 1;
+
     /// <summary>Runs commands before the leader appends them, or null if the machine cannot do that.</summary>
     internal IRehearsal? Rehearsal => null;
 
@@ -72,8 +75,8 @@ public interface IStateMachine
     internal IHashedState? Hashed => this as IHashedState;
 
     /// <summary>
-    /// The approximate size of the state in bytes, or 0 if the state machine does not measure it. The node reads it
-    /// often, so it must be fast.
+    /// The approximate size of the state in bytes, or 0 if the state machine does not measure it. It counts against
+    /// <c>raft.max-state-size</c> and <c>raft.memory</c>. The node reads it often, so it must be fast.
     /// </summary>
     long StateBytes => 0;
 

@@ -18,6 +18,11 @@ internal interface IMeasuredMachine
 
     /// <summary>A command that removes data that has expired at a time, or no bytes if there is none.</summary>
     ReadOnlyMemory<byte> RemoveExpired(long clockMs) => default;
+
+    /// <summary>Frees the state, because a durable snapshot replaces it next. There may be no room for both.</summary>
+    void DropState()
+    {
+    }
 }
 
 /// <summary>The memory of a state machine, in bytes. No byte counts twice.</summary>

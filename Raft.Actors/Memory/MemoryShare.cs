@@ -25,6 +25,16 @@ internal enum MemoryShare
     Clients,
 }
 
+/// <summary>The shares that a node cannot relieve without its leader. Messages carry these numbers.</summary>
+[Flags]
+internal enum Shortage
+{
+    None = 0,
+    State = 1,
+    Leases = 2,
+    History = 4,
+}
+
 /// <summary>The sizes of the shares. The last sixteenth of the memory is left for the runtime.</summary>
 internal static class MemoryShares
 {

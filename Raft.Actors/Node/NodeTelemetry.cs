@@ -207,7 +207,7 @@ internal sealed class NodeTelemetry : TurnObserver
         _setup.Link.SnapshotProblem = problem;
         _log.Error(
             "Group {0} keeps its log, because the snapshot up to entry {1} would not restore the state: {2}. No data "
-            + "is lost, but the log grows on disk and in memory until you correct the state machine",
+            + "is lost, but the log grows on disk and in memory until you remove the cause",
             _setup.Group, index, problem);
     }
 

@@ -34,6 +34,9 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
 
     /// <summary>The sender's number of shards; 0 if its group is no shard, and from earlier versions.</summary>
     public int Shards { get; init; }
+
+    /// <summary>The shares of its memory that the sender has exceeded.</summary>
+    internal Memory.Shortage Shortage { get; init; }
 }
 
 /// <summary>Requests a vote (§5.2) or a pre-vote (§9.6 of the thesis).</summary>

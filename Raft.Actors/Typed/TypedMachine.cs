@@ -80,6 +80,9 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     long IStateMachine.StateBytes => EstimatedBytes ?? 0;
 
+    // The state, its capture, the second machine and the capture of that.
+    int IStateMachine.Copies => 4;
+
     bool IObjectMachine.HasSize => EstimatedBytes is not null;
 
     TypedBytes IObjectMachine.Bytes => _bytes;

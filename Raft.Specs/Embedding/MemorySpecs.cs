@@ -68,6 +68,36 @@ public sealed class MemorySpecs : IDisposable
     }
 
     [Fact]
+    public void A_follower_with_less_room_stops_growth_until_it_is_gone()
+    {
+        var leader = _cluster.WaitForLeader("containers");
+        var follower = _cluster.Nodes.Skip(1).First(node => node != leader);
+        PlanOf(follower).Join(hasDisk: false)[MemoryShare.State] = MemoryShare.State.Of(Amount) / 2;
+
+        Assert.InRange(FillDictionary(TimeSpan.FromDays(1)), 20, 30);
+        var refusal = Assert.IsType<CommandAnswer.StateFull>(_cluster.Wait(Dictionary.Set(0, "again")).Outcome);
+        Assert.StartsWith($"{follower.Name} has used up", refusal.Reason);
+
+        _cluster.Crash(follower);
+        _cluster.Advance(TimeSpan.FromSeconds(3));
+        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(Dictionary.Set(0, "again")).Outcome);
+    }
+
+    [Fact]
+    public void The_leader_compacts_for_a_follower_with_less_room()
+    {
+        var leader = _cluster.WaitForLeader("keys");
+        var plan = PlanOf(_cluster.Nodes.First(node => node != leader));
+        plan.Join(hasDisk: false)[MemoryShare.History] = MemoryShare.History.Of(Amount) / 2;
+
+        for (var n = 0; n < 12; n++)
+            _cluster.Wait(Execute(Put(0, 5000)));
+        _cluster.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.InRange(plan.Used(MemoryShare.History) / (double)MemoryShare.History.Of(Amount), 0.75, 1.07);
+    }
+
+    [Fact]
     public void A_group_that_is_full_of_expired_entries_accepts_writes_again()
     {
         FillDictionary(TimeSpan.FromSeconds(10));

@@ -31,8 +31,9 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
             requests.Limits.TooLarge(command.Length);       // the role refuses it
         if (IsFull && node.Applier.MayGrow(command))
             return new CommandAnswer.StateFull(WhyFull());
-        var room = Account.Room(MemoryShare.Leases, Account[MemoryShare.Leases]);
-        if (cost.Leases > 0 && cost.Leases + requests.Cost.Leases > room)
+        if (cost.Leases > 0 && Memory.MemberShortOf(Shortage.Leases) is { } member)
+            return new CommandAnswer.StateFull(Lacks(member, "leases"));
+        if (cost.Leases > 0 && cost.Leases + requests.Cost.Leases > Memory.RoomForLeases)
             return new CommandAnswer.StateFull(
                 $"{Memory.Describe("the leases have filled their memory", MemoryShare.Leases)}. Each key with a TTL "
                 + "has a lease. Let keys share leases, or give all nodes more memory");
@@ -60,11 +61,12 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     public Propose? FreeMemory()
     {
         WarnOfUnreportedSize();
-        var history = Account.Allowance(MemoryShare.History);
-        var isTooLong = Account[MemoryShare.History] > history;
+        var isTooLong = Memory.HasTooMuchHistory
+            || (Memory.MemberShortOf(Shortage.History) is not null && node.Now - RetryDelay >= _freeAt);
         if (node.Role is not Leader leader || node.Machine is not IMeasuredMachine machine || !(isTooLong || IsFull)
             || node.Now < _freeAt)
             return null;
+        var history = Math.Min(Account[MemoryShare.History], Account.Allowance(MemoryShare.History));
         var command = isTooLong
             ? machine.ShortenHistory(history * 3 / 4)
             : machine.RemoveExpired(leader.ClockMs(node.Now));
@@ -80,7 +82,8 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
 
     private bool IsAtSizeLimit => node.Applier.StateBytes >= node.Settings.MaxStateBytes;
 
-    private bool IsFull => IsAtSizeLimit || Memory.IsFull || (snapshots.HasFailed && Memory.IsLogFull);
+    private bool IsFull => IsAtSizeLimit || Memory.IsFull || (snapshots.HasFailed && Memory.IsLogFull)
+        || Memory.MemberShortOf(Shortage.State) is not null;
 
     private string WhyFull() =>
         IsAtSizeLimit
@@ -89,8 +92,13 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         : Memory.IsFull
             ? $"{Memory.Describe("the state has filled its memory", MemoryShare.State)}. Delete data, or give all "
                 + "nodes more memory"
+        : Memory.MemberShortOf(Shortage.State) is { } member ? Lacks(member, "state")
         : $"{Memory.Describe("snapshots fail, so the Raft log has filled its memory", MemoryShare.Log)}. The log "
             + "output of that node names the cause";
+
+    private static string Lacks(NodeId member, string what) =>
+        $"{member} has used up its share of raft.memory for {what}. Delete data, or give that node more memory or "
+        + "fewer groups";
 
     private CommandAnswer.NotCommitted Wait(string reason)
     {

@@ -57,6 +57,7 @@ internal static class PeerCodec
         var start = to.Open(field);
         Messages[field - FirstMessageField].Write(to, envelope.Message);
         to.Close(start);
+        to.Number(40, (long)envelope.Shortage);
     }
 
     private static PeerEnvelope ReadEnvelope(WireReader from)
@@ -67,7 +68,7 @@ internal static class PeerCodec
         string? traceParent = null;
         long? epoch = null, level = null;
         HistoryClaim? history = null;
-        var shards = 0;
+        int shards = 0, shortage = 0;
         PeerMessage? message = null;
         while (from.Next())
         {
@@ -82,6 +83,7 @@ internal static class PeerCodec
                 case 7: level = from.SmallNumber(); break;
                 case 8: history = HistoryCodec.ReadClaim(from.Message()); break;
                 case 9: shards = from.SmallNumber(); break;
+                case 40: shortage = from.SmallNumber(); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
                     break;
@@ -101,6 +103,7 @@ internal static class PeerCodec
             Level = (int?)level,
             History = history,
             Shards = shards,
+            Shortage = (Memory.Shortage)shortage,
         };
     }
 

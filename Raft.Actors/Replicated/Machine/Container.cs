@@ -11,7 +11,7 @@ internal abstract record Container(long WrittenAt)
     public const long Never = long.MaxValue;
 
     /// <summary>The approximate memory of an item besides its bytes: its arrays, and its nodes in the trees.</summary>
-    public const int ItemOverhead = 256, ListItemOverhead = 80;
+    public const int ItemOverhead = 320, ListItemOverhead = 80;
 
     /// <summary>The approximate memory of the items.</summary>
     public abstract long Bytes { get; }

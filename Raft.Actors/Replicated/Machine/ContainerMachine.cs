@@ -39,6 +39,8 @@ public sealed partial class ContainerMachine : IStateMachine, IHashedState, IMea
     CommandCost IMeasuredMachine.CostOf(ReadOnlyMemory<byte> command) =>
         new((ContainerFrame.Read(command, out _)?.Blobs.Count ?? 0) * (Container.ItemOverhead / 2L), 0);
 
+    void IMeasuredMachine.DropState() => _containers = _containers.Clear();
+
     // Only a command removes expired entries, and a full state may get none.
     ReadOnlyMemory<byte> IMeasuredMachine.RemoveExpired(long clockMs) =>
         _expiring.Count > 0 && _expiring.Min is var (endMs, name) && endMs <= clockMs

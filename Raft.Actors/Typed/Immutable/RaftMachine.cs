@@ -72,6 +72,8 @@ public abstract class RaftMachine : IObjectMachine
 
     long IStateMachine.StateBytes => Size ?? 0;
 
+    int IStateMachine.Copies => 2;
+
     int IStateMachine.Level => Core.Handlers.Level;
 
     bool IStateMachine.HasSecond => true;       // it needs none
