@@ -113,7 +113,7 @@ public sealed class RaftClient : IDisposable
     /// <summary>This client, for requests that a shard refuses unless it has this number of so many.</summary>
     internal RaftClient AsShard(int number, int count)
     {
-        if (Link is not null && Link.Shard?.RefusalOf(number, count) is null)
+        if (Link is not null && Link.Shard?.DoubtOf(number, count) is null)
             return this;
         var copy = (RaftClient)MemberwiseClone();
         copy._shard = (number, count);

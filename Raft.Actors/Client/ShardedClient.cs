@@ -10,7 +10,7 @@ namespace Raft.Actors.Client;
 /// </summary>
 /// <param name="shards">
 /// A client for each group, in the same order everywhere. Groups that were started as shards refuse the commands and
-/// queries of a client with another number of groups, or with another order than that of their numbers.
+/// queries of a client with another number of groups, and warn about another order than that of their numbers.
 /// </param>
 public sealed class ShardedClient(IReadOnlyList<RaftClient> shards)
 {

@@ -23,10 +23,18 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
     /// <summary>Whether a peer or a client has another number. Earlier versions tell none, which is 0.</summary>
     public bool Differs(int told) => told != 0 && told != Count;
 
-    /// <summary>Why a client is refused that takes the group for another shard, or null.</summary>
-    public string? RefusalOf(int number, int count) => count != 0 && (number, count) != (Index + 1, Count)
-        ? $"{Name} has {Count} shards, and the client takes {Group} for number {number} of {count}, so it looks for "
-            + $"keys in the wrong groups. Give the ShardedClient all {Count} groups, in the order of their numbers"
+    /// <summary>Why a client with another number of shards is refused, or null.</summary>
+    public string? RefusalOf(int count) => Differs(count)
+        ? $"{Name} has {Count} shards, and the client has {count}, so it looks for keys in the wrong groups. Give the "
+            + $"ShardedClient all {Count} groups"
+        : null;
+
+    /// <summary>
+    /// The warning about a client that lists the shards out of order, or null. It is served, because a program that
+    /// always uses that order finds its keys.
+    /// </summary>
+    public string? DoubtOf(int number, int count) => count != 0 && (number, count) != (Index + 1, Count)
+        ? $"it takes {Group} for number {number}. Clients with another order do not find its keys"
         : null;
 
     /// <summary>The number of shards that a disk demands. It is <see cref="Count"/> if that fits.</summary>

@@ -27,7 +27,8 @@ internal sealed class LimitWarnings(INodeState node, TurnObserver observer)
     /// <summary>A command is larger than the limit.</summary>
     public void TooLarge(int bytes) => Warn("Refused a large command", $"{bytes} bytes exceed raft.max-command-size");
 
-    private void Warn(string what, string reason)
+    /// <summary>Logs a line, unless the last one of its kind is recent.</summary>
+    public void Warn(string what, string reason)
     {
         if (_kinds.TryGetValue(what, out var last) && node.Now < last.NextAt)
         {

@@ -30,7 +30,7 @@ internal sealed class RequestServer(
         if (!node.Gate.Admits(call))
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} belongs to another history"));
         else if (call.Request is ClientCommand or ClientRead
-            && node.Settings.Shard?.RefusalOf(call.ShardNumber, call.Shards) is { } why)
+            && node.Settings.Shard?.RefusalOf(call.Shards) is { } why)
             requests.Answer(caller, new CommandAnswer.Refused(why));
         else if (node.Comparison.Refusal is { } diverged && call.Request is ClientCommand or ClientRead or GetBackup)
             requests.Answer(caller, Requests.Refusal(call, diverged));
@@ -89,6 +89,8 @@ internal sealed class RequestServer(
 
     private Signal? ServeHere(ClientCall call, ICaller caller)
     {
+        if (node.Settings.Shard?.DoubtOf(call.ShardNumber, call.Shards) is { } doubt)
+            requests.Limits.Warn("A ShardedClient lists its shards out of order", doubt);
         switch (call.Request)
         {
             case ClientCommand command: return Propose(command, call, caller);

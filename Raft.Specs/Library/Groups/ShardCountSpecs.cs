@@ -72,16 +72,12 @@ public sealed class ShardCountSpecs
     }
 
     [Fact]
-    public async Task A_client_with_another_number_or_order_is_refused_here_and_in_another_process()
+    public async Task A_client_with_another_number_is_refused_and_one_with_another_order_is_served()
     {
         await using var hosts = new GroupHosts(others: 1);
         var groups = hosts[0].StartShards("p", 2, Ballast.Create);
         var right = Connect(2);
-        ShardedClient[] mistakes =
-        [
-            Connect(3), new([right.Shards[0]]), new([groups[0].Client]),
-            new([right.Shards[1], right.Shards[0]]), new([groups[1].Client, groups[0].Client]),
-        ];
+        ShardedClient[] mistakes = [Connect(3), new([right.Shards[0]]), new([groups[0].Client])];
 
         foreach (var wrong in mistakes)
         {
@@ -93,6 +89,8 @@ public sealed class ShardCountSpecs
 
         await Write(right.For(""), 7);
         Assert.Equal(7, await Read(groups[0].Client));
+        await Write(new ShardedClient([groups[1].Client, groups[0].Client]).For(""), 9);
+        Assert.Equal(9, await Read(groups[1].Client));
 
         ShardedClient Connect(int count) => ShardedClient.Connect(hosts.Systems[1], "p", count, hosts.AddressOf(0));
     }
