@@ -17,6 +17,7 @@ internal static class Program
     {
         [MachineMember.Verb, .. var rest] => MachineMember.Run(rest),
         [SocketFilter.Verb, .. var rest] => SocketFilter.Run(rest),
+        [Chaos.SplitMember.Verb, .. var rest] => Chaos.SplitMember.Run(rest),
         [WholeProcessSpecs.Verb, .. var rest] => WholeProcessSpecs.Run(rest),
         _ => await ToolVerb.Run(Verbs(), args),
     };

@@ -26,7 +26,7 @@ public sealed class ExclusiveRunSpecs(ITestOutputHelper output)
     public async Task A_singleton_and_a_shard_never_run_twice_when_both_sides_of_a_split_continue()
     {
         await using var leases = new LeaseGroup();
-        await using var cluster = new SplitRound(leases, "shop", Settings);
+        await using var cluster = new SplitRound(leases, "shop", Settings, work: typeof(ExclusiveMember));
         using var reader = ActorSystem.Create("reader", $$"""
             akka {
               actor.provider = remote

@@ -18,7 +18,8 @@ internal sealed class SplitRound : IAsyncDisposable
     /// <param name="leases">The group with the lease. If it is null, the members have a node of it each.</param>
     /// <param name="name">The name of the cluster and of its lease.</param>
     /// <param name="more">More settings of each member, as HOCON.</param>
-    public SplitRound(LeaseGroup? leases, string name, string more = "")
+    /// <param name="work">The class that the settings name as the work of a member, or null.</param>
+    public SplitRound(LeaseGroup? leases, string name, string more = "", Type? work = null)
     {
         var ports = Members.Select(_ => FreePort.Next()).ToArray();
         _network = new Network(ports, node => _members[node - 1] is { HasExited: false } member ? member.Id : null);
@@ -54,7 +55,9 @@ internal sealed class SplitRound : IAsyncDisposable
                     : $"akka.coordination.lease.raft.nodes = [{leases.Addresses}]")}}
                 {{more}}
                 """);
-            _members[node - 1] = HostProcess.StartSpecs(SplitMember.Verb, file);
+            // A member runs in the program that contains its work.
+            _members[node - 1] =
+                HostProcess.StartVersion((work ?? typeof(SplitMember)).Assembly.Location, SplitMember.Verb, file);
         }
     }
 
