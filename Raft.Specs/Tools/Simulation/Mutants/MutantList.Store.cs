@@ -30,7 +30,7 @@ internal static partial class MutantList
             "Math.Max(lease.RenewedMs, Term.SinceMs)", "lease.RenewedMs"),
         new("a new leader gives leases no grace period", nameof(LeaseTable),
             "EndedAt(at.ClockMs + GraceMs)", "EndedAt(-1)"),
-        new("the end of a lease deletes a key that has left it", nameof(LeasedItems), "old.Remove(before);", "")
+        new("the end of a lease deletes a key that has left it", nameof(LeasedItems), "many.Remove(before);", "{ }")
         { Spec = nameof(StoreModelSpecs) },
         new("the lease of one key stays when the key is gone", nameof(VersionedStore),
             "_leases.Remove(left.Id);", "_leases.Remove(0);") { Spec = nameof(TransactionSpecs) },
