@@ -169,9 +169,12 @@ internal sealed class OperatorSteps(OperatedCluster cluster, OperatorLoad load, 
         if (!skipped.Error.Contains("it is in a snapshot", StringComparison.Ordinal))
             AssertDone(skipped);
         await cluster.Start(node);
-        var status = 0;
+        await cluster.Until($"node-{node} has passed the entry", async () =>
+            (await cluster.Processes.Status(node))?.AppliedIndex >= (position & IndexBits));
+        // Only a stale read shows the node's own state: a node that is behind forwards the other reads.
+        var (status, path) = (0, $"/v1/kv/{key}?consistency=stale");
         await cluster.Until($"node-{node} has {key}, or is known to differ", async () =>
-            (status = (await cluster.Processes.Send(node, HttpMethod.Get, $"/v1/kv/{key}")).Status) == 200
+            (status = (await cluster.Processes.Send(node, HttpMethod.Get, path)).Status) == 200
             || (Nodes.Has(ClusterFeatures.Comparison)
                 ? await cluster.Processes.Status(node) is { Diverged: true }
                 : status == 404));
