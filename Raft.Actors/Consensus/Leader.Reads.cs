@@ -23,7 +23,7 @@ internal sealed partial class Leader
             || !_change.IsCommitted || _change.IsInProgress || Ledger.History is null)
             return null;
         var reached = _replication.DurableWith(received.From, reply, now);
-        if (reached <= Replica.CommitIndex)
+        if (!MayCommit(reached))
             return null;
         var turn = new Turn(this, now) { IsWritingBatch = true };
         Replica.CommitTo(reached, turn, _proposals);

@@ -346,14 +346,13 @@ internal sealed partial class Leader : Role
         _replication.SendCommitIndex(turn);
     }
 
-    /// <summary>
-    /// Commits the last entry that a majority has, if it is of this term. This also commits all entries before it
-    /// (§5.4.2).
-    /// </summary>
+    /// <summary>A majority commits only an entry of this term, and with it all entries before it (§5.4.2).</summary>
+    private bool MayCommit(long reached) => reached > Replica.CommitIndex && Log.TermAt(reached) == Ledger.Term;
+
     private bool TryCommit(Turn turn)
     {
         var reached = _replication.HeldByMajority;
-        if (reached <= Replica.CommitIndex || Log.TermAt(reached) != Ledger.Term)
+        if (!MayCommit(reached))
             return false;
         Replica.CommitTo(reached, turn, _proposals);
         Replica.History.Committed(turn);

@@ -46,6 +46,18 @@ public sealed class CommitsDuringAWriteSpecs
     }
 
     [Fact]
+    public void An_acknowledgement_from_another_disk_commits_nothing()
+    {
+        ProposeTwo();
+        var (ledger, follower) = (_leader.Replica.Ledger, _cluster.All.First(node => node != _leader));
+        var reply = new AppendReply(ledger.Term, true, ledger.Log.LastIndex, 0, 0, 1000, 1000);
+        var disk = follower.Replica.Ledger.Bootstrap!.Incarnation;
+
+        Assert.Null(_leader.Role!.CommitDuringWrite(new Received(follower.Id, reply, disk + 1), _cluster.Now));
+        Assert.NotNull(_leader.Role.CommitDuringWrite(new Received(follower.Id, reply, disk), _cluster.Now));
+    }
+
+    [Fact]
     public void A_snapshot_is_still_taken_at_the_entry_that_makes_it_due()
     {
         _cluster.SnapshotEvery = (int)_leader.AppliedIndex + 1;

@@ -103,8 +103,8 @@ internal static partial class MutantList
 
         // ---- the log ----
         new("commits an earlier term's entry by counting", nameof(Leader),
-            "if (reached <= Replica.CommitIndex || Log.TermAt(reached) != Ledger.Term)",
-            "if (reached <= Replica.CommitIndex)", "logcabin#44, PySyncObj#169"),
+            "reached > Replica.CommitIndex && Log.TermAt(reached) == Ledger.Term",
+            "reached > Replica.CommitIndex", "logcabin#44, PySyncObj#169"),
         new("truncates although nothing conflicts", nameof(Follower),
             "while (skip < append.Entries.Count && IsHere(append.Entries[skip]))",
             "while (skip < append.Entries.Count && append.Entries[skip].Index <= Log.BaseIndex)",
