@@ -11,6 +11,11 @@ internal static class Crc32C
 {
     private const int LaneBytes = 512;
 
+    private const uint Polynomial = 0x82F63B78, XToThe8 = 1u << 23;     // the highest bit stands for 1
+
+    // The factors by which 1, 2, 4 … bytes of zeros multiply a checksum.
+    private static readonly uint[] Zeros = [.. Squares(XToThe8).Take(63)];
+
     // What a lane of zeros makes of each byte of a checksum.
     private static readonly uint[] Shifts =
         [.. Enumerable.Range(0, 4 * 256).Select(i => Serial((uint)(i % 256) << (i / 256 * 8), new byte[LaneBytes]))];
@@ -51,6 +56,34 @@ internal static class Crc32C
         }
 
         return ~Serial(crc, bytes);
+    }
+
+    /// <summary>
+    /// What <see cref="Append"/> would give after another checksum, without reading the bytes again. A CRC is linear,
+    /// so the difference of the two checksums only has to pass as many zeros.
+    /// </summary>
+    /// <param name="appended">What it gave.</param>
+    /// <param name="difference">The exclusive or of the two earlier checksums.</param>
+    /// <param name="length">The number of the bytes.</param>
+    public static uint Rebase(uint appended, uint difference, long length)
+    {
+        for (; length > 0; length &= length - 1)
+            difference = Times(difference, Zeros[BitOperations.TrailingZeroCount(length)]);
+        return appended ^ difference;
+    }
+
+    private static uint Times(uint one, uint other)
+    {
+        var product = 0u;
+        for (; one != 0; one <<= 1)
+            (product, other) = (product ^ (other * (one >> 31)), (other >> 1) ^ (Polynomial * (other & 1)));
+        return product;
+    }
+
+    private static IEnumerable<uint> Squares(uint factor)
+    {
+        for (; ; factor = Times(factor, factor))
+            yield return factor;
     }
 
     private static ulong WordAt(ReadOnlySpan<byte> bytes, int at) =>

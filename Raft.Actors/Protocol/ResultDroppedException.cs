@@ -11,12 +11,5 @@ internal sealed class ResultDroppedException(long bytes, uint checksum)
     : Exception($"the command was applied, but its result has at least {bytes} bytes and was dropped")
 {
     /// <summary>What <see cref="Crc32C.Append"/> would give for a checksum and the result.</summary>
-    public uint AppendTo(uint earlier)
-    {
-        // A CRC is linear: the earlier checksum goes through as many zeros, and is added to that of the result alone.
-        var (zeros, moved) = (new byte[64 << 10], ~earlier);
-        for (var left = bytes; left > 0; left -= zeros.Length)
-            moved = Crc32C.Append(moved, zeros.AsSpan(0, (int)Math.Min(left, zeros.Length)));
-        return checksum ^ ~moved;
-    }
+    public uint AppendTo(uint earlier) => Crc32C.Rebase(checksum, earlier, bytes);
 }

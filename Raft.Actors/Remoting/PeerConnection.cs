@@ -219,7 +219,9 @@ internal sealed class PeerConnection : AssociationHandle
                 break;
             if (length > 0)
             {
-                var frame = UnsafeByteOperations.UnsafeWrap(rest.Slice(LengthBytes, length).ToArray());
+                var copy = GC.AllocateUninitializedArray<byte>((int)length);
+                rest.Slice(LengthBytes, length).CopyTo(copy);
+                var frame = UnsafeByteOperations.UnsafeWrap(copy);
                 slow?.Arrived(frame);
                 listener.Notify(new InboundPayload(frame));
             }

@@ -15,6 +15,9 @@ internal sealed class AppliedHashes(IHashedState? machine)
     private const int EntriesKept = 10_000;
     private const long CheckpointMs = 1000;
 
+    /// <summary>From this size on, deriving a command's second checksum costs less than reading it again.</summary>
+    private const int LargeBytes = 4096;
+
     private readonly Queue<(ulong Chain, ulong State)> _entries = new();    // those before the last one
     private readonly Queue<Checkpoint> _checkpoints = new();
     private Checkpoint _last = new(0, 0, null);
@@ -107,7 +110,10 @@ internal sealed class AppliedHashes(IHashedState? machine)
         BinaryPrimitives.WriteInt64LittleEndian(head[16..], entry.Term);
         var start = Crc32C.Of(head);
         var asked = Crc32C.Append(start, entry.Payload.Span);
-        var answered = Crc32C.Append(dropped?.AppendTo(~start) ?? Crc32C.Append(~start, result), entry.Payload.Span);
+        var other = dropped?.AppendTo(~start) ?? Crc32C.Append(~start, result);
+        var answered = entry.Payload.Length < LargeBytes
+            ? Crc32C.Append(other, entry.Payload.Span)
+            : Crc32C.Rebase(asked, start ^ other, entry.Payload.Length);
         return ((ulong)asked << 32) | answered;
     }
 }

@@ -20,4 +20,18 @@ public class Crc32CSpecs
         for (var cut = 0; cut <= bytes.Length; cut++)
             Assert.Equal(Crc32C.Of(bytes), Crc32C.Append(Crc32C.Of(bytes.AsSpan(0, cut)), bytes.AsSpan(cut)));
     }
+
+    [Fact]
+    public void A_checksum_can_be_moved_behind_other_bytes_without_reading_its_own()
+    {
+        var (bytes, random) = (new byte[300_000], new Random(4));
+        random.NextBytes(bytes);
+        for (var length = 0; length <= bytes.Length; length += 1 + random.Next(length))
+        {
+            var (one, other) = ((uint)random.NextInt64(), (uint)random.NextInt64());
+            var appended = Crc32C.Append(one, bytes.AsSpan(0, length));
+
+            Assert.Equal(Crc32C.Append(other, bytes.AsSpan(0, length)), Crc32C.Rebase(appended, one ^ other, length));
+        }
+    }
 }
