@@ -97,9 +97,9 @@ internal static class SqliteFile
         : failure is not (IOException or UnauthorizedAccessException or OutOfMemoryException);
 
     /// <summary>
-    /// Returns unused pages to the file system if the file has more of them than used ones. It does so in steps,
-    /// because other requests wait meanwhile. With fewer unused pages it does nothing, because new data soon needs
-    /// them.
+    /// Returns unused pages to the file system if they are more than three fifths of the file. It does so in steps,
+    /// because other requests wait meanwhile. Under steady load each snapshot frees half of the journal, and new events
+    /// soon need those pages: to return them, SQLite would have to move the other half.
     /// </summary>
     /// <returns>Whether another step is due.</returns>
     public static bool Shrink(this SqliteConnection connection)
@@ -158,7 +158,7 @@ internal static class SqliteFile
     private static (long Unused, bool CanShrink) Pages(this SqliteConnection connection)
     {
         var unused = Number("freelist_count");
-        var isWorthIt = unused > LeastPages && unused > Number("page_count") / 2;
+        var isWorthIt = unused > LeastPages && unused > Number("page_count") * 3 / 5;
         return (isWorthIt ? unused : 0, Number("auto_vacuum") != 0);
 
         long Number(string pragma)

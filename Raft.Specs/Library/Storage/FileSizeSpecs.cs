@@ -25,7 +25,20 @@ public sealed class FileSizeSpecs : IDisposable
                 file.Shrink();
         }
 
-        Assert.InRange(new FileInfo(Place).Length, 5 * MiB, 11 * MiB);
+        Assert.InRange(new FileInfo(Place).Length, 5 * MiB, 13 * MiB);
+    }
+
+    [Fact]
+    public void A_file_keeps_the_half_that_a_snapshot_frees()
+    {
+        using (var file = Open())
+        {
+            Fill(file, 60);
+            file.Run("DELETE FROM t WHERE rowid <= 33");
+            file.Shrink();
+        }
+
+        Assert.InRange(new FileInfo(Place).Length, 60 * MiB, 62 * MiB);
     }
 
     [Fact]
