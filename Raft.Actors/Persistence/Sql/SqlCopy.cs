@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Journal;
 using static Raft.Actors.Journal.JournalOperation;
 
@@ -21,6 +22,7 @@ public static class SqlCopy
     /// <param name="progress">Gets the counts about once a second, or null.</param>
     /// <param name="options">The plug-ins, or null for the usual ones.</param>
     /// <param name="cancel">Interrupts the copy.</param>
+    /// <exception cref="RaftConfigException">A plug-in or an event adapter is still set for the database.</exception>
     /// <exception cref="RaftJournalException">The journal is not empty or not available.</exception>
     /// <exception cref="InvalidDataException">A table is missing, a row does not fit, or the sides differ.</exception>
     /// <exception cref="NotSupportedException">It is another kind of database.</exception>
@@ -29,6 +31,7 @@ public static class SqlCopy
         SqlCopyOptions? options = null, CancellationToken cancel = default)
     {
         options ??= new SqlCopyOptions();
+        LeftOnSql.Refuse(system, options);
         var sql = await SqlDatabase.Open(database, cancel).ConfigureAwait(false);
         var source = new SqlContent(sql, await SqlTables.Find(sql, system, options).ConfigureAwait(false), true);
         var client = RaftPersistence.Get(system, options.JournalId).Journal;

@@ -4,6 +4,7 @@ using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Microsoft.Data.Sqlite;
 using Npgsql;
+using Raft.Actors.Configuration;
 using Raft.Persistence;
 using Raft.Specs.Processes;
 
@@ -53,6 +54,22 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         Assert.Equal(JournalProblem.Importing, closed.Problem);
         await SqlCopy.Import(raft.System, database);
         Assert.Equal(await Content(source), await Content(raft));
+    }
+
+    [Theory]
+    [InlineData("akka.persistence.journal.plugin", "akka.persistence.journal.sql")]
+    [InlineData("akka.persistence.snapshot-store.plugin", "akka.persistence.snapshot-store.sql")]
+    [InlineData("akka.cluster.sharding.journal-plugin-id", "akka.persistence.journal.sql")]
+    [InlineData("akka.persistence.journal.sql.event-adapter-bindings", """{ "System.Uri, System" = words }""")]
+    public async Task An_import_refuses_a_setting_that_is_left_on_the_database(string key, string value)
+    {
+        var raft = systems.Node($"{key} = {value}");
+        using var database = Connect(NewFile);
+
+        var refusal = await Assert.ThrowsAsync<RaftConfigException>(() => SqlCopy.Import(raft.System, database));
+
+        Assert.Equal(key, refusal.Key);
+        await new JournalProbe(raft.System, RaftPersistence.JournalId).Write("not closed", 1, "a");
     }
 
     [Fact]
