@@ -162,5 +162,6 @@ CONF
 dotnet "$work/shop/out/Shop.dll" "$work/shop.conf"
 rm -f "$folder"/embedded/*.lock "$folder"/embedded/*.pid
 
-# A random log for each feature level that the release has brought.
+# A random log for each feature level that the release has brought, and a journal for persistent actors.
 RAFT_FREEZE=$version "$here/../../raft" test FrozenLogSpecs
+RAFT_FREEZE=$version "$here/../../raft" test FrozenJournalSpecs
