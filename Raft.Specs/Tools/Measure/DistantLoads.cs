@@ -23,8 +23,8 @@ internal static class DistantLoads
         {
             Thread.Sleep((int)Math.Max(0, due - clock.Elapsed.TotalMilliseconds));
             calls.Add(Random.Shared.Next(3) == 0
-                ? Time(reads, async () => (await client.Get(0, Key(), default)).Ok)
-                : Time(puts, async () => (await client.Put(0, Key(), new byte[128], default)).Ok));
+                ? Time(target, reads, async () => (await client.Get(0, Key(), default)).Ok)
+                : Time(target, puts, async () => (await client.Put(0, Key(), new byte[128], default)).Ok));
         }
 
         await Task.WhenAll(calls);
@@ -61,15 +61,15 @@ internal static class DistantLoads
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(async writer =>
         {
             while (clock.Elapsed < Length)
-                await Time(times, () => put(writer));
+                await Time(target, times, () => put(writer));
         }));
         return Rate.Of(times, clock.Elapsed.TotalSeconds, target.Cpu - cpu);
     }
 
-    private static async Task Time(LatencyHistogram times, Func<Task<bool>> call)
+    private static async Task Time(Contender target, LatencyHistogram times, Func<Task<bool>> call)
     {
         var began = Stopwatch.GetTimestamp();
-        Assert.True(await call(), "a request has failed");
+        Assert.True(await call(), $"a request to {target.Name} has failed. Is the machine idle?");
         lock (times)
             times.Add(Stopwatch.GetElapsedTime(began));
     }
