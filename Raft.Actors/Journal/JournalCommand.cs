@@ -2,25 +2,39 @@ using Raft.Actors.Machines;
 
 namespace Raft.Actors.Journal;
 
+/// <summary>The first byte of a command. It tells the leader whether the command passes a full journal.</summary>
+internal enum CommandKind : byte
+{
+    /// <summary>A full journal refuses it.</summary>
+    Writes = 0xA1,
+
+    /// <summary>It cannot grow the state, so it always passes.</summary>
+    Deletes,
+
+    /// <summary>Writes that must precede a delete. They may use <see cref="JournalLimits.ReserveBytes"/>.</summary>
+    Reserved,
+}
+
 /// <summary>
-/// A command of a journal: a list of operations. Its first byte tells whether it may grow the state, so deletes pass a
-/// full journal. An operation of a later version needs another first byte, with a feature level.
+/// A command of a journal: its kind, and a list of operations. An operation of a later version needs another kind,
+/// with a feature level.
 /// </summary>
 internal static class JournalCommand
 {
     /// <summary>The most bytes that a command has for itself, and for each operation.</summary>
     public const int Overhead = 4;
 
-    private const byte Writes = 0xA1, Deletes = 0xA2;
+    public static CommandKind KindOf(ReadOnlyMemory<byte> command) =>
+        command.IsEmpty ? default : (CommandKind)command.Span[0];
 
-    public static bool IsKnown(ReadOnlyMemory<byte> command) => command.Span is [Writes or Deletes, ..];
+    public static bool IsKnown(ReadOnlyMemory<byte> command) => Enum.IsDefined(KindOf(command));
 
-    public static bool MayGrow(ReadOnlyMemory<byte> command) => command.Span is not [Deletes, ..];
+    public static bool MayGrow(ReadOnlyMemory<byte> command) => KindOf(command) != CommandKind.Deletes;
 
-    public static ReadOnlyMemory<byte> Of(bool mayGrow, IReadOnlyList<ReadOnlyMemory<byte>> operations)
+    public static ReadOnlyMemory<byte> Of(CommandKind kind, IReadOnlyList<ReadOnlyMemory<byte>> operations)
     {
         var writer = new CompactWriter(1 + operations.Sum(one => one.Length + Overhead));
-        writer.Byte(mayGrow ? Writes : Deletes);
+        writer.Byte((byte)kind);
         foreach (var operation in operations)
             writer.Blob(operation.Span);
         return writer.Written;

@@ -24,6 +24,12 @@ internal sealed record JournalLimits
     /// <summary>The most bytes of a snapshot. The process that saves or loads it has it in memory.</summary>
     public const int SnapshotBytes = 64 << 20;
 
+    /// <summary>
+    /// How far <see cref="CommandKind.Reserved"/> may exceed <c>raft.max-state-size</c>. The largest snapshot fits,
+    /// after the writes that were in progress when the journal became full.
+    /// </summary>
+    public const int ReserveBytes = 2 * SnapshotBytes;
+
     /// <summary>The most parts of an upload.</summary>
     public const int Parts = 4096;
 

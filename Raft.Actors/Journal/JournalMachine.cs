@@ -32,6 +32,9 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState, IMeas
 
     public bool MayGrow(ReadOnlyMemory<byte> command) => JournalCommand.MayGrow(command);
 
+    public long ReserveFor(ReadOnlyMemory<byte> command) =>
+        JournalCommand.KindOf(command) == CommandKind.Reserved ? JournalLimits.ReserveBytes : 0;
+
     public int LevelOf(ReadOnlyMemory<byte> command) => JournalCommand.IsKnown(command) ? 0 : int.MaxValue;
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)

@@ -20,7 +20,7 @@ internal abstract record JournalOperation
         EndImport,
     }
 
-    /// <summary>Whether a full journal refuses it.</summary>
+    /// <summary>Whether it can add data.</summary>
     public bool MayGrow => this is not (DeleteEvents or DeleteSnapshots or Purge or EndImport);
 
     /// <summary>Returns null if the bytes are not a valid operation.</summary>

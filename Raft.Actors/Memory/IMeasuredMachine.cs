@@ -13,6 +13,9 @@ internal interface IMeasuredMachine
     /// <summary>The most that a command adds to the memory, besides its own bytes.</summary>
     CommandCost CostOf(ReadOnlyMemory<byte> command) => default;
 
+    /// <summary>The bytes above <c>raft.max-state-size</c> up to which the leader still accepts a command.</summary>
+    long ReserveFor(ReadOnlyMemory<byte> command) => 0;
+
     /// <summary>A command that shortens the history to a size, or no bytes if that is not possible.</summary>
     ReadOnlyMemory<byte> ShortenHistory(long bytes) => default;
 

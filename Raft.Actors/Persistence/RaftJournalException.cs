@@ -9,7 +9,7 @@ public enum JournalProblem
     /// <summary>Another actor with the same persistence id has changed the journal. Recover again.</summary>
     StaleWriter,
 
-    /// <summary>The journal has reached its size limit. Recoveries, queries and deletes still work.</summary>
+    /// <summary>The journal is at its size limit. Recoveries, queries, snapshots and deletes still work.</summary>
     Full,
 
     /// <summary>An event, a write, a snapshot, an id or a tag is above its limit. It is not stored.</summary>

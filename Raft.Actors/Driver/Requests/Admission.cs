@@ -29,8 +29,9 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     {
         if (command.Length > node.Settings.Consensus.MaxCommandBytes)
             requests.Limits.TooLarge(command.Length);       // the role refuses it
-        if (IsFull && node.Applier.MayGrow(command))
-            return new CommandAnswer.StateFull(WhyFull());
+        if (WhyFull((node.Machine as IMeasuredMachine)?.ReserveFor(command) ?? 0) is { } full
+            && node.Applier.MayGrow(command))
+            return new CommandAnswer.StateFull(full);
         if (cost.Leases > 0 && Memory.MemberShortOf(Shortage.Leases) is { } member)
             return new CommandAnswer.StateFull(Lacks(member, "leases"));
         if (cost.Leases > 0 && cost.Leases + requests.Cost.Leases > Memory.RoomForLeases)
@@ -63,8 +64,8 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         WarnOfUnreportedSize();
         var isTooLong = Memory.HasTooMuchHistory
             || (Memory.MemberShortOf(Shortage.History) is not null && node.Now - RetryDelay >= _freeAt);
-        if (node.Role is not Leader leader || node.Machine is not IMeasuredMachine machine || !(isTooLong || IsFull)
-            || node.Now < _freeAt)
+        if (node.Role is not Leader leader || node.Machine is not IMeasuredMachine machine || node.Now < _freeAt
+            || (!isTooLong && WhyFull(0) is null))
             return null;
         var history = Math.Min(Account[MemoryShare.History], Account.Allowance(MemoryShare.History));
         var command = isTooLong
@@ -80,21 +81,19 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     void ICaller.Answer(ClientAnswer answer) =>
         _freeAt = answer is CommandAnswer.Committed ? node.Now : node.Now + RetryDelay;
 
-    private bool IsAtSizeLimit => node.Applier.StateBytes >= node.Settings.MaxStateBytes;
-
-    private bool IsFull => IsAtSizeLimit || Memory.IsFull || (snapshots.HasFailed && Memory.IsLogFull)
-        || Memory.MemberShortOf(Shortage.State) is not null;
-
-    private string WhyFull() =>
-        IsAtSizeLimit
+    /// <summary>The reason why the state must not grow, or null if it may.</summary>
+    private string? WhyFull(long reserve) =>
+        node.Applier.StateBytes - reserve >= node.Settings.MaxStateBytes
             ? $"the state has {node.Applier.StateBytes} bytes; the limit is {node.Settings.MaxStateBytes} "
                 + "(raft.max-state-size)"
         : Memory.IsFull
             ? $"{Memory.Describe("the state has filled its memory", MemoryShare.State)}. Delete data, or give all "
                 + "nodes more memory"
         : Memory.MemberShortOf(Shortage.State) is { } member ? Lacks(member, "state")
-        : $"{Memory.Describe("snapshots fail, so the Raft log has filled its memory", MemoryShare.Log)}. The log "
-            + "output of that node names the cause";
+        : snapshots.HasFailed && Memory.IsLogFull
+            ? $"{Memory.Describe("snapshots fail, so the Raft log has filled its memory", MemoryShare.Log)}. The log "
+                + "output of that node names the cause"
+        : null;
 
     private static string Lacks(NodeId member, string what) =>
         $"{member} has used up its share of raft.memory for {what}. Delete data, or give that node more memory or "

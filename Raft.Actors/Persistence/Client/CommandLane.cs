@@ -8,8 +8,8 @@ namespace Raft.Persistence;
 /// second one at the same time must be large.
 /// </summary>
 /// <param name="group">The group.</param>
-/// <param name="mayGrow">Whether it is the lane of writes. Deletes have their own, which a full journal serves.</param>
-internal sealed class CommandLane(GroupCalls group, bool mayGrow)
+/// <param name="kind">Each kind has a lane of its own, because a full journal refuses whole commands.</param>
+internal sealed class CommandLane(GroupCalls group, CommandKind kind)
 {
     private const int MostInProgress = 2, MostOperations = 1024;
 
@@ -64,7 +64,7 @@ internal sealed class CommandLane(GroupCalls group, bool mayGrow)
         var (results, failure) = (default(JournalResult[]), default(Exception));
         try
         {
-            var command = JournalCommand.Of(mayGrow, batch.ConvertAll(one => one.Operation));
+            var command = JournalCommand.Of(kind, batch.ConvertAll(one => one.Operation));
             var answer = await group.Execute(command, batch.Max(one => one.Since)).ConfigureAwait(false);
             results = JournalResult.Read(answer, batch.Count);
         }

@@ -1,4 +1,5 @@
 using Raft.Actors.Client;
+using Raft.Actors.Driver;
 using Raft.Actors.Journal;
 using Raft.Actors.Protocol;
 
@@ -44,7 +45,8 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
             switch (await client.Submit(new ClientCommand(command), AtLeastOnce(left), default).ConfigureAwait(false))
             {
                 case CommandAnswer.Committed committed:
-                    FullBecause = null;
+                    if (JournalCommand.KindOf(command) != CommandKind.Reserved)
+                        FullBecause = null;
                     return committed.Result;
                 case CommandAnswer.Busy when !IsLate(since):
                     break;
@@ -84,6 +86,9 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
 
     private static TimeSpan AtLeastOnce(TimeSpan left) => left > Pause ? left : Pause;
 
-    private RaftJournalException Unavailable(string reason) =>
-        new(JournalProblem.Unavailable, $"The journal is not available: {reason}. {advice()}");
+    private RaftJournalException Unavailable(string reason) => new(
+        JournalProblem.Unavailable,
+        "The journal is not available: " + (reason.Contains(Requests.Removed, StringComparison.Ordinal)
+            ? "the node of this process was removed from the group. Add it again, or restart the process as a client"
+            : $"{reason}. {advice()}"));
 }

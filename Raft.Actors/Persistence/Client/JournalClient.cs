@@ -16,7 +16,8 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
 {
     private const int FieldBytes = 64;
 
-    private readonly CommandLane _writes = new(group, mayGrow: true), _deletes = new(group, mayGrow: false);
+    private readonly CommandLane _writes = new(group, CommandKind.Writes), _deletes = new(group, CommandKind.Deletes),
+        _reserved = new(group, CommandKind.Reserved);
 
     public GroupCalls Group => group;
 
@@ -35,10 +36,13 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     public Task<JournalResult> Write(Func<JournalOperation> create, long since) => Pending.Use(
         () =>
         {
-            var bytes = group.IsLate(since) ? throw group.Overdue() : create().ToBytes();
-            return (bytes, bytes.Length);
+            var operation = group.IsLate(since) ? throw group.Overdue() : create();
+            var bytes = operation.ToBytes();
+            return ((Lane: LaneOf(operation), Bytes: bytes), bytes.Length);
         },
-        bytes => bytes.Length <= PartBytes ? _writes.Send(bytes, since) : Upload(bytes, one => new RunUpload(one)));
+        one => one.Bytes.Length <= PartBytes
+            ? one.Lane.Send(one.Bytes, since)
+            : Upload(one.Lane, one.Bytes, upload => new RunUpload(upload)));
 
     /// <summary>The same for a snapshot. It replaces an older one only when all its parts are there.</summary>
     public async Task<JournalResult> Save(Func<StoredSnapshot> create, long since) => Checked(await Pending.Use(
@@ -50,7 +54,7 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
         },
         one => one.Bytes.Length <= PartBytes
             ? Send(new SaveSnapshot(one.Id, one.Number, one.Ticks, 0, one.Bytes), since)
-            : Upload(one.Bytes, upload => new SaveSnapshot(one.Id, one.Number, one.Ticks, upload, default)))
+            : Upload(_reserved, one.Bytes, upload => new SaveSnapshot(one.Id, one.Number, one.Ticks, upload, default)))
         .ConfigureAwait(false));
 
     /// <summary>Carries out a small operation, or one step of a delete.</summary>
@@ -113,17 +117,33 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     }
 
     private Task<JournalResult> Send(JournalOperation operation, long? since = null) =>
-        (operation.MayGrow ? _writes : _deletes).Send(operation.ToBytes(), since ?? group.Time.GetTimestamp());
+        LaneOf(operation).Send(operation.ToBytes(), since ?? group.Time.GetTimestamp());
 
-    private async Task<JournalResult> Upload(ReadOnlyMemory<byte> bytes, Func<long, JournalOperation> use)
+    /// <summary>
+    /// Before an entity can delete events, Cluster.Sharding records its start, and the entity saves a snapshot. So both
+    /// may use the reserve of a full journal.
+    /// </summary>
+    private CommandLane LaneOf(JournalOperation operation) => operation switch
+    {
+        { MayGrow: false } => _deletes,
+        SaveSnapshot => _reserved,
+        Append { Id.Span: var id } when id.StartsWith("/sharding/"u8) || id.StartsWith("/system/sharding/"u8) =>
+            _reserved,
+        _ => _writes,
+    };
+
+    private async Task<JournalResult> Upload(
+        CommandLane lane, ReadOnlyMemory<byte> bytes, Func<long, JournalOperation> use)
     {
         var (upload, count) = (0L, (bytes.Length + PartBytes - 1) / PartBytes);
         for (var at = 0; at < bytes.Length; at += PartBytes)
         {
             var part = bytes.Slice(at, Math.Min(PartBytes, bytes.Length - at));
-            upload = (await Run(new AddPart(upload, count, part)).ConfigureAwait(false)).Number;
+            upload = Checked(await Step(new AddPart(upload, count, part)).ConfigureAwait(false)).Number;
         }
 
-        return await Send(use(upload)).ConfigureAwait(false);
+        return await Step(use(upload)).ConfigureAwait(false);
+
+        Task<JournalResult> Step(JournalOperation step) => lane.Send(step.ToBytes(), group.Time.GetTimestamp());
     }
 }

@@ -48,8 +48,11 @@ internal sealed class JournalTail(GroupCalls group, TimeSpan hold)
                 continue;
             }
 
-            // A node that catches up can take minutes, but it forwards a linearizable read to the leader.
-            waits &= group.Client.Link is not { IsBehind: true };
+            // A node is also silent while it is behind, cut off or removed. So a linearizable read follows each wait.
+            // If that fails too, the queries' own reads report why, and wait for the end of the outage.
+            if (!waits)
+                Wake(null);
+            waits = false;
             if (group.Time.GetElapsedTime(since) < hold)
                 await group.Rest().ConfigureAwait(false);
         }

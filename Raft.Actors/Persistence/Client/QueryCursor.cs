@@ -79,7 +79,7 @@ internal sealed class QueryCursor(
             catch (RaftJournalException problem) when (watch is not null && !client.Group.HasEnded)
             {
                 if (!hasWarned)
-                    log.Warning("A live query waits, and will continue by itself. {0}", problem.Message);
+                    log.Warning("A live query waits until the journal responds again. {0}", problem.Message);
                 await client.Group.Rest().ConfigureAwait(false);
             }
         }

@@ -63,6 +63,26 @@ public sealed class JournalGuaranteeSpecs : IDisposable
     }
 
     [Theory]
+    [InlineData(false, "Check that a majority")]
+    [InlineData(true, "was removed from the group. Add it again")]
+    public void A_waiting_live_query_warns_when_its_node_is_cut_off_or_removed(bool isRemoved, string advice)
+    {
+        var seen = Follow(_third);
+        Say(Notebook.In(_leader.System, "a"), "a");
+        _cluster.Advance(TimeSpan.FromSeconds(30));
+        Assert.Single(seen);
+        Assert.DoesNotContain(_cluster.Log, line => line.Contains("A live query waits"));
+
+        if (isRemoved)
+            _cluster.Wait(_cluster.Start(() => _leader.Group().Client.Members.Remove(new(_third.Name), Wait.Limit)));
+        else
+            _cluster.Isolate(_third);
+        _cluster.Advance(TimeSpan.FromSeconds(40));
+
+        Assert.Contains(advice, Assert.Single(_cluster.Log, line => line.Contains("A live query waits")));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_stale_writer_fails_also_after_a_rejection_and_a_delete_of_all_events(bool hasRejection)

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
 using Akka.Hosting;
+using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.Configuration;
@@ -94,6 +96,30 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         await client.Write("a", 3, "three");
         Assert.Equal("1:alone 2:client 3:three /3", (await client.Replay("a")).Text);
         Assert.Null(RaftPersistence.Get(client.System).Group);
+    }
+
+    [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    [InlineData("ddata")]
+    [InlineData("persistence")]
+    public async Task A_full_journal_starts_a_remembered_entity(string mode)
+    {
+        var port = FreePort.Next();
+        var the = await Member(Settings("a", "maxStateSize=100KiB"), port, port, "raft");
+        await the.Write("a", 1, "stored");
+        await the.Write("large", 1, new byte[200_000]);
+        Assert.IsType<WriteMessageFailure>(Assert.Single(await the.TryWrite("a", 2, "refused")));
+        var sharding = ClusterSharding.Get(the.System);
+        var settings = Akka.Configuration.ConfigurationFactory
+            .ParseString($"state-store-mode = {mode}, remember-entities = on, remember-entities-store = eventsourced")
+            .WithFallback(the.System.Settings.Config.GetConfig("akka.cluster.sharding"));
+
+        var region = await sharding.StartAsync(
+            "notebooks", id => Props.Create<Notebook>(id),
+            ClusterShardingSettings.Create(settings, the.System.Settings.Config.GetConfig("akka.cluster.singleton")),
+            HashCodeMessageExtractor.Create(2, _ => null));
+
+        Assert.Equal("stored", await region.Ask<string>(new ShardingEnvelope("a", "?"), Wait.Limit));
     }
 
     [Fact]

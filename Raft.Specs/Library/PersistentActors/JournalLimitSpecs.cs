@@ -78,12 +78,12 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     public async Task A_full_journal_refuses_writes_and_still_recovers_and_deletes()
     {
         var the = systems.Node("raft.max-state-size = 100KiB");
-        await the.Save("a", 1, "the only snapshot");
         await the.Write("a", 1, new byte[200_000]);
 
         var refused = Assert.IsType<WriteMessageFailure>(Assert.Single(await the.TryWrite("a", 2, "b")));
+        await the.Save("a", 1, "the only snapshot");
         // Akka deletes the number of a snapshot that was not saved.
-        await the.AskSnapshots<SaveSnapshotFailure>(new SaveSnapshot(new("a", 1, JournalProbe.Day(2)), "another"));
+        await the.AskSnapshots<SaveSnapshotFailure>(new SaveSnapshot(new("a", 1, JournalProbe.Day(2)), Note.Bad));
 
         Assert.Equal(JournalProblem.Full, Assert.IsType<RaftJournalException>(refused.Cause).Problem);
         Assert.Equal([PersistenceHealthStatus.Degraded], await the.Health());
@@ -91,6 +91,21 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
         await the.Delete("a", 1);
         await the.Write("a", 2, "b");
         Assert.Equal([PersistenceHealthStatus.Healthy], await the.Health());
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task Snapshots_end_at_the_reserve_of_a_full_journal()
+    {
+        var (the, state) = (systems.Node("raft.max-state-size = 1KiB"), new byte[JournalLimits.ReserveBytes / 3]);
+        await the.Save("a", 1, state);
+        await the.Save("b", 1, state);
+
+        var refused = await the.AskSnapshots<SaveSnapshotFailure>(
+            new SaveSnapshot(new("c", 1, JournalProbe.Day(1)), new byte[state.Length + (2 << 20)]));
+
+        Assert.Equal(JournalProblem.Full, Assert.IsType<RaftJournalException>(refused.Cause).Problem);
+        await the.System.Terminate();
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class JournalMachineSpecs : IDisposable
         ReadOnlyMemory<byte>[] operations =
             [Write(A, 5).ToBytes(), Red, (Write(A, 0) with { Id = B }).ToBytes(), Write(B, 0).ToBytes()];
 
-        var results = JournalResult.Read(_machine.Apply(_at, JournalCommand.Of(true, operations)), 4);
+        var results = JournalResult.Read(_machine.Apply(_at, JournalCommand.Of(CommandKind.Writes, operations)), 4);
 
         Assert.Equal([Fenced, Invalid, Invalid, Done], results.Select(result => result.Outcome));
         Assert.Equal([1], Offsets);
@@ -44,7 +44,7 @@ public sealed class JournalMachineSpecs : IDisposable
     [Fact]
     public void Only_deletes_pass_a_full_journal_and_no_write_can_hide_among_them()
     {
-        var hidden = JournalCommand.Of(mayGrow: false, [Write(A, 0).ToBytes()]);
+        var hidden = JournalCommand.Of(CommandKind.Deletes, [Write(A, 0).ToBytes()]);
 
         Assert.True(_machine.MayGrow(JournalRequests.Command(Write(A, 0))));
         Assert.False(_machine.MayGrow(JournalRequests.Command(new DeleteEvents(A, 1))));

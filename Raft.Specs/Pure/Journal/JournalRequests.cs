@@ -7,8 +7,9 @@ namespace Raft.Specs.Pure.Journal;
 /// <summary>Commands and queries for a journal.</summary>
 internal static class JournalRequests
 {
-    public static ReadOnlyMemory<byte> Command(params JournalOperation[] operations) =>
-        JournalCommand.Of(operations.Any(one => one.MayGrow), [.. operations.Select(one => one.ToBytes())]);
+    public static ReadOnlyMemory<byte> Command(params JournalOperation[] operations) => JournalCommand.Of(
+        operations.Any(one => one.MayGrow) ? CommandKind.Writes : CommandKind.Deletes,
+        [.. operations.Select(one => one.ToBytes())]);
 
     /// <summary>Asks as the node does.</summary>
     public static JournalPage Ask(this IStateMachine machine, JournalQuery query) =>
