@@ -19,6 +19,9 @@ internal sealed partial class ClientCalls(
     // While the nodes may forward requests to a leader that is gone, an answer is overdue this many times sooner.
     private const int Hurry = 8;
 
+    // From this size on, a second copy of the open commands is a burden for a slow link.
+    private const int LargeBytes = 16 << 10;
+
     // A node refuses a request when its time is over, and the answer arrives a little later.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
 
@@ -179,8 +182,8 @@ internal sealed partial class ClientCalls(
     }
 
     /// <summary>
-    /// A large message is on a slow link. Meanwhile no large command is overdue: its copy would wait behind it, and the
-    /// leader would replicate both.
+    /// A large message is on a slow link. Meanwhile commands that are large together are not overdue: their copies
+    /// would wait behind them, and the leader would replicate both.
     /// </summary>
     public void LinkIsSlow(TimeSpan now) => _slowUntil = now + Consensus.Contact.LongestStall;
 
@@ -193,10 +196,11 @@ internal sealed partial class ClientCalls(
         parts?.Tick(now);
         EndTransfers(now);
         _due.Take(now, _dueNow);
+        var isCongested = now < _slowUntil && AreCommandsLarge();
         foreach (var call in _dueNow)
         {
             if (_calls.ContainsKey(call.Number))
-                HandleDue(call, now);
+                HandleDue(call, isCongested, now);
         }
 
         _dueNow.Clear();
@@ -213,7 +217,13 @@ internal sealed partial class ClientCalls(
         _session.Lost(_session.Id);
     }
 
-    private void HandleDue(PendingCall call, TimeSpan now)
+    private bool AreCommandsLarge()
+    {
+        var bytes = 0L;
+        return _inOrder.Any(call => (bytes += call.BytesInDoubt) > LargeBytes);
+    }
+
+    private void HandleDue(PendingCall call, bool isCongested, TimeSpan now)
     {
         if (call.Waiter is null && !_inOrder.Any(c => c.NeedsNumber))
             Remove(call);                       // no caller needs the new session
@@ -226,7 +236,7 @@ internal sealed partial class ClientCalls(
         else if (call is { IsNumberedHere: true, IsInDoubt: false, Request: ClientCommand { Session: not 0 } refused }
             && !_session.IsLatest(refused))
             NumberAgain(call, refused, now);
-        else if (now < _slowUntil && call is { Unanswered: > 0, IsLarge: true })
+        else if (isCongested && call.BytesInDoubt > 0)
             AwaitAnswer(call, now);
         else
         {

@@ -58,8 +58,8 @@ internal sealed class PendingCall
     /// <summary>Whether it is a command without a session.</summary>
     public bool NeedsNumber => Request is ClientCommand { Session: 0 };
 
-    /// <summary>Whether a second copy would be a burden for a slow link.</summary>
-    public bool IsLarge => Request is ClientCommand { Command.Length: > 16 << 10 };
+    /// <summary>About what a second copy of an unanswered command would add to the log. 0 for other calls.</summary>
+    public int BytesInDoubt => Unanswered > 0 && Request is ClientCommand command ? command.Command.Length + 64 : 0;
 
     /// <summary>Whether an earlier try may be applied, now or later: it was sent and not refused.</summary>
     public bool IsInDoubt => _mayBeApplied || Unanswered > 0;

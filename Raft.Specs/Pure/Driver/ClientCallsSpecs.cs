@@ -21,12 +21,14 @@ public sealed class ClientCallsSpecs
     }
 
     [Theory]
-    [InlineData(700_000, false)]
-    [InlineData(100, true)]
-    public void A_large_command_is_not_sent_again_while_a_slow_link_moves(int bytes, bool isSentAgain)
+    [InlineData(1, 700_000, false)]
+    [InlineData(100, 1000, false)]
+    [InlineData(1, 100, true)]
+    public void Many_bytes_are_not_sent_again_while_a_slow_link_moves(int count, int bytes, bool isSentAgain)
     {
         var client = new ClientCallsFixture().WithSession();
-        client.Submit(new ClientCommand(new byte[bytes]), 60);
+        for (var n = 0; n < count; n++)
+            client.Submit(new ClientCommand(new byte[bytes]), 60);
         var sent = client.Sent.Count;
 
         for (var second = 0; second < 12; second++)
