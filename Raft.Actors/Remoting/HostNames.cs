@@ -34,6 +34,12 @@ internal static class HostNames
         }
     }
 
+    /// <summary>A <c>host:port</c> with an international name as <c>raft init</c> writes it. Others stay.</summary>
+    public static string WithPortInAscii(string address) =>
+        !Ascii.IsValid(address) && address.LastIndexOf(':') is > 0 and var colon
+            ? InDns(address[..colon]) + address[colon..]
+            : address;
+
     /// <summary>A host as a certificate has it: without brackets, and without a final dot.</summary>
     public static string InCertificate(string host) => InDns(host).Trim('[', ']').TrimEnd('.');
 

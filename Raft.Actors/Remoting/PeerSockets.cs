@@ -9,9 +9,6 @@ namespace Raft.Actors.Remoting;
 /// <param name="config">The settings below <c>akka.remote.dot-netty.tcp</c>, with Akka's defaults.</param>
 internal sealed class PeerSockets(Config config)
 {
-    // How long an address has before the next one is tried beside it (RFC 8305).
-    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
-
     private readonly HostLookup _lookup = new(HostLookup.OfSystem);
     private readonly bool _prefersIPv6 = config.GetBoolean("dns-use-ipv6");
     private readonly string _host = config.GetString("hostname") is { Length: > 0 } host ? host : $"{IPAddress.Any}";
@@ -58,52 +55,9 @@ internal sealed class PeerSockets(Config config)
     }
 
     /// <exception cref="ConnectException">The host has no address, or none of them accepts a connection.</exception>
-    public async Task<Socket> Connect(Address remote, CancellationToken limit) => await Connect(
-        HostLookup.InOrder(await _lookup.Find(remote.Host!, limit), _prefersIPv6), remote.Port!.Value, limit);
-
-    /// <summary>Connects to the first address that responds. A silent one does not hold up the others.</summary>
-    /// <exception cref="ConnectException">None of them accepts a connection.</exception>
-    public async Task<Socket> Connect(IPAddress[] addresses, int port, CancellationToken limit)
-    {
-        using var race = CancellationTokenSource.CreateLinkedTokenSource(limit);
-        var headStart = TimeSpan.FromTicks(Math.Min(HeadStart.Ticks, Timeout.Ticks / 2 / addresses.Length));
-        var attempts = new List<Task<ConnectException?>>();
-        Socket? winner = null;
-        foreach (var address in addresses.TakeWhile(_ => winner is null))
-        {
-            attempts.Add(Attempt(new IPEndPoint(ToReach(address), port)));
-            await Task.WhenAny(attempts[^1], Task.Delay(headStart, race.Token));
-        }
-
-        var failures = (await Task.WhenAll(attempts)).OfType<ConnectException>().ToList();
-        if (winner is not null)
-            return winner;
-        var cause = failures.Min(failure => failure.Cause);
-        throw new ConnectException(
-            cause,
-            string.Join(", ", failures.Select(failure => failure.Message)) + (cause == ConnectCause.Refused
-                ? ". Check that it runs, and listens on that address"
-                : ". Check its machine, the network and the firewalls"));
-
-        async Task<ConnectException?> Attempt(IPEndPoint at)
-        {
-            Socket? socket = null;
-            try
-            {
-                socket = Create(at.Address);
-                await socket.ConnectAsync(at, race.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-                if (Interlocked.CompareExchange(ref winner, socket, null) is not null)
-                    socket.Dispose();
-                await race.CancelAsync();
-                return null;
-            }
-            catch (Exception failure) when (PeerConnection.IsLost(failure))
-            {
-                socket?.Dispose();
-                return Explain(failure, at);
-            }
-        }
-    }
+    public async Task<Socket> Connect(Address remote, CancellationToken limit) =>
+        await new AddressRace(Create, Timeout).Connect(
+            HostLookup.InOrder(await _lookup.Find(remote.Host!, limit), _prefersIPv6), remote.Port!.Value, limit);
 
     /// <summary>Sets the options of a connection.</summary>
     public void Configure(Socket socket)
@@ -123,18 +77,4 @@ internal sealed class PeerSockets(Config config)
             socket.ReceiveBufferSize = (int)receive;
         return socket;
     }
-
-    private static IPAddress ToReach(IPAddress address) =>
-        address.Equals(IPAddress.Any) ? IPAddress.Loopback
-        : address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
-        : address;
-
-    private static ConnectException Explain(Exception failure, IPEndPoint at) => failure switch
-    {
-        SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>
-            new(ConnectCause.Refused, $"{at} refused the connection"),
-        OperationCanceledException or SocketException { SocketErrorCode: SocketError.TimedOut } =>
-            new(ConnectCause.Timeout, $"the connection to {at} timed out"),
-        _ => new(ConnectCause.Network, $"the connection to {at} failed ({failure.Message})"),
-    };
 }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text.Json;
 using Raft.Actors.Configuration;
+using Raft.Actors.Remoting;
 using Raft.Host.Api;
 
 namespace Raft.Host.Client;
@@ -32,6 +33,9 @@ public sealed class ClusterClient : IDisposable
     // time.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromMilliseconds(700);
 
+    // TCP and TLS take three round trips. A connection outlives the request that began it, and serves the next try.
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+
     // A process that has just started compiles the code for its first answer.
     private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(2);
     private const string NoAnswer = "no answer";
@@ -59,7 +63,8 @@ public sealed class ClusterClient : IDisposable
         (_nodes, _timeout, _minRetryTime) = (nodes, timeout, timeout / 4 > Margin * 2 ? timeout / 4 : Margin * 2);
         _http = (access ?? ClientAccess.Open).Http(new SocketsHttpHandler
         {
-            ConnectTimeout = StatusTimeout,
+            ConnectTimeout = ConnectTimeout,
+            ConnectCallback = new HttpConnections(new HostLookup(HostLookup.OfSystem), StatusTimeout).Open,
             UseProxy = false,
             UseCookies = false,
             AllowAutoRedirect = false,
@@ -331,7 +336,7 @@ public sealed class ClusterClient : IDisposable
         }
         catch (HttpRequestException broken)
         {
-            var refused = broken.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+            var refused = broken.InnerException is ConnectException { Cause: ConnectCause.Refused };
             if (!refused && await SchemeProbe.Problem(node, cancel) is { } scheme)
                 return PermanentFailure(node, scheme);
             return broken.HttpRequestError == HttpRequestError.SecureConnectionError

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Actors.Remoting;
 using Raft.Host.Api;
 using Raft.Host.Client;
 
@@ -43,7 +44,8 @@ internal sealed class AddVerb : MembershipVerb
     {
         using var cluster = Cluster(line);
         var (node, role) = (line.GetValue(_node)!, line.GetValue(_learner) ? "learner" : "voter");
-        var member = new MemberBody(node, line.GetValue(_address)!, role, line.GetValue(_priority));
+        var address = HostNames.WithPortInAscii(line.GetValue(_address)!);
+        var member = new MemberBody(node, address, role, line.GetValue(_priority));
         var before = new ClusterView(await cluster.GetStatus(cancel)).Find(node);
         var answer = await cluster.Write(HttpMethod.Post, "/v1/members", BodyOf(member), null, cancel);
         if (answer.Problem.Outcome != "unknown"

@@ -73,4 +73,10 @@ public sealed class HostLookupSpecs
     [InlineData("Bücher.test", "bücher.test", "xn--bcher-kva.test")]
     public void Each_use_of_a_host_has_its_spelling(string host, string inAkka, string inCertificate) =>
         Assert.Equal((inAkka, inCertificate), (HostNames.InAkka(host), HostNames.InCertificate(host)));
+
+    [Theory]
+    [InlineData("Bücher.lan:9001", "xn--bcher-kva.lan:9001")]
+    [InlineData("DB-1:9001", "DB-1:9001")]
+    public void A_new_member_gets_the_spelling_of_raft_init(string typed, string stored) =>
+        Assert.Equal(stored, HostNames.WithPortInAscii(typed));
 }

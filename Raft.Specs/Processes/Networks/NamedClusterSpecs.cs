@@ -29,8 +29,9 @@ public sealed class NamedClusterSpecs
 
         await WriteThroughEach(lan);
         Assert.Contains("peers on db1.test.:9001 (bound to [::]:9001)", nodes[0].Output, StringComparison.Ordinal);
-        await lan.Run(0, $"{TestedProgram.Quoted} get k --nodes https://db1.test.:8001 --timeout 60s "
-            + "--ca c/certificates/ca.pem --token-file c/read.token");
+        foreach (var (machine, host) in new[] { (0, "db1.test."), (3, "db2.test") })
+            await lan.Run(machine, $"{TestedProgram.Quoted} get k --nodes https://{host}:8001 --timeout 60s "
+                + "--ca c/certificates/ca.pem --token-file c/read.token");
 
         await WriteOverSlowLinks(lan);
 
