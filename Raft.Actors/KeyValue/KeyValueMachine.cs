@@ -124,6 +124,12 @@ public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMac
 
     CommandCost IMeasuredMachine.CostOf(ReadOnlyMemory<byte> command) => StoreCosts.Of(command);
 
+    bool IMeasuredMachine.OnlyReplacesLeases(ReadOnlyMemory<byte> command) =>
+        StoreCosts.OnlyReplacesLeases(command, _store);
+
+    bool IMeasuredMachine.ChangesMoreThan(long bytes, ReadOnlyMemory<byte> command) =>
+        StoreCosts.ChangesMoreThan(bytes, command, _store);
+
     ReadOnlyMemory<byte> IMeasuredMachine.ShortenHistory(long bytes) =>
         _store.RevisionWithin(bytes) is var revision && revision > _store.Compacted
             ? KeyValueCodec.Encode(new KeyValueCommand.Compact(revision))

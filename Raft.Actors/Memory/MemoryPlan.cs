@@ -7,7 +7,8 @@ namespace Raft.Actors.Memory;
 /// node reads its <see cref="Account"/> and decides what to do. It is thread-safe.
 /// </summary>
 /// <param name="amount">The bytes of <c>raft.memory</c>.</param>
-internal sealed class MemoryPlan(long amount)
+/// <param name="heapBytes">The limit of the heap.</param>
+internal sealed class MemoryPlan(long amount, long heapBytes = long.MaxValue)
 {
     private readonly long[] _used = new long[MemoryShares.All.Count];
     private ImmutableList<Func<long>> _budgets = [];
@@ -15,6 +16,12 @@ internal sealed class MemoryPlan(long amount)
     private int _disks;
 
     public long Amount => amount;
+
+    /// <summary>
+    /// The most memory of the items that one command may replace or delete, which it holds all at once. It follows the
+    /// real heap, because it is no share: it is needed only for a moment.
+    /// </summary>
+    public long ChangeBytes { get; } = heapBytes / 4;
 
     public long LimitOf(MemoryShare share) => share.Of(amount);
 

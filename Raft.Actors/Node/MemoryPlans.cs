@@ -11,12 +11,12 @@ namespace Raft.Actors.Node;
 /// </summary>
 internal sealed class MemoryPlans(bool isSimulated) : IExtension
 {
-    public static readonly MemoryPlan OfProcess = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    /// <summary>The limit of the heap. Without one it is the memory of the machine.</summary>
+    public static readonly long HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    public static readonly MemoryPlan OfProcess = new(HeapBytes, HeapBytes);
 
     private readonly ConcurrentDictionary<long, MemoryPlan> _own = new();
-
-    /// <summary>The limit of the heap. Without one it is the memory of the machine.</summary>
-    public static long HeapBytes => OfProcess.Amount;
 
     public static MemoryPlans Of(ActorSystem system) => Provider.Instance.Apply(system);
 
@@ -24,8 +24,9 @@ internal sealed class MemoryPlans(bool isSimulated) : IExtension
     /// <param name="raft">The settings below <c>raft</c>.</param>
     public static long AmountOf(SettingsReader raft) => raft.SizeOrAuto("memory", 1 << 20, 64L << 40) ?? HeapBytes;
 
-    public MemoryPlan For(long amount) =>
-        amount == HeapBytes && !isSimulated ? OfProcess : _own.GetOrAdd(amount, static bytes => new MemoryPlan(bytes));
+    public MemoryPlan For(long amount) => amount == HeapBytes && !isSimulated
+        ? OfProcess
+        : _own.GetOrAdd(amount, static bytes => new MemoryPlan(bytes, HeapBytes));
 
     private sealed class Provider : ExtensionIdProvider<MemoryPlans>
     {

@@ -100,8 +100,16 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
         return memory with { Fixed = memory.Fixed + ((IStateMachine)_locks).StateBytes };
     }
 
-    public CommandCost CostOf(ReadOnlyMemory<byte> command) =>
-        IsForUsers(command) || ContainerFrame.IsForLock(command) ? default : StoreCosts.Of(command);
+    public CommandCost CostOf(ReadOnlyMemory<byte> command) => KeysFor(command)?.CostOf(command) ?? default;
+
+    public bool OnlyReplacesLeases(ReadOnlyMemory<byte> command) =>
+        KeysFor(command)?.OnlyReplacesLeases(command) == true;
+
+    public bool ChangesMoreThan(long bytes, ReadOnlyMemory<byte> command) =>
+        KeysFor(command)?.ChangesMoreThan(bytes, command) == true;
+
+    private IMeasuredMachine? KeysFor(ReadOnlyMemory<byte> command) =>
+        IsForUsers(command) || ContainerFrame.IsForLock(command) ? null : keys;
 
     public ReadOnlyMemory<byte> ShortenHistory(long bytes) => ((IMeasuredMachine)keys).ShortenHistory(bytes);
 

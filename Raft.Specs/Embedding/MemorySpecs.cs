@@ -46,6 +46,20 @@ public sealed class MemorySpecs : IDisposable
     }
 
     [Fact]
+    public void A_key_with_a_time_to_live_can_be_renewed_when_the_leases_are_full()
+    {
+        _cluster.Wait(Execute(Put(-1, 1)));
+        var first = 0;
+        while (_cluster.Wait(PutWithTimeToLive(first)) is not KeyValueReply.Full)
+            first += 8;
+
+        Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(PutWithTimeToLive(0)));
+        Assert.IsType<KeyValueReply.Full>(_cluster.Wait(PutWithTimeToLive(first - 7)));     // one key is new
+        Assert.IsType<KeyValueReply.Full>(_cluster.Wait(PutWithTimeToLive(-1)));            // one had no TTL
+        Assert.Equal(MemoryShare.Leases.Of(Amount), Most(MemoryShare.Leases));
+    }
+
+    [Fact]
     public void The_leader_compacts_a_history_that_outgrows_its_share()
     {
         for (var n = 0; n < 100; n++)

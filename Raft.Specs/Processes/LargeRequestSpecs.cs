@@ -58,6 +58,27 @@ public sealed class LargeRequestSpecs : IDisposable
         Assert.True(_refused > 0 && _largest > 8 << 20, $"{_refused} were refused, the largest had {_largest} bytes");
     }
 
+    [Fact]
+    public async Task A_delete_that_a_small_heap_cannot_hold_is_refused_and_works_in_parts()
+    {
+        await using var cluster = ProcessCluster.Prepare(1);
+        cluster.LimitHeap(128 << 20);
+        cluster.Start(1, "--set", "raft.host.request-timeout=60s");
+        await cluster.Leader();
+        for (var n = 0; n < 110; n++)
+            (await cluster.Put(1, $"big/{n % 5}/{n}", new string('x', 1_000_000))).EnsureSuccessStatusCode();
+
+        var (status, problem) = await cluster.Send(1, HttpMethod.Delete, "/v1/kv?prefix=big/");
+
+        Assert.Equal(507, status);
+        Assert.Contains("Delete in smaller ranges", $"{problem}");
+        for (var part = 0; part < 5; part++)
+        {
+            var (_, body) = await cluster.Send(1, HttpMethod.Delete, $"/v1/kv?prefix=big/{part}/");
+            Assert.Equal(22, body.GetProperty("deleted").GetInt32());
+        }
+    }
+
     private static ByteString KeyOf(int n) => ByteString.CopyFromUtf8($"k/{n:00}");
 
     // Values are long, so a failure shows their sizes and hashes.

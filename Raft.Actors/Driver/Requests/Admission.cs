@@ -32,12 +32,15 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         if (WhyFull((node.Machine as IMeasuredMachine)?.ReserveFor(command) ?? 0) is { } full
             && node.Applier.MayGrow(command))
             return new CommandAnswer.StateFull(full);
-        if (cost.Leases > 0 && Memory.MemberShortOf(Shortage.Leases) is { } member)
-            return new CommandAnswer.StateFull(Lacks(member, "leases"));
-        if (cost.Leases > 0 && cost.Leases + requests.Cost.Leases > Memory.RoomForLeases)
+        // A client renews a key with a TTL by writing it again, and must not lose it to the leases of others.
+        if (cost.Leases > 0 && WhyNoLeases(cost.Leases) is { } noLeases
+            && !Ask(command, static (machine, _, command) => machine.OnlyReplacesLeases(command)))
+            return new CommandAnswer.StateFull(noLeases);
+        if (Ask(command, static (machine, most, command) => machine.ChangesMoreThan(most, command)))
             return new CommandAnswer.StateFull(
-                $"{Memory.Describe("the leases have filled their memory", MemoryShare.Leases)}. Each key with a TTL "
-                + "has a lease. Let keys share leases, or give all nodes more memory");
+                $"the command would replace or delete more than {Account.Plan.ChangeBytes} bytes at once, a quarter "
+                + $"of the heap of {node.Settings.Node}. Delete in smaller ranges, or give all nodes more memory "
+                + "(DOTNET_GCHeapHardLimit, or the container's limit)");
         if (snapshots.BytesAheadOfTheDisk is > 0 and var waiting)
         {
             snapshots.Take();
@@ -94,6 +97,27 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
             ? $"{Memory.Describe("snapshots fail, so the Raft log has filled its memory", MemoryShare.Log)}. The log "
                 + "output of that node names the cause"
         : null;
+
+    private string? WhyNoLeases(long bytes) =>
+        Memory.MemberShortOf(Shortage.Leases) is { } member ? Lacks(member, "leases")
+        : bytes + requests.Cost.Leases > Memory.RoomForLeases
+            ? $"{Memory.Describe("the leases have filled their memory", MemoryShare.Leases)}. Each key with a TTL "
+                + "has a lease. Let keys share leases, or give all nodes more memory"
+        : null;
+
+    /// <summary>Asks the state machine about a command in the present state. False if it cannot tell.</summary>
+    private bool Ask(ReadOnlyMemory<byte> command, Func<IMeasuredMachine, long, ReadOnlyMemory<byte>, bool> question)
+    {
+        try
+        {
+            return node.Machine is IMeasuredMachine machine && !node.Applier.IsRestoring
+                && question(machine, Account.Plan.ChangeBytes, command);
+        }
+        catch (Exception)
+        {
+            return false;       // as with a query, a failed read changes nothing. The next command reports the damage
+        }
+    }
 
     private static string Lacks(NodeId member, string what) =>
         $"{member} has used up its share of raft.memory for {what}. Delete data, or give that node more memory or "
