@@ -18,10 +18,11 @@ internal abstract record JournalOperation
         ImportEvents,
         ImportHighest,
         EndImport,
+        DropUpload,
     }
 
     /// <summary>Whether it can add data.</summary>
-    public bool MayGrow => this is not (DeleteEvents or DeleteSnapshots or Purge or EndImport);
+    public bool MayGrow => this is not (DeleteEvents or DeleteSnapshots or Purge or EndImport or DropUpload);
 
     /// <summary>Returns null if the bytes are not a valid operation.</summary>
     public static JournalOperation? Read(ReadOnlyMemory<byte> bytes)
@@ -41,6 +42,7 @@ internal abstract record JournalOperation
             Kind.ImportEvents => ReadImport(ref from),
             Kind.ImportHighest => new ImportHighest(from.Name(), from.Bounded()),
             Kind.EndImport => new EndImport(from.Bounded()),
+            Kind.DropUpload => new DropUpload(from.Number()),
             _ => null,
         };
         return from.Complete ? read : null;
@@ -63,6 +65,7 @@ internal abstract record JournalOperation
             Write(Begin(Kind.ImportEvents, SizeOf(one.Events)), one.Events), (to, offset) => to.Number(offset)),
         ImportHighest one => Begin(Kind.ImportHighest).Blob(one.Id.Span).Number(one.Highest),
         EndImport one => Begin(Kind.EndImport).Number(one.LastOffset),
+        DropUpload one => Begin(Kind.DropUpload).Number(one.Upload),
         _ => throw new InvalidOperationException($"{GetType().Name} has no format"),
     }).Written;
 
@@ -128,6 +131,9 @@ internal abstract record JournalOperation
 
     /// <summary>Carries out the <see cref="Append"/> or <see cref="ImportEvents"/> whose bytes were uploaded.</summary>
     public sealed record RunUpload(long Upload) : JournalOperation;
+
+    /// <summary>Removes the parts of an upload that will not be finished.</summary>
+    public sealed record DropUpload(long Upload) : JournalOperation;
 
     /// <summary>Closes an empty journal to actors, or continues an import. The result has the last offset.</summary>
     public sealed record BeginImport : JournalOperation;

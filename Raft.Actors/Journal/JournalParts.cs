@@ -48,6 +48,13 @@ internal sealed class JournalParts(RowStore rows, long clockMs)
         return whole.Written;
     }
 
+    public JournalResult Drop(long upload)
+    {
+        if (rows.View.Find(RowTable.Uploads, default, upload) is { } row)
+            Remove(End(row));
+        return new(Done);
+    }
+
     /// <summary>Removes the oldest upload if its sender has given it up.</summary>
     public void Expire(long afterMs)
     {

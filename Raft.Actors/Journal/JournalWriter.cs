@@ -50,6 +50,7 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
         AddPart part => _parts.Add(part),
         RunUpload run => _parts.Join(run.Upload) is not { } bytes ? new(Expired)
             : Apply(Read(bytes) is (Append or ImportEvents) and var inner ? inner : null),
+        DropUpload drop => _parts.Drop(drop.Upload),
         BeginImport => Begin(ref rows.Head),
         ImportEvents import => Import(import),
         ImportHighest import => Raise(import.Id, import.Highest, []),

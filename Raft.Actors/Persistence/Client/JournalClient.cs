@@ -136,13 +136,22 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
         CommandLane lane, ReadOnlyMemory<byte> bytes, Func<long, JournalOperation> use)
     {
         var (upload, count) = (0L, (bytes.Length + PartBytes - 1) / PartBytes);
-        for (var at = 0; at < bytes.Length; at += PartBytes)
+        try
         {
-            var part = bytes.Slice(at, Math.Min(PartBytes, bytes.Length - at));
-            upload = Checked(await Step(new AddPart(upload, count, part)).ConfigureAwait(false)).Number;
-        }
+            for (var at = 0; at < bytes.Length; at += PartBytes)
+            {
+                var part = bytes.Slice(at, Math.Min(PartBytes, bytes.Length - at));
+                upload = Checked(await Step(new AddPart(upload, count, part)).ConfigureAwait(false)).Number;
+            }
 
-        return await Step(use(upload)).ConfigureAwait(false);
+            return await Step(use(upload)).ConfigureAwait(false);
+        }
+        catch (RaftJournalException refusal) when (refusal.Problem == JournalProblem.Full && upload != 0)
+        {
+            // The parts would keep the journal full, and only a later command lets them expire.
+            await Send(new DropUpload(upload)).ConfigureAwait(false);
+            throw;
+        }
 
         Task<JournalResult> Step(JournalOperation step) => lane.Send(step.ToBytes(), group.Time.GetTimestamp());
     }

@@ -94,6 +94,17 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     }
 
     [Fact]
+    public async Task A_large_write_that_is_refused_halfway_takes_no_room()
+    {
+        var the = systems.Node("raft.max-state-size = 600KiB");
+
+        var refused = Assert.IsType<WriteMessageFailure>(Assert.Single(await the.TryWrite("a", 1, new byte[2 << 20])));
+
+        Assert.Equal(JournalProblem.Full, Assert.IsType<RaftJournalException>(refused.Cause).Problem);
+        await the.Write("b", 1, "there is room");
+    }
+
+    [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Snapshots_end_at_the_reserve_of_a_full_journal()
     {

@@ -150,6 +150,7 @@ internal sealed record JournalModel
                     Uploads = without.Uploads.Add(
                         result.Number, ([.. upload.Bytes ?? [], .. part.Bytes.Span], missing - 1, clockMs)),
                 }),
+            DropUpload drop => If(result.Outcome == Done, this with { Uploads = Uploads.Remove(drop.Upload) }),
             RunUpload => without.After(Read(upload.Bytes) as Append, result, clockMs),
             _ => If(result.Outcome == Invalid, this),
         };

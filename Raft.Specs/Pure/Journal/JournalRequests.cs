@@ -39,6 +39,7 @@ internal static class JournalRequests
             9 => new AddPart(upload, 0, Bytes(random)),
             10 => new RunUpload(upload),
             11 => Events(random, id, Near()),
+            12 when random.Next(3) == 0 => new DropUpload(upload),
             _ => Events(random, id, highest),
         };
 
