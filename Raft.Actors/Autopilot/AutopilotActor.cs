@@ -77,8 +77,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     {
         switch (message)
         {
-            case IMemberEvent happened when happened.Member.HasRole(_settings.Role): OnMember(happened.Member); break;
-            case IMemberEvent: break;
+            case IMemberEvent happened: OnMember(happened.Member); break;
             case CheckNow: RequestStatus(); break;
             // At once, so that a new leader does not report its last reason as a follower.
             case LeadershipChanged changed when changed.Group == _group: RequestOwnStatus(); break;
@@ -102,6 +101,9 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     private void OnMember(Akka.Cluster.Member member)
     {
         var place = PlaceOf(member.Address);
+        _driver.Joined(place);
+        if (!member.HasRole(_settings.Role))
+            return;
         if (member.Status != MemberStatus.Removed)
         {
             _members[place] = member;

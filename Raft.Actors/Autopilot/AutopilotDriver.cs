@@ -17,10 +17,18 @@ namespace Raft.Actors.Autopilot;
 /// <param name="answersWithin">A member that answered the leader within this time is alive.</param>
 internal sealed class AutopilotDriver(AutopilotSettings settings, string address, TimeSpan answersWithin)
 {
+    /// <summary>Part of the reason while two groups of the same name run in one cluster.</summary>
+    public const string InAnotherGroup = "is in another group";
+
     private readonly MemberHealth _health = new(answersWithin, settings.Interval);
+    private readonly List<string> _absentSeeds = [.. settings.AwaitedSeeds];
 
     /// <summary>The members of Akka.Cluster with the group's role.</summary>
     public ClusterMembers ClusterMembers { get; } = new();
+
+    /// <summary>A member with any role has joined Akka.Cluster.</summary>
+    public void Joined(string member) =>
+        _absentSeeds.RemoveAll(seed => seed.Equals(member, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Makes the next decision.</summary>
     /// <param name="own">The status of this process's node.</param>
@@ -90,6 +98,9 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
             return new($"Waits until the group of {member.Node} adds this node");
         if (address != settings.Founder)
             return new($"Waits until {settings.Founder} bootstraps the group, or until a leader adds this node");
+        if (_absentSeeds is [var seed, ..])
+            return new($"Waits for the seed node {seed}, which may have the group already. To bootstrap without it, "
+                + "turn off raft.autopilot.wait-for-seeds");
         var up = nodes.Where(n => n.IsUp).OrderBy(n => n.Address != address).Take(settings.BootstrapExpect).ToList();
         if (up.Count < settings.BootstrapExpect)
             return new($"{up.Count} of {settings.BootstrapExpect} nodes are up to bootstrap the group "
@@ -167,7 +178,8 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
                 continue;
             yield return node.IsOfOtherHistory(own)
                 ? AutopilotDecision.ForOperator(
-                    $"{name} at {node.Address} is in another group: move its data folder aside, and start it again")
+                    $"{name} at {node.Address} {InAnotherGroup}. Find out which group has the right data. Then move "
+                    + "the data folders of the other one aside, and start its nodes again")
                 : Order(
                     AutopilotAction.Add, own,
                     Reconfiguration.With(own.Configuration, new Member(name, node.Address), votes: false),

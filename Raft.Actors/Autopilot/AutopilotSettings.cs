@@ -18,6 +18,9 @@ internal sealed record AutopilotSettings
     /// <summary>The only node that may bootstrap the group, as <c>host:port</c> of its Akka.Remote.</summary>
     public required string Founder { get; init; }
 
+    /// <summary>The seed nodes, as <c>host:port</c>, that must have joined before the group is bootstrapped.</summary>
+    public IReadOnlyList<string> AwaitedSeeds { get; init; } = [];
+
     /// <summary>The fewest voters after a removal.</summary>
     public int MinQuorum { get; init; } = 3;
 
@@ -62,6 +65,7 @@ internal sealed record AutopilotSettings
             BootstrapExpect = read.Count("autopilot.bootstrap-expect", 1, 99),
             Founder = FounderIn(config) ?? throw read.Bad("autopilot.founder", "akka.cluster.seed-nodes is empty, so "
                 + "set the node here, as host:port, that may bootstrap the group"),
+            AwaitedSeeds = read.Switch("autopilot.wait-for-seeds") ? SeedsIn(config) : [],
             MinQuorum = read.Count("autopilot.min-quorum", 1, 99),
             MaxVoters = read.Count("autopilot.max-voters", 1, 99),
             Stabilisation = read.Span("autopilot.stabilisation", TimeSpan.Zero, most),
@@ -91,6 +95,9 @@ internal sealed record AutopilotSettings
     {
         if (config.GetString("raft.autopilot.founder", "") is { Length: > 0 } named)
             return PlaceOf(named);
-        return config.GetStringList("akka.cluster.seed-nodes", []) is [var first, ..] ? PlaceOf(first) : null;
+        return SeedsIn(config).FirstOrDefault();
     }
+
+    private static string[] SeedsIn(Config config) =>
+        [.. config.GetStringList("akka.cluster.seed-nodes", []).Select(PlaceOf)];
 }

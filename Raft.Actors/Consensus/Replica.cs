@@ -73,6 +73,10 @@ internal sealed class Replica
         init => Lost.End = value;
     }
 
+    /// <summary>Whether the node knows that it is no member any more, and so has no leader to wait for.</summary>
+    internal bool IsRemoved => Leader is null && Ledger.Configuration is { Members.IsEmpty: false } members
+        && !members.IsMember(Self) && Ledger.History is not { Awaited: > 0 } && !LacksEntries;
+
     /// <summary>Whether the log still lacks entries that the disk lost, and a leader can still send them.</summary>
     public bool LacksEntries => Lost.AreMissing;
 

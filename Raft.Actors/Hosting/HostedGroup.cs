@@ -80,10 +80,14 @@ internal sealed class HostedGroup(
     {
         (_, { Divergence: { StopsServing: true } own }) => HealthCheckResult.Unhealthy(own.ToString()),
         (null, { OtherHistories: { } others }) => HealthCheckResult.Unhealthy(Protocol.NodeStatus.HistoryAlarm(others)),
+        (null, { IsRemoved: true }) => HealthCheckResult.Unhealthy(Driver.Requests.Removed),
         (null, _) => HealthCheckResult.Unhealthy("no leader is known"),
         (_, { IsCutOff: true }) => HealthCheckResult.Unhealthy(Protocol.NodeStatus.CutOffProblem),
         (_, { IsBehind: true }) => HealthCheckResult.Unhealthy("the node is catching up with its leader"),
         (_, { OtherHistories: { } others }) => HealthCheckResult.Degraded(Protocol.NodeStatus.HistoryAlarm(others)),
+        _ when group.Autopilot is { } reason
+            && reason.Contains(Autopilot.AutopilotDriver.InAnotherGroup, StringComparison.Ordinal) =>
+            HealthCheckResult.Degraded(reason),
         (_, { Divergence: { } divergence }) => HealthCheckResult.Degraded(divergence.ToString()),
         (_, { SnapshotProblem: { } problem }) => HealthCheckResult.Degraded(
             $"the log grows, because a snapshot would not restore the state: {problem}"),

@@ -15,7 +15,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile string? _effectProblem;
     private volatile Protocol.Divergence? _divergence;
     private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
-    private volatile bool _isDeleted, _isBehind, _isCutOff;
+    private volatile bool _isDeleted, _isBehind, _isCutOff, _isRemoved;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -84,6 +84,13 @@ internal sealed class NodeLink(TimeProvider time)
     {
         get => _isCutOff;
         set => _isCutOff = value;
+    }
+
+    /// <inheritdoc cref="Consensus.Replica.IsRemoved"/>
+    public bool IsRemoved
+    {
+        get => _isRemoved;
+        set => _isRemoved = value;
     }
 
     /// <summary>Whether the node lacks so many committed entries that a linearizable read would not wait.</summary>

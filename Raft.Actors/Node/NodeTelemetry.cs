@@ -140,6 +140,7 @@ internal sealed class NodeTelemetry : TurnObserver
         Publish();
         _setup.Link.IsBehind = IsBehind(turn.Role.Replica);
         _setup.Link.IsCutOff = turn.Role.IsCutOff(turn.Now);
+        _setup.Link.IsRemoved = turn.Role.Replica.IsRemoved;
         _outlet?.Update();
         _metrics.Show(_driver);
         Draw(turn);

@@ -120,11 +120,19 @@ internal sealed class JournalMember
         return RaftClient.ConnectToRole(_system, _group, Role);
     }
 
-    /// <summary>Only the first seed node begins the group, and autopilot adds the other members to it.</summary>
+    /// <summary>
+    /// Only the first seed node begins the group, once it knows that no other seed node has one. Autopilot adds the
+    /// other members.
+    /// </summary>
     private void BeginWithTheFounder()
     {
         if (HasDefault("autopilot.bootstrap-expect"))
+        {
             Set("autopilot.bootstrap-expect", "1");
+            if (HasDefault("autopilot.wait-for-seeds"))
+                Set("autopilot.wait-for-seeds", "on");
+        }
+
         Set("autopilot.enabled", "on");
     }
 

@@ -16,9 +16,6 @@ internal sealed class RequestServer(
 
     private Replica Replica => node.Role.Replica;
 
-    private bool IsRemoved => node.Ledger.Configuration is { Members.IsEmpty: false } members
-        && !members.IsMember(Replica.Self) && node.Ledger.History is not { Awaited: > 0 } && !Replica.LacksEntries;
-
     /// <summary>Whether a request concerns the node that gets it, and not the group.</summary>
     public static bool IsAboutOneNode(IClientRequest request) =>
         request is GetStatus or TakeSnapshot or FreeSpace or GetBackup or ReadLog or GetStateHash or ResetState;
@@ -36,7 +33,7 @@ internal sealed class RequestServer(
             requests.Answer(caller, Requests.Refusal(call, diverged));
         else if (node.Role is Leader || IsServedByAnyNode(call.Request))
             return ServeHere(call, caller);
-        else if (Replica.Leader is null && IsRemoved)
+        else if (Replica.IsRemoved)
             requests.Answer(caller, Requests.Refusal(call, Requests.Removed));
         else if (node.Role is not Follower || Replica.Leader is not { } leader)
             requests.Park(call, caller, node.Now);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Persistence.Journal;
 using Raft.Actors.Configuration;
 
@@ -10,6 +11,15 @@ namespace Raft.Persistence;
 /// </summary>
 internal static class LeftOnSql
 {
+    /// <summary>For a source with tags. It is no error, because actors can also tag their events themselves.</summary>
+    public static void WarnWithoutAdapters(ActorSystem system, SqlCopyOptions options)
+    {
+        if (BoundTypes(system, options.JournalId).Count == 0)
+            system.Log.Warning(
+                "The imported events have tags, but {0} has no event adapter. If an adapter added those tags, bind it "
+                + "there before actors write, or EventsByTag will miss their events", options.JournalId);
+    }
+
     /// <exception cref="RaftConfigException">There is such a setting.</exception>
     public static void Refuse(ActorSystem system, SqlCopyOptions options)
     {
@@ -20,7 +30,7 @@ internal static class LeftOnSql
                 options.SqlSnapshotStoreId, "akka.persistence.snapshot-store.plugin",
                 "akka.cluster.sharding.snapshot-plugin-id");
         var bindings = $"{options.SqlJournalId}.event-adapter-bindings";
-        foreach (var name in config.GetConfig(bindings)?.Root?.GetObject()?.Items.Keys.ToList() ?? [])
+        foreach (var name in BoundTypes(system, options.SqlJournalId))
         {
             // A program that only copies has none of the application's types.
             if (Type.GetType(name) is { } type && Akka.Persistence.Persistence.Instance.Apply(system)
@@ -36,4 +46,8 @@ internal static class LeftOnSql
                     + "plug-in of the replicated journal here before the import");
         }
     }
+
+    private static List<string> BoundTypes(ActorSystem system, string journal) =>
+        system.Settings.Config.GetConfig($"{journal}.event-adapter-bindings")?.Root?.GetObject()?.Items.Keys.ToList()
+        ?? [];
 }

@@ -46,6 +46,8 @@ public static class SqlCopy
             "The journal stays closed. Stop all writers of the database, and import again; if they have deleted "
             + "anything, into empty data folders").ConfigureAwait(false);
         await client.Run(new EndImport(await source.LastOffset().ConfigureAwait(false))).ConfigureAwait(false);
+        if (report.Tags > 0)
+            LeftOnSql.WarnWithoutAdapters(system, options);
         progress?.Invoke(report);
         return report;
     }

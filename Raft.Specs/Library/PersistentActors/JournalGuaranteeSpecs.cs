@@ -80,6 +80,7 @@ public sealed class JournalGuaranteeSpecs : IDisposable
         _cluster.Advance(TimeSpan.FromSeconds(40));
 
         Assert.Contains(advice, Assert.Single(_cluster.Log, line => line.Contains("A live query waits")));
+        Assert.Equal(isRemoved, Actors.Hosting.HostedGroup.Ready(_third.Group()).Description!.Contains("was removed"));
     }
 
     [Theory]

@@ -98,6 +98,25 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         Assert.Null(RaftPersistence.Get(client.System).Group);
     }
 
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task An_empty_first_seed_node_waits_for_the_one_that_has_the_journal()
+    {
+        await (await Start(Settings("a"))).Write("a", 1, "old");
+        await StopAll();
+        int[] seeds = [FreePort.Next(), FreePort.Next()];
+
+        var empty = await Member(Settings("b"), seeds[0], seeds, "raft");
+        var group = RaftPersistence.Get(empty.System).Group!;
+        await Wait.Until(
+            "it waits",
+            () => Task.FromResult(group.Autopilot?.StartsWith("Waits for the seed", StringComparison.Ordinal) == true),
+            () => $"{group.Autopilot}");
+        await Member(Settings("a"), seeds[1], seeds, "raft");
+
+        Assert.Equal("1:old /1", (await empty.Replay("a")).Text);
+    }
+
     [Theory]
     [Trait(SpecRun.Trait, SpecRun.All)]
     [InlineData("ddata")]
@@ -171,10 +190,15 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         .Build();
 
     private Task<JournalProbe> Member(IConfiguration settings, int port, int seed, params string[] roles) =>
+        Member(settings, port, [seed], roles);
+
+    private Task<JournalProbe> Member(IConfiguration settings, int port, int[] seeds, params string[] roles) =>
         Start(akka => Journaled.Add(
-            akka.WithRemoting("127.0.0.1", port)
-                .WithClustering(
-                    new ClusterOptions { Roles = roles, SeedNodes = [$"akka.tcp://shop@127.0.0.1:{seed}"] }),
+            akka.WithRemoting("127.0.0.1", port).WithClustering(new ClusterOptions
+            {
+                Roles = roles,
+                SeedNodes = [.. seeds.Select(seed => $"akka.tcp://shop@127.0.0.1:{seed}")],
+            }),
             settings));
 
     private Task<JournalProbe> Start(IConfiguration settings) => Start(akka => Journaled.Add(akka, settings));
