@@ -112,6 +112,9 @@ internal sealed class NodeVerb : Verb
     {
         if (!File.Exists(Path.Combine(plan.Host.DataFolder, "journal.db")))
             return;
+        // SQLite would fail too, and that would look like damage.
+        if (DataFolder.Shortage(plan.Host.DataFolder) is { Length: > 0 } full)
+            throw new UsageException($"{plan.Host.Node} could not start{full}") { CanPass = true };
         await using var offline = OfflineSystem.Open(plan);
         var report = await offline.Node.Read(_ => { });
         if (report.Damage is not null)

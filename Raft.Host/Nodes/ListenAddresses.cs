@@ -88,7 +88,8 @@ internal sealed class ListenAddresses(Config config)
         }
         catch (SocketException failure)
         {
-            var problem = $"cannot listen on {at.Host}:{at.Port}: DNS has given no address ({failure.Message})";
+            var problem = $"cannot listen on {at.Host}:{at.Port}: DNS has given no address ({failure.Message}). "
+                + $"Check the name and the name servers, or set {PeerHost} and {Clients} to IP addresses";
             throw new RaftConfigException(key, at.Host, problem) { CanPass = true };
         }
     }

@@ -45,7 +45,7 @@ internal sealed class StatusVerb : ClientVerb
                 WriteError(line, view.OtherAddress(node) is { } other
                     ? $"{node} has no data: {other}"
                     : $"{node} has no data. If its disk was lost, the others ignore it: remove it, and then add it "
-                        + "again");
+                        + "again. If most disks were lost, see raft recover");
             if (view.WhyNoLeader() is not { } why)
                 return ExitCode.Done;
             WriteError(line, why);
