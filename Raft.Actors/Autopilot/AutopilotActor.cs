@@ -101,7 +101,8 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     private void OnMember(Akka.Cluster.Member member)
     {
         var place = PlaceOf(member.Address);
-        _driver.Joined(place);
+        if (member.Status != MemberStatus.Removed)
+            _driver.Joined(place);
         if (!member.HasRole(_settings.Role))
             return;
         if (member.Status != MemberStatus.Removed)
@@ -117,7 +118,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
         {
             // After a restart with the same address, the event of the old member comes after that of the new one.
             _members.Remove(place);
-            _driver.ClusterMembers.Remove(place, Now);
+            _driver.Left(place, Now);
         }
     }
 

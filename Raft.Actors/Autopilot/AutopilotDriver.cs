@@ -21,14 +21,23 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     public const string InAnotherGroup = "is in another group";
 
     private readonly MemberHealth _health = new(answersWithin, settings.Interval);
-    private readonly List<string> _absentSeeds = [.. settings.AwaitedSeeds];
+    private readonly HashSet<string> _absentSeeds = new(settings.AwaitedSeeds, StringComparer.OrdinalIgnoreCase);
+    private NodeId? _seenInGroup;
 
     /// <summary>The members of Akka.Cluster with the group's role.</summary>
     public ClusterMembers ClusterMembers { get; } = new();
 
     /// <summary>A member with any role has joined Akka.Cluster.</summary>
-    public void Joined(string member) =>
-        _absentSeeds.RemoveAll(seed => seed.Equals(member, StringComparison.OrdinalIgnoreCase));
+    public void Joined(string member) => _absentSeeds.Remove(member);
+
+    /// <summary>A member with the group's role is gone, perhaps before it has said whether it is in a group.</summary>
+    public void Left(string member, TimeSpan now)
+    {
+        if (ClusterMembers.At(member) is { HasGroup: true, Answer: { } answer })
+            _seenInGroup = answer.Node;
+        _absentSeeds.UnionWith(settings.AwaitedSeeds.Intersect([member], _absentSeeds.Comparer));
+        ClusterMembers.Remove(member, now);
+    }
 
     /// <summary>Makes the next decision.</summary>
     /// <param name="own">The status of this process's node.</param>
@@ -98,9 +107,11 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
             return new($"Waits until the group of {member.Node} adds this node");
         if (address != settings.Founder)
             return new($"Waits until {settings.Founder} bootstraps the group, or until a leader adds this node");
-        if (_absentSeeds is [var seed, ..])
+        if (_seenInGroup is { } former && settings.AwaitedSeeds.Count > 0)
+            return new($"Waits until the group of {former} is back and adds this node");
+        if (settings.AwaitedSeeds.FirstOrDefault(_absentSeeds.Contains) is { } seed)
             return new($"Waits for the seed node {seed}, which may have the group already. To bootstrap without it, "
-                + "turn off raft.autopilot.wait-for-seeds");
+                + "set raft.autopilot.wait-for-seeds = off");
         var up = nodes.Where(n => n.IsUp).OrderBy(n => n.Address != address).Take(settings.BootstrapExpect).ToList();
         if (up.Count < settings.BootstrapExpect)
             return new($"{up.Count} of {settings.BootstrapExpect} nodes are up to bootstrap the group "

@@ -6,6 +6,9 @@ namespace Raft.Actors.Autopilot;
 /// <summary>The settings of autopilot, <c>raft.autopilot</c>.</summary>
 internal sealed record AutopilotSettings
 {
+    /// <summary>The key of <see cref="AwaitedSeeds"/>.</summary>
+    public const string WaitForSeeds = "autopilot.wait-for-seeds";
+
     /// <summary>The group's position among its shards, from 0; null if it is no shard.</summary>
     internal int? Shard { get; init; }
 
@@ -65,7 +68,7 @@ internal sealed record AutopilotSettings
             BootstrapExpect = read.Count("autopilot.bootstrap-expect", 1, 99),
             Founder = FounderIn(config) ?? throw read.Bad("autopilot.founder", "akka.cluster.seed-nodes is empty, so "
                 + "set the node here, as host:port, that may bootstrap the group"),
-            AwaitedSeeds = read.Switch("autopilot.wait-for-seeds") ? SeedsIn(config) : [],
+            AwaitedSeeds = read.Text(WaitForSeeds) != "auto" && read.Switch(WaitForSeeds) ? SeedsIn(config) : [],
             MinQuorum = read.Count("autopilot.min-quorum", 1, 99),
             MaxVoters = read.Count("autopilot.max-voters", 1, 99),
             Stabilisation = read.Span("autopilot.stabilisation", TimeSpan.Zero, most),

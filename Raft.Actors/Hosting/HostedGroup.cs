@@ -81,7 +81,8 @@ internal sealed class HostedGroup(
         (_, { Divergence: { StopsServing: true } own }) => HealthCheckResult.Unhealthy(own.ToString()),
         (null, { OtherHistories: { } others }) => HealthCheckResult.Unhealthy(Protocol.NodeStatus.HistoryAlarm(others)),
         (null, { IsRemoved: true }) => HealthCheckResult.Unhealthy(Driver.Requests.Removed),
-        (null, _) => HealthCheckResult.Unhealthy("no leader is known"),
+        (null, _) => HealthCheckResult.Unhealthy(
+            group.Autopilot is { } doing ? $"no leader is known. Autopilot: {doing}" : "no leader is known"),
         (_, { IsCutOff: true }) => HealthCheckResult.Unhealthy(Protocol.NodeStatus.CutOffProblem),
         (_, { IsBehind: true }) => HealthCheckResult.Unhealthy("the node is catching up with its leader"),
         (_, { OtherHistories: { } others }) => HealthCheckResult.Degraded(Protocol.NodeStatus.HistoryAlarm(others)),

@@ -92,6 +92,8 @@ internal sealed class JournalMember
             return null;
         var name = new NodeName(_options.DataFolder, _group);
         _options.Node = named = name.Choose(named) ?? (Members.Count == 0 ? FirstName() : "");
+        if (Raft.Text(AutopilotSettings.WaitForSeeds) == "auto")
+            Set(AutopilotSettings.WaitForSeeds, "on");
         if (IsAlone && IsInCluster)
             BeginWithTheFounder();
         else if (IsAlone)
@@ -127,12 +129,7 @@ internal sealed class JournalMember
     private void BeginWithTheFounder()
     {
         if (HasDefault("autopilot.bootstrap-expect"))
-        {
             Set("autopilot.bootstrap-expect", "1");
-            if (HasDefault("autopilot.wait-for-seeds"))
-                Set("autopilot.wait-for-seeds", "on");
-        }
-
         Set("autopilot.enabled", "on");
     }
 

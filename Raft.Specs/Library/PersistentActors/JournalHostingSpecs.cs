@@ -117,6 +117,17 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         Assert.Equal("1:old /1", (await empty.Replay("a")).Text);
     }
 
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_wait_for_seed_nodes_can_be_turned_off()
+    {
+        int[] seeds = [FreePort.Next(), FreePort.Next()];
+
+        var alone = await Member(Settings("a", "autopilot:waitForSeeds=off"), seeds[0], seeds, "raft");
+
+        await alone.Write("a", 1, "first");
+    }
+
     [Theory]
     [Trait(SpecRun.Trait, SpecRun.All)]
     [InlineData("ddata")]

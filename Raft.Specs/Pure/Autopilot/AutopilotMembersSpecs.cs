@@ -37,6 +37,30 @@ public sealed class AutopilotMembersSpecs
         Assert.Equal(TimeSpan.Zero, health.SilentFor(new("n2")));
     }
 
+    [Theory]
+    [InlineData(false, "Waits for the seed node host2:1")]
+    [InlineData(true, "Waits until the group of n2 is back")]
+    public void An_empty_founder_still_waits_for_a_seed_node_that_has_left_again(bool hasAnswered, string reason)
+    {
+        var (founder, seed) = (new AutopilotProcess(1, ""), new AutopilotProcess(2, ""));
+        var driver = new AutopilotDriver(
+            new() { Founder = founder.Address, BootstrapExpect = 1, AwaitedSeeds = [founder.Address, seed.Address] },
+            founder.Address, TimeSpan.FromSeconds(1));
+        var own = AutopilotGroup.WithoutGroup(founder);
+        foreach (var address in new[] { founder.Address, seed.Address })
+        {
+            driver.Joined(address);
+            driver.ClusterMembers.Update(address, "", isUp: true);
+        }
+
+        driver.ClusterMembers.RecordAnswer(founder.Address, own);
+        if (hasAnswered)
+            driver.ClusterMembers.RecordAnswer(seed.Address, AutopilotGroup.Leading([seed], 1, _ => 0));
+        driver.Left(seed.Address, Start);
+
+        Assert.StartsWith(reason, driver.Decide(own, Start).Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_removed_member_is_known_as_removed_until_it_returns()
     {
