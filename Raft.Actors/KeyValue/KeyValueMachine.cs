@@ -127,8 +127,8 @@ public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMac
     bool IMeasuredMachine.OnlyReplacesLeases(ReadOnlyMemory<byte> command) =>
         StoreCosts.OnlyReplacesLeases(command, _store);
 
-    bool IMeasuredMachine.ChangesMoreThan(long bytes, ReadOnlyMemory<byte> command) =>
-        StoreCosts.ChangesMoreThan(bytes, command, _store);
+    bool IMeasuredMachine.HoldsMoreThan(long bytes, ReadOnlyMemory<byte> command) =>
+        StoreCosts.HoldsMoreThan(bytes, command, _store);
 
     ReadOnlyMemory<byte> IMeasuredMachine.ShortenHistory(long bytes) =>
         _store.RevisionWithin(bytes) is var revision && revision > _store.Compacted

@@ -6,7 +6,10 @@ namespace Raft.Actors.Store;
 /// <summary>What the commands of the store add to its memory. A put of a few bytes adds many more.</summary>
 internal static class StoreCosts
 {
-    private const int FewKeys = 8;
+    private const int FewKeys = 4;
+
+    // A value that goes into a result is in memory as an item, in the result, and in the buffer that builds it.
+    private const int CopiesInResult = 3;
 
     public static CommandCost Of(ReadOnlyMemory<byte> command) => !KeyValueCodec.IsLater(command)
         ? new CommandCost(ItemPages.ItemOverhead, 0)
@@ -24,28 +27,39 @@ internal static class StoreCosts
                 .Any(found => store.Leases.Find(found.Visited.Lease) is { IsOwn: true }));
 
     /// <summary>
-    /// Whether a branch of a command would replace or delete more than a small heap can hold. The store's own limit is
-    /// the same on all nodes, so it cannot protect such a heap.
+    /// Whether a branch of a command, or later the end of a lease that it uses, would hold more than a small heap can.
+    /// The store's own limits are the same on all nodes, so they cannot protect such a heap.
     /// </summary>
-    public static bool ChangesMoreThan(long bytes, ReadOnlyMemory<byte> command, VersionedStore store)
+    public static bool HoldsMoreThan(long bytes, ReadOnlyMemory<byte> command, VersionedStore store)
     {
-        if (bytes >= StoreLimits.MaxChangedBytes || store.Bytes + (store.Count * ItemPages.ItemOverhead) <= bytes
+        if (bytes >= StoreLimits.MaxChangedBytes
+            || (store.Bytes + (store.Count * ItemPages.ItemOverhead)) * CopiesInResult <= bytes
             || TransactionOf(command) is not { } transaction)
             return false;
+        var all = AllOf(transaction).ToList();
         // A few single keys are not worth a look at the disk.
-        return AllOf(transaction).Where((one, n) => n >= FewKeys || one is Operation.Delete { Keys.End: not null }).Any()
-            && Changed(transaction) > bytes;
+        var isSmall = all.Count <= FewKeys && all.All(one => RangeOf(one)?.End is null);
+        return (!isSmall && Held(transaction) > bytes) || all.OfType<Operation.Put>().Any(put =>
+            store.Leases.Find(put.Lease) is { } lease && store.MemoryOf(lease) + put.Value.Length > bytes);
 
-        long Changed(Transaction some) => Math.Max(some.Then.Sum(ChangedBy), some.Else.Sum(ChangedBy));
+        long Held(Transaction some) => Math.Max(some.Then.Sum(HeldBy), some.Else.Sum(HeldBy));
 
-        long ChangedBy(Operation operation) => operation switch
-        {
-            Operation.Put put => store.MemoryOf(KeyRange.Of(put.Key)),
-            Operation.Delete delete => store.MemoryOf(delete.Keys),
-            Operation.Nested nested => Changed(nested.Inner),
-            _ => 0,
-        };
+        long HeldBy(Operation operation) => operation is Operation.Nested nested ? Held(nested.Inner)
+            : RangeOf(operation) is not { } keys ? 0
+            : store.MemoryOf(keys) * (IsInResult(operation) ? CopiesInResult : 1);
     }
+
+    /// <summary>The keys whose values an operation loads. A read with a limit is taken to be small.</summary>
+    private static KeyRange? RangeOf(Operation operation) => operation switch
+    {
+        Operation.Put put => KeyRange.Of(put.Key),
+        Operation.Delete delete => delete.Keys,
+        Operation.Read { Range: { Limit: 0, CountOnly: false, KeysOnly: false } read } => read.Keys,
+        _ => null,
+    };
+
+    private static bool IsInResult(Operation operation) =>
+        operation is Operation.Read or Operation.Put { WithPrevious: true } or Operation.Delete { WithPrevious: true };
 
     private static Transaction? TransactionOf(ReadOnlyMemory<byte> command) => KeyValueCodec.IsLater(command)
         ? (KeyValueCodec.DecodeCommand(command, out _) as KeyValueCommand.Execute)?.Transaction

@@ -16,8 +16,8 @@ internal interface IMeasuredMachine
     /// <summary>Whether each lease of a command replaces one. It may read the disk.</summary>
     bool OnlyReplacesLeases(ReadOnlyMemory<byte> command) => false;
 
-    /// <summary>Whether the items that a command replaces or deletes exceed a size. It may read the disk.</summary>
-    bool ChangesMoreThan(long bytes, ReadOnlyMemory<byte> command) => false;
+    /// <summary>Whether the items that a command holds at once exceed a size. It may read the disk.</summary>
+    bool HoldsMoreThan(long bytes, ReadOnlyMemory<byte> command) => false;
 
     /// <summary>The bytes above <c>raft.max-state-size</c> up to which the leader still accepts a command.</summary>
     long ReserveFor(ReadOnlyMemory<byte> command) => 0;

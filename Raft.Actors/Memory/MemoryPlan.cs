@@ -18,10 +18,10 @@ internal sealed class MemoryPlan(long amount, long heapBytes = long.MaxValue)
     public long Amount => amount;
 
     /// <summary>
-    /// The most memory of the items that one command may replace or delete, which it holds all at once. It follows the
-    /// real heap, because it is no share: it is needed only for a moment.
+    /// The most memory of the items that one command may load, which it holds all at once. It follows the real heap,
+    /// because it is no share: it is needed only for a moment.
     /// </summary>
-    public long ChangeBytes { get; } = heapBytes / 4;
+    public long CommandBytes { get; } = heapBytes / 4;
 
     public long LimitOf(MemoryShare share) => share.Of(amount);
 

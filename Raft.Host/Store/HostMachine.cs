@@ -43,6 +43,9 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
 
     private static UserCommand? Decode(ReadOnlyMemory<byte> command) => UserJson.Read(command.Span[1..]);
 
+    private static bool IsForKeys(ReadOnlyMemory<byte> command) =>
+        !IsForUsers(command) && !ContainerFrame.IsForLock(command);
+
     private static bool IsForUsers(ReadOnlyMemory<byte> command) => command.Length > 0 && command.Span[0] == Mark;
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
@@ -100,16 +103,13 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
         return memory with { Fixed = memory.Fixed + ((IStateMachine)_locks).StateBytes };
     }
 
-    public CommandCost CostOf(ReadOnlyMemory<byte> command) => KeysFor(command)?.CostOf(command) ?? default;
+    public CommandCost CostOf(ReadOnlyMemory<byte> command) => IsForKeys(command) ? StoreCosts.Of(command) : default;
 
     public bool OnlyReplacesLeases(ReadOnlyMemory<byte> command) =>
-        KeysFor(command)?.OnlyReplacesLeases(command) == true;
+        IsForKeys(command) && ((IMeasuredMachine)keys).OnlyReplacesLeases(command);
 
-    public bool ChangesMoreThan(long bytes, ReadOnlyMemory<byte> command) =>
-        KeysFor(command)?.ChangesMoreThan(bytes, command) == true;
-
-    private IMeasuredMachine? KeysFor(ReadOnlyMemory<byte> command) =>
-        IsForUsers(command) || ContainerFrame.IsForLock(command) ? null : keys;
+    public bool HoldsMoreThan(long bytes, ReadOnlyMemory<byte> command) =>
+        IsForKeys(command) && ((IMeasuredMachine)keys).HoldsMoreThan(bytes, command);
 
     public ReadOnlyMemory<byte> ShortenHistory(long bytes) => ((IMeasuredMachine)keys).ShortenHistory(bytes);
 

@@ -59,7 +59,7 @@ public sealed class LargeRequestSpecs : IDisposable
     }
 
     [Fact]
-    public async Task A_delete_that_a_small_heap_cannot_hold_is_refused_and_works_in_parts()
+    public async Task Deletes_and_leases_that_a_small_heap_cannot_hold_are_refused_and_work_in_parts()
     {
         await using var cluster = ProcessCluster.Prepare(1);
         cluster.LimitHeap(128 << 20);
@@ -71,12 +71,30 @@ public sealed class LargeRequestSpecs : IDisposable
         var (status, problem) = await cluster.Send(1, HttpMethod.Delete, "/v1/kv?prefix=big/");
 
         Assert.Equal(507, status);
-        Assert.Contains("Delete in smaller ranges", $"{problem}");
+        Assert.Contains("Use smaller ranges", $"{problem}");
+        var keys = KeyRange.Prefix("big/0/");
+        var withValues = await cluster.Send(
+            1, HttpMethod.Post, "/v3/kv/deleterange",
+            $$"""{"key":"{{Base64(keys.Start)}}","range_end":"{{Base64(keys.End!.Value)}}","prev_kv":true}""");
+        Assert.Contains("database space exceeded", $"{withValues.Body}");
         for (var part = 0; part < 5; part++)
         {
             var (_, body) = await cluster.Send(1, HttpMethod.Delete, $"/v1/kv?prefix=big/{part}/");
             Assert.Equal(22, body.GetProperty("deleted").GetInt32());
         }
+
+        await cluster.Send(1, HttpMethod.Post, "/v3/lease/grant", """{"ID":7,"TTL":3600}""");
+        var stored = 0;
+        while (stored < 50 && (await PutWithLease(stored)).Status == 200)
+            stored++;
+        Assert.Equal((32 << 20) / 1_000_000, stored);
+        Assert.Equal(200, (await cluster.Send(1, HttpMethod.Post, "/v3/lease/revoke", """{"ID":7}""")).Status);
+
+        Task<(int Status, JsonElement Body)> PutWithLease(int n) => cluster.Send(
+            1, HttpMethod.Post, "/v3/kv/put",
+            $$"""{"key":"{{Base64(KeyOf(n).Memory)}}","value":"{{Base64(new byte[1_000_000])}}","lease":7}""");
+
+        static string Base64(ReadOnlyMemory<byte> bytes) => Convert.ToBase64String(bytes.Span);
     }
 
     private static ByteString KeyOf(int n) => ByteString.CopyFromUtf8($"k/{n:00}");

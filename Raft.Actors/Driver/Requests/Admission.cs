@@ -36,11 +36,11 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         if (cost.Leases > 0 && WhyNoLeases(cost.Leases) is { } noLeases
             && !Ask(command, static (machine, _, command) => machine.OnlyReplacesLeases(command)))
             return new CommandAnswer.StateFull(noLeases);
-        if (Ask(command, static (machine, most, command) => machine.ChangesMoreThan(most, command)))
+        if (Ask(command, static (machine, most, command) => machine.HoldsMoreThan(most, command)))
             return new CommandAnswer.StateFull(
-                $"the command would replace or delete more than {Account.Plan.ChangeBytes} bytes at once, a quarter "
-                + $"of the heap of {node.Settings.Node}. Delete in smaller ranges, or give all nodes more memory "
-                + "(DOTNET_GCHeapHardLimit, or the container's limit)");
+                $"the command, or the end of its lease, would hold more than {Account.Plan.CommandBytes} bytes at "
+                + $"once, a quarter of the heap of {node.Settings.Node}. Use smaller ranges or leases, or give all "
+                + "nodes more memory (DOTNET_GCHeapHardLimit, or the container's limit)");
         if (snapshots.BytesAheadOfTheDisk is > 0 and var waiting)
         {
             snapshots.Take();
@@ -111,7 +111,7 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         try
         {
             return node.Machine is IMeasuredMachine machine && !node.Applier.IsRestoring
-                && question(machine, Account.Plan.ChangeBytes, command);
+                && question(machine, Account.Plan.CommandBytes, command);
         }
         catch (Exception)
         {

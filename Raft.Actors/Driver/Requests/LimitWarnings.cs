@@ -14,7 +14,7 @@ internal sealed class LimitWarnings(INodeState node, TurnObserver observer)
     {
         switch (answer)
         {
-            case CommandAnswer.StateFull full: Warn("Refused a command that adds data", full.Reason); break;
+            case CommandAnswer.StateFull full: Warn("Refused a command for lack of room", full.Reason); break;
             case CommandAnswer.Busy busy: Warn("Refused a command for now", busy.Reason); break;
             case ReadAnswer.Busy busy: Warn("Refused a read for now", busy.Reason); break;
             default: break;
