@@ -39,22 +39,40 @@ internal static class StoreCosts
         var all = AllOf(transaction).ToList();
         // A few single keys are not worth a look at the disk.
         var isSmall = all.Count <= FewKeys && all.All(one => RangeOf(one)?.End is null);
-        return (!isSmall && Held(transaction) > bytes) || all.OfType<Operation.Put>().Any(put =>
-            store.Leases.Find(put.Lease) is { } lease && store.MemoryOf(lease) + put.Value.Length > bytes);
+        return (!isSmall && Held(transaction) > bytes) || all.OfType<Operation.Put>()
+            .Where(put => put.Lease != 0 || put.KeepLease).Select(put => GrowthOfLease(put, store))
+            .GroupBy(one => one.Lease, one => one.Bytes)
+            .Any(growth => growth.Sum() > 0 && store.Leases.Find(growth.Key) is { } lease
+                && store.MemoryOf(lease) + growth.Sum() > bytes);
 
         long Held(Transaction some) => Math.Max(some.Then.Sum(HeldBy), some.Else.Sum(HeldBy));
 
         long HeldBy(Operation operation) => operation is Operation.Nested nested ? Held(nested.Inner)
             : RangeOf(operation) is not { } keys ? 0
-            : store.MemoryOf(keys) * (IsInResult(operation) ? CopiesInResult : 1);
+            : (long)(store.MemoryOf(keys) * ShareOfRange(operation, store))
+                * (IsInResult(operation) ? CopiesInResult : 1);
     }
 
-    /// <summary>The keys whose values an operation loads. A read with a limit is taken to be small.</summary>
+    private static (long Lease, long Bytes) GrowthOfLease(Operation.Put put, VersionedStore store)
+    {
+        var old = store.Find(put.Key.Span);
+        var lease = put.KeepLease ? old?.Lease ?? 0 : put.Lease;
+        var after = put.KeepValue ? old?.MemoryBytes ?? 0 : put.Key.Length + put.Value.Length + ItemPages.ItemOverhead;
+        return (lease, after - (old?.Lease == lease ? old.MemoryBytes : 0));
+    }
+
+    /// <summary>An estimate for a read with a limit, which takes the items of its range to be of one size.</summary>
+    private static double ShareOfRange(Operation operation, VersionedStore store) =>
+        operation is Operation.Read { Range: { Limit: > 0 } read }
+            ? Math.Min(1, (double)read.Limit / Math.Max(1, store.CountOf(read.Keys, 0)))
+            : 1;
+
+    /// <summary>The keys whose values an operation loads.</summary>
     private static KeyRange? RangeOf(Operation operation) => operation switch
     {
         Operation.Put put => KeyRange.Of(put.Key),
         Operation.Delete delete => delete.Keys,
-        Operation.Read { Range: { Limit: 0, CountOnly: false, KeysOnly: false } read } => read.Keys,
+        Operation.Read { Range: { CountOnly: false, KeysOnly: false } read } => read.Keys,
         _ => null,
     };
 

@@ -77,6 +77,11 @@ public sealed class LargeRequestSpecs : IDisposable
             1, HttpMethod.Post, "/v3/kv/deleterange",
             $$"""{"key":"{{Base64(keys.Start)}}","range_end":"{{Base64(keys.End!.Value)}}","prev_kv":true}""");
         Assert.Contains("database space exceeded", $"{withValues.Body}");
+        var range = $$"""{"key":"{{Base64(keys.Start)}}","range_end":"AA==","limit":20}""";
+        var reading = await cluster.Send(
+            1, HttpMethod.Post, "/v3/kv/txn",
+            $$"""{"success":[{"request_put":{"key":"YQ=="} },{"request_range":{{range}} }]}""");
+        Assert.Contains("database space exceeded", $"{reading.Body}");
         for (var part = 0; part < 5; part++)
         {
             var (_, body) = await cluster.Send(1, HttpMethod.Delete, $"/v1/kv?prefix=big/{part}/");
@@ -88,11 +93,14 @@ public sealed class LargeRequestSpecs : IDisposable
         while (stored < 50 && (await PutWithLease(stored)).Status == 200)
             stored++;
         Assert.Equal((32 << 20) / 1_000_000, stored);
+        Assert.Equal(200, (await PutWithLease(0, "\"ignore_lease\":true")).Status);
+        Assert.NotEqual(200, (await PutWithLease(0, "\"ignore_lease\":true", 1_570_000)).Status);
         Assert.Equal(200, (await cluster.Send(1, HttpMethod.Post, "/v3/lease/revoke", """{"ID":7}""")).Status);
 
-        Task<(int Status, JsonElement Body)> PutWithLease(int n) => cluster.Send(
-            1, HttpMethod.Post, "/v3/kv/put",
-            $$"""{"key":"{{Base64(KeyOf(n).Memory)}}","value":"{{Base64(new byte[1_000_000])}}","lease":7}""");
+        Task<(int Status, JsonElement Body)> PutWithLease(int n, string lease = "\"lease\":7", int bytes = 1_000_000) =>
+            cluster.Send(
+                1, HttpMethod.Post, "/v3/kv/put",
+                $$"""{"key":"{{Base64(KeyOf(n).Memory)}}","value":"{{Base64(new byte[bytes])}}",{{lease}} }""");
 
         static string Base64(ReadOnlyMemory<byte> bytes) => Convert.ToBase64String(bytes.Span);
     }
