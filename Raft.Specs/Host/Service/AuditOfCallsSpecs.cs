@@ -28,7 +28,9 @@ public sealed class AuditOfCallsSpecs : ServiceFixture
         Node.Store.Always = new CommandAnswer.NotCommitted("no leader");
         await Grpc("Put", new PutRequest { Key = Bytes("a/1") });
 
-        Assert.Equal(
+        // A line is written after its response, so the next call on another connection can overtake it.
+        Assert.Equivalent(
+            (string[])
             [
                 "ana Put done: put a/1 |", @"ana Put denied: put b\xff | read b\xff", "ana Range denied:  | read b/1",
                 "ana DeleteRange done: delete a/3…a/9 |", "ana Snapshot denied:  |", "ana Watch denied:  | watch b/1",
@@ -38,7 +40,8 @@ public sealed class AuditOfCallsSpecs : ServiceFixture
                 "ana Put notCommitted: put a/1 |",
             ],
             (await Audit()).Select(line =>
-                $"{line.Who} {line.Path!.Split('/')[^1]} {line.Outcome}: {line.Change} | {line.Read}".TrimEnd()));
+                $"{line.Who} {line.Path!.Split('/')[^1]} {line.Outcome}: {line.Change} | {line.Read}".TrimEnd()),
+            strict: true);
     }
 
     [Fact]
