@@ -53,12 +53,13 @@ internal static class StoreCosts
                 * (IsInResult(operation) ? CopiesInResult : 1);
     }
 
+    /// <summary>Never negative, because a put that shrinks a lease may be in a branch that does not run.</summary>
     private static (long Lease, long Bytes) GrowthOfLease(Operation.Put put, VersionedStore store)
     {
         var old = store.Find(put.Key.Span);
         var lease = put.KeepLease ? old?.Lease ?? 0 : put.Lease;
         var after = put.KeepValue ? old?.MemoryBytes ?? 0 : put.Key.Length + put.Value.Length + ItemPages.ItemOverhead;
-        return (lease, after - (old?.Lease == lease ? old.MemoryBytes : 0));
+        return (lease, Math.Max(0, after - (old?.Lease == lease ? old.MemoryBytes : 0)));
     }
 
     /// <summary>An estimate for a read with a limit, which takes the items of its range to be of one size.</summary>
