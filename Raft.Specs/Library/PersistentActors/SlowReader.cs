@@ -12,9 +12,11 @@ internal sealed class SlowReader : ISubscriber<EventEnvelope>
 
     public Task Completed => _events.Reader.Completion.WaitAsync(Wait.Limit);
 
+    public async Task Request(int count) => (await _subscription.Task).Request(count);
+
     public async Task<List<EventEnvelope>> Take(int count)
     {
-        (await _subscription.Task).Request(count);
+        await Request(count);
         List<EventEnvelope> taken = [];
         while (taken.Count < count)
             taken.Add(await _events.Reader.ReadAsync().AsTask().WaitAsync(Wait.Limit));
