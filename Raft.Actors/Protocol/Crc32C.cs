@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace Raft.Actors.Protocol;
 
@@ -9,7 +11,7 @@ namespace Raft.Actors.Protocol;
 /// </summary>
 internal static class Crc32C
 {
-    private const int LaneBytes = 512;
+    private const int LaneBytes = 512, LaneWords = LaneBytes / sizeof(ulong);
 
     private const uint Polynomial = 0x82F63B78, XToThe8 = 1u << 23;     // the highest bit stands for 1
 
@@ -18,7 +20,16 @@ internal static class Crc32C
 
     // What a lane of zeros makes of each byte of a checksum.
     private static readonly uint[] Shifts =
-        [.. Enumerable.Range(0, 4 * 256).Select(i => Serial((uint)(i % 256) << (i / 256 * 8), new byte[LaneBytes]))];
+        [.. Enumerable.Range(0, 4 * 256).Select(i => Rebase(0, (uint)(i % 256) << (i / 256 * 8), LaneBytes))];
+
+    /// <summary>
+    /// Adds eight bytes to a CRC. Code that is compiled ahead does not know the processor, so
+    /// <see cref="BitOperations"/> asks for it at each word, which takes most of the time.
+    /// </summary>
+    internal interface IInstruction
+    {
+        static abstract uint Add(uint crc, ulong word);
+    }
 
     /// <summary>Computes the checksum of <paramref name="bytes"/>.</summary>
     public static uint Of(ReadOnlySpan<byte> bytes) => Append(0, bytes);
@@ -36,26 +47,31 @@ internal static class Crc32C
     /// <summary>
     /// Continues a checksum: computes the checksum of the earlier bytes followed by <paramref name="bytes"/>.
     /// </summary>
-    public static uint Append(uint checksum, ReadOnlySpan<byte> bytes)
+    public static uint Append(uint checksum, ReadOnlySpan<byte> bytes) =>
+        Sse42.X64.IsSupported ? Append<OnX64>(checksum, bytes) : Append<Anywhere>(checksum, bytes);
+
+    /// <summary>The same with a given instruction.</summary>
+    internal static uint Append<T>(uint checksum, ReadOnlySpan<byte> bytes)
+        where T : struct, IInstruction
     {
         // The instruction takes three cycles, and the processor can begin one in each. So three lanes run side by side.
         // A CRC is linear: each lane's result is shifted past the next lane, and added to it.
         var crc = ~checksum;
         for (; bytes.Length >= 3 * LaneBytes; bytes = bytes[(3 * LaneBytes)..])
         {
-            var lanes = bytes[..(3 * LaneBytes)];
+            var words = MemoryMarshal.Cast<byte, ulong>(bytes[..(3 * LaneBytes)]);
             uint second = 0, third = 0;
-            for (var at = 0; at < LaneBytes; at += sizeof(ulong))
+            for (var at = 0; at < LaneWords; at++)
             {
-                crc = BitOperations.Crc32C(crc, WordAt(lanes, at));
-                second = BitOperations.Crc32C(second, WordAt(lanes, at + LaneBytes));
-                third = BitOperations.Crc32C(third, WordAt(lanes, at + (2 * LaneBytes)));
+                crc = T.Add(crc, words[at]);
+                second = T.Add(second, words[at + LaneWords]);
+                third = T.Add(third, words[at + (2 * LaneWords)]);
             }
 
             crc = Shift(Shift(crc) ^ second) ^ third;
         }
 
-        return ~Serial(crc, bytes);
+        return ~Serial<T>(crc, bytes);
     }
 
     /// <summary>
@@ -86,23 +102,29 @@ internal static class Crc32C
             yield return factor;
     }
 
-    private static ulong WordAt(ReadOnlySpan<byte> bytes, int at) =>
-        BinaryPrimitives.ReadUInt64LittleEndian(bytes.Slice(at, sizeof(ulong)));
-
     private static uint Shift(uint crc) =>
         Shifts[(byte)crc] ^ Shifts[256 + (byte)(crc >> 8)]
         ^ Shifts[512 + (byte)(crc >> 16)] ^ Shifts[768 + (crc >> 24)];
 
-    private static uint Serial(uint crc, ReadOnlySpan<byte> bytes)
+    private static uint Serial<T>(uint crc, ReadOnlySpan<byte> bytes)
+        where T : struct, IInstruction
     {
-        while (bytes.Length >= sizeof(ulong))
-        {
-            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-            bytes = bytes[sizeof(ulong)..];
-        }
-
-        foreach (var single in bytes)
+        foreach (var word in MemoryMarshal.Cast<byte, ulong>(bytes))
+            crc = T.Add(crc, word);
+        foreach (var single in bytes[^(bytes.Length % sizeof(ulong))..])
             crc = BitOperations.Crc32C(crc, single);
         return crc;
+    }
+
+    /// <summary>The instruction of any processor, or a table if it has none.</summary>
+    internal readonly struct Anywhere : IInstruction
+    {
+        public static uint Add(uint crc, ulong word) =>
+            BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
+    }
+
+    private readonly struct OnX64 : IInstruction
+    {
+        public static uint Add(uint crc, ulong word) => (uint)Sse42.X64.Crc32(crc, word);
     }
 }

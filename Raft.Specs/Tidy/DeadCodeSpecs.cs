@@ -41,7 +41,7 @@ public sealed class DeadCodeSpecs
 
     // The framework calls overrides, the constructors of configured classes, and the accessors of serialised data.
     private static bool NeedsACaller(MethodDefinition method) =>
-        method is { IsVirtual: false, IsConstructor: false, IsSetter: false, Name: not ['<', ..] }
+        method is { IsVirtual: false, HasOverrides: false, IsConstructor: false, IsSetter: false, Name: not ['<', ..] }
         && !((method.IsPublic || method.IsFamily) && IsPublic(method.DeclaringType))
         && !method.CustomAttributes.Concat(method.DeclaringType.CustomAttributes).Any(
             one => one.AttributeType.Name is "CompilerGeneratedAttribute" or "GeneratedCodeAttribute");

@@ -22,6 +22,19 @@ public class Crc32CSpecs
     }
 
     [Fact]
+    public void Every_processor_computes_what_single_bytes_give()
+    {
+        var (bytes, expected) = (new byte[5000], ~0u);
+        new Random(5).NextBytes(bytes);
+        for (var end = 1; end < bytes.Length; end++)
+        {
+            Assert.Equal(~expected, Crc32C.Of(bytes.AsSpan(1..end)));
+            Assert.Equal(~expected, Crc32C.Append<Crc32C.Anywhere>(0, bytes.AsSpan(1..end)));
+            expected = System.Numerics.BitOperations.Crc32C(expected, bytes[end]);
+        }
+    }
+
+    [Fact]
     public void A_checksum_can_be_moved_behind_other_bytes_without_reading_its_own()
     {
         var (bytes, random) = (new byte[300_000], new Random(4));
