@@ -9,7 +9,7 @@ namespace Raft.Actors.Machines;
 /// <param name="capacity">The expected number of bytes. The buffer grows if it needs more.</param>
 internal sealed class CompactWriter(int capacity = 64)
 {
-    private byte[] _buffer = new byte[capacity];
+    private byte[] _buffer = GC.AllocateUninitializedArray<byte>(capacity);
     private int _length;
 
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, _length);

@@ -74,8 +74,14 @@ internal static class LogCodec
     /// Gives a command its own array. So the log and the state machine can use the same memory, and the message is
     /// not needed any more.
     /// </summary>
-    private static ReadOnlyMemory<byte> OwnBytes(ReadOnlyMemory<byte> command) =>
-        command.Length < LeastOwnBytes ? command : command.ToArray();
+    private static ReadOnlyMemory<byte> OwnBytes(ReadOnlyMemory<byte> command)
+    {
+        if (command.Length < LeastOwnBytes)
+            return command;
+        var own = GC.AllocateUninitializedArray<byte>(command.Length);
+        command.CopyTo(own);
+        return own;
+    }
 
     public static void Write(WireWriter to, int field, ClusterConfiguration configuration)
     {
