@@ -2,8 +2,9 @@ namespace Raft.Actors.Consensus;
 
 /// <summary>
 /// Decides when a batch or a round may begin while earlier ones are on their way. The network carries many at once, but
-/// a disk or a processor handles one at a time. So they follow each other by the time that they need beyond the round
-/// trip. If they queue up somewhere, that time grows, and they become fewer and larger.
+/// a disk or a processor handles one at a time, in the time that they need beyond the round trip. As many as fit into a
+/// round trip by that time begin at once, and further ones follow each other by it. If they queue up somewhere, that
+/// time grows, and they become fewer and larger.
 /// </summary>
 /// <param name="distance">The distance of a majority.</param>
 internal sealed class Overlap(Distance distance)
@@ -20,7 +21,7 @@ internal sealed class Overlap(Distance distance)
     private TimeSpan _beganAt;
 
     /// <summary>Whether the network takes at least a third of the time.</summary>
-    public bool IsUseful => distance.RoundTrip >= Near && distance.RoundTrip * 2 >= _work;
+    public bool IsUseful => distance.RoundTrip >= Near && FitsAfter(1);
 
     /// <summary>The time of the next one, or <see cref="TimeSpan.MaxValue"/> if it waits for an answer.</summary>
     /// <param name="inFlight">How many are on their way.</param>
@@ -30,8 +31,8 @@ internal sealed class Overlap(Distance distance)
         if (inFlight >= MostInFlight || !(isFull ? distance.RoundTrip >= Near : IsUseful))
             return TimeSpan.MaxValue;
         var load = inFlight / PerRoundTrip;
-        var (work, share) = (isFull ? TimeSpan.Zero : _work, distance.RoundTrip * (load * load / PerRoundTrip));
-        return _beganAt + (work > share ? work : share);
+        var share = distance.RoundTrip * (load * load / PerRoundTrip);
+        return _beganAt + (isFull || FitsAfter(inFlight) || share > _work ? share : _work);
     }
 
     /// <summary>One begins.</summary>
@@ -39,4 +40,6 @@ internal sealed class Overlap(Distance distance)
 
     /// <summary>A majority has answered one.</summary>
     public void Ended(TimeSpan took) => _work += (took - distance.RoundTrip - _work) / 4;
+
+    private bool FitsAfter(int inFlight) => distance.RoundTrip >= _work * (inFlight - 0.5);
 }

@@ -45,6 +45,22 @@ public sealed class DistanceSpecs
         Assert.InRange(WriteMs(null) / WriteMs(1), 0, 0.9);
     }
 
+    // Timers of a real machine are several milliseconds late, which those of the simulation are not.
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 0)]
+    [InlineData(3, 5)]
+    public void Only_a_batch_that_does_not_fit_into_the_round_trip_waits_for_a_timer(int inFlight, int waitMs)
+    {
+        var distance = new Distance();
+        distance.Measured(Ms(10), TimeSpan.Zero);
+        var overlap = new Overlap(distance);
+        for (var batch = 0; batch < 50; batch++)
+            overlap.Ended(took: Ms(15));
+
+        Assert.Equal(waitMs, overlap.NextAt(inFlight).TotalMilliseconds, precision: 1);
+    }
+
     [Fact]
     public void A_leader_notices_that_its_majority_has_moved_away()
     {

@@ -168,7 +168,7 @@ internal static partial class MutantList
             "(4 << _failures)", "4"),
         new("an offer that was accepted counts as refused", nameof(PriorityOffers),
             "if (leader == _to)", "if (leader != _to)"),
-        new("batches overlap whatever the disks need", nameof(Overlap), "work > share ? work : share", "share")
+        new("batches overlap whatever the disks need", nameof(Overlap), "? share : _work", "? share : share")
         { Spec = nameof(DistanceSpecs) },
         new("the distance never grows", nameof(Distance), " || now - _since >= Period", "")
         { Spec = nameof(DistanceSpecs) },
