@@ -7,7 +7,7 @@ namespace Raft.Specs.Measure;
 
 /// <summary>
 /// <c>./raft measure etcd</c>: three nodes and three members of etcd get the same loads by turns. It needs the programs
-/// <c>etcd</c>, <c>etcdctl</c>, <c>h2load</c> and <c>strace</c>, and a machine that does nothing else.
+/// <c>etcd</c>, <c>etcdctl</c>, <c>h2load</c> and <c>cc</c>, and a machine that does nothing else.
 /// </summary>
 internal static class BesideEtcd
 {
@@ -44,7 +44,7 @@ internal static class BesideEtcd
         }
         catch (Win32Exception missing)
         {
-            Console.Error.WriteLine($"raft: measure etcd needs etcd, etcdctl, h2load and strace: {missing.Message}");
+            Console.Error.WriteLine($"raft: measure etcd needs etcd, etcdctl, h2load and cc: {missing.Message}");
             return 3;
         }
     }

@@ -7,19 +7,16 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Measure;
 
 /// <summary>
-/// Puts processes of one machine at a distance, on slower disks. Relays delay the bytes between them, and strace delays
-/// each fsync. Neither needs root.
+/// Puts processes of one machine at a distance, on slower disks. Relays delay the bytes between them, and
+/// <c>slow-fsync.c</c> delays each fsync. Neither needs root.
 /// </summary>
 internal sealed class Placement(int roundTripMs, int fsyncMs) : IDisposable
 {
     private readonly ConcurrentBag<Socket> _sockets = [];
+    private readonly TempFolder _folder = TempFolder.Create("slow-fsync");
 
-    /// <summary>What comes before the command of a process. With -D the process itself is our child.</summary>
-    public string[] Command =>
-    [
-        "strace", "-D", "-f", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fsync,fdatasync",
-        "-e", $"inject=fsync,fdatasync:delay_exit={fsyncMs * 1000}",
-    ];
+    /// <summary>What comes before the command of a process.</summary>
+    public string[] Command => field ??= [CompileSlowFsync(), $"{fsyncMs}"];
 
     /// <summary>Listens at the port that peers know. Returns the port at which the process must listen.</summary>
     public int Relay(int port)
@@ -39,9 +36,20 @@ internal sealed class Placement(int roundTripMs, int fsyncMs) : IDisposable
     {
         foreach (var socket in _sockets)
             socket.Dispose();
+        _folder.Dispose();
     }
 
     public override string ToString() => $"round trip {roundTripMs} ms, fsync {fsyncMs} ms";
+
+    private string CompileSlowFsync()
+    {
+        var program = Path.Combine(_folder, "slow-fsync");
+        var source = Path.Combine(Tidy.Repository.Root, "Raft.Specs/Tools/Measure/slow-fsync.c");
+        using var compiler = Process.Start("cc", ["-O", "-o", program, source]);
+        compiler.WaitForExit();
+        Assert.True(compiler.ExitCode == 0, $"{source} does not compile");
+        return program;
+    }
 
     private void Connect(Socket near, int port) => OnThread(near.Dispose, () =>
     {
