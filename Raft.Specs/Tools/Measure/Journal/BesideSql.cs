@@ -9,7 +9,7 @@ namespace Raft.Specs.Measure;
 /// </summary>
 internal static class BesideSql
 {
-    private const int Seconds = 3, WarmUpSeconds = 10, Recovered = 10_000, DelaySamples = 5;
+    private const int Seconds = 3, MostWarmUps = 15, Recovered = 10_000, DelaySamples = 5;
 
     public static async Task<int> Run(int rounds)
     {
@@ -22,7 +22,7 @@ internal static class BesideSql
         var follower = await raft.Follower();
         Console.WriteLine($"events of {JournalProcess.EventBytes} bytes; medians of {rounds} rounds");
         await ByTurns($"store long {Recovered}", 1);
-        await ByTurns($"write 200 {WarmUpSeconds} 1 tags", 1);
+        await WarmUp();
         await Rate("200 actors", $"write 200 {Seconds} 1 plain");
         await Rate("200 actors with tags", $"write 200 {Seconds} 1 tags");
         await Rate("1 actor", $"write 1 {Seconds} 1 plain");
@@ -31,6 +31,21 @@ internal static class BesideSql
         Show($"recovery of {Recovered:N0} events", "ms", recoveries, seen => seen[1]);
         Show("from Persist to a live query", "ms", await ByTurns($"delay {DelaySamples}", rounds), seen => seen[0]);
         return recoveries.TrueForAll(one => one.Raft[0] == Recovered && one.Sql[0] == Recovered) ? 0 : 1;
+
+        // Four processes compile their busy methods on the same cores, and go on during the turn of the other side.
+        async Task WarmUp()
+        {
+            for (var (turn, before) = (0, 0.0); turn < MostWarmUps; turn++)
+            {
+                await ByTurns($"write 200 {Seconds} 1 {(turn % 2 == 0 ? "plain" : "tags")}", 1);
+                var compiled = await raft.CompiledSeconds() + await sql.CompiledSeconds();
+                if (compiled - before < Seconds / 10.0)
+                    return;
+                before = compiled;
+            }
+
+            Console.WriteLine("the compiler is still busy after the warm-up");
+        }
 
         async Task Rate(string what, string line)
         {

@@ -53,6 +53,7 @@ internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received
         ["store", var id, var count] => [await Write(await Start(id), new(null, 100, done => done < Number(count)))],
         ["recover", var id] => await Recover(id),
         ["delay", var samples] => [await Delay(Number(samples))],
+        ["compiled"] => [System.Runtime.JitInfo.GetCompilationTime().TotalSeconds],
         ["received"] => [await received!.Next()],
         _ => await RaftPersistence.Get(system).Client.Status(Wait.Limit) is var status
             ? [status.Role == NodeRole.Leader ? 1 : 0, status.AppliedIndex, status.StateBytes ?? 0, status.Term]

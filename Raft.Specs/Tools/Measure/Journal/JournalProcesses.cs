@@ -52,6 +52,10 @@ internal sealed class JournalProcesses : IAsyncDisposable
     public async Task<(bool Leads, long Applied, long StateBytes, long Term)> Status(int node) =>
         await Ask(node, "status") is var seen ? (seen[0] == 1, (long)seen[1], (long)seen[2], (long)seen[3]) : default;
 
+    /// <summary>The time that the JIT compilers of all processes have taken so far.</summary>
+    public async Task<double> CompiledSeconds() =>
+        (await Task.WhenAll(All.Select((_, node) => Ask(node, "compiled")))).Sum(answer => answer[0]);
+
     /// <summary>Waits for a leader, and returns the node after it.</summary>
     public async Task<int> Follower()
     {
