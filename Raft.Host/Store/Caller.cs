@@ -184,10 +184,13 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
         {
             if (_isOver)
                 return;
-            service.Limits.Refused(Limit.StalledWatch);
+            Log(Limit.StalledWatch);
             Abort?.Invoke();
         }
     });
+
+    /// <summary>Logs the limit that has ended a watch of this call, if there is one.</summary>
+    public void Log(Limit? limit) => service.Limits.Refused(limit);
 
     public void Dispose()
     {

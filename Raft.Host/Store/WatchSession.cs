@@ -96,6 +96,7 @@ internal sealed class WatchSession : IDisposable
         if (news is null && _hasWaitedForMemory)
             Caller.Charge(0);
         _hasWaitedForMemory = false;
+        Caller.Log(news?.EndedBy);
         return news is not null && _demands.TryGetValue(news.Watch, out var demand)
             ? Readable(news, Caller.Check(demand))
             : news;

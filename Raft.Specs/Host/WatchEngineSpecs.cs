@@ -1,6 +1,7 @@
 using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
+using Raft.Host.Store;
 using Raft.Host.Store.Watches;
 
 namespace Raft.Specs.Host;
@@ -123,7 +124,8 @@ public sealed class WatchEngineSpecs : IDisposable
 
         Execute(new Operation.Delete(KeyRange.All));
 
-        Assert.Equal([(0, _index + 1)], Read(values).Select(news => (news.Changes.Count, news.Compacted)));
+        var ended = Assert.Single(Read(values));
+        Assert.Equal((0, _index + 1, Limit.LargeRevision), (ended.Changes.Count, ended.Compacted, ended.EndedBy));
         Assert.Equal(Enumerable.Repeat(0, 100), Read(keys).Single().Changes.Select(one => one.Before!.Value.Length));
     }
 

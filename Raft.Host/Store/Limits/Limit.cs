@@ -17,6 +17,9 @@ internal sealed record Limit(string Problem, string? Setting)
         "A watch was broken off, because its client did not read and others waited for its memory.",
         ResponseMemory.Setting);
 
+    public static readonly Limit LargeRevision = new(
+        "A watch was ended as compacted, because the events of one revision were too large.", "raft.memory");
+
     public static readonly Limit ResponseSize = new(
         "The result is too large for the memory for responses.", ResponseMemory.Setting);
 

@@ -177,7 +177,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         if (bytes > MaxRevisionBytes)
         {
             Remove(watch);
-            return new WatchNews(watch, [], watch.After, changes[^1].At.Index + 1);
+            return new WatchNews(watch, [], watch.After, changes[^1].At.Index + 1) { EndedBy = Limit.LargeRevision };
         }
 
         if (changes.Count > 0 && !reserve(bytes))

@@ -108,4 +108,7 @@ internal sealed record WatchNews(Watcher Watch, List<ItemChange> Changes, long U
 {
     /// <summary>The memory of its events.</summary>
     public long Bytes { get; init; }
+
+    /// <summary>The limit that has ended the watch although the store has its next changes, or null.</summary>
+    public Limit? EndedBy { get; init; }
 }

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Raft.Host.Configuration;
 using Raft.Host.Etcd.Protocol;
+using Raft.Host.Live;
 using Raft.Host.Nodes;
 using Raft.Host.Security;
 using Raft.Host.Store;
@@ -197,6 +198,30 @@ public sealed class ClientLimitSpecs
         Assert.All(
             [refused.Trailers.GetValue("raft-limit"), json.Headers.GetValues("raft-limit").Single(), _log.Single()],
             text => Assert.Contains("raft.max-command-size", text));
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_watch_that_a_large_revision_ends_is_logged()
+    {
+        await using var node = await FakeNode.Start(
+            watch: WatchSettings.Default with { Memory = new ClientMemory(128 * MiB) },
+            change: all => all with { Refused = _log.Enqueue });
+        using var client = new ThreeProtocols(node.Address);
+        var (first, end) = (ByteString.CopyFromUtf8("a/"), ByteString.CopyFromUtf8("a0"));
+        var put = new PutRequest { Value = ByteString.CopyFrom(new byte[MiB]) };
+        for (var key = 0; key <= node.Watches.Engine.MaxRevisionBytes / MiB; key++)
+            await client.Must<PutResponse>("Put", new PutRequest(put) { Key = ByteString.CopyFromUtf8($"a/{key}") });
+        using var watch = client.Open("Watch", token: null);
+        var create = new WatchCreateRequest { Key = first, RangeEnd = end, PrevKv = true };
+        await watch.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }.ToByteArray());
+        Assert.True(await watch.ResponseStream.MoveNext());
+
+        await client.Must<DeleteRangeResponse>("DeleteRange", new DeleteRangeRequest { Key = first, RangeEnd = end });
+
+        Assert.True(await watch.ResponseStream.MoveNext());
+        Assert.True(WatchResponse.Parser.ParseFrom(watch.ResponseStream.Current).Canceled);
+        Assert.Contains(Limit.LargeRevision.Text, _log.Single());
     }
 
     [Fact]
