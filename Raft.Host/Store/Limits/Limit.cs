@@ -18,7 +18,9 @@ internal sealed record Limit(string Problem, string? Setting)
         ResponseMemory.Setting);
 
     public static readonly Limit LargeRevision = new(
-        "A watch was ended as compacted, because the events of one revision were too large.", "raft.memory");
+        "A watch was ended as compacted, because the events of one revision had more than an eighth of the memory, and "
+        + "more than 64 MiB. Change fewer keys at a time, or watch without previous values.",
+        "raft.memory");
 
     public static readonly Limit ResponseSize = new(
         "The result is too large for the memory for responses.", ResponseMemory.Setting);
