@@ -3,8 +3,8 @@ namespace Raft.Actors.Consensus;
 /// <summary>
 /// Decides when a batch or a round may begin while earlier ones are on their way. The network carries many at once, but
 /// a disk or a processor handles one at a time, in the time that they need beyond the round trip. As many as fit into a
-/// round trip by that time begin at once, and further ones follow each other by it. If they queue up somewhere, that
-/// time grows, and they become fewer and larger.
+/// round trip by that time are only spread over it, and further ones follow each other by that time. If they queue up
+/// somewhere, it grows, and they become fewer and larger.
 /// </summary>
 /// <param name="distance">The distance of a majority.</param>
 internal sealed class Overlap(Distance distance)

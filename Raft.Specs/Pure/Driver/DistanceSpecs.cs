@@ -50,7 +50,7 @@ public sealed class DistanceSpecs
     [InlineData(1, 0)]
     [InlineData(2, 0)]
     [InlineData(3, 5)]
-    public void Only_a_batch_that_does_not_fit_into_the_round_trip_waits_for_a_timer(int inFlight, int waitMs)
+    public void Only_a_batch_that_does_not_fit_into_the_round_trip_waits_for_the_disks(int inFlight, int waitMs)
     {
         var distance = new Distance();
         distance.Measured(Ms(10), TimeSpan.Zero);
