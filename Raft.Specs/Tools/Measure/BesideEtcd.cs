@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Raft.Host.Bench;
 using Raft.Specs.Processes;
+using Raft.Specs.Processes.Shipped;
 
 namespace Raft.Specs.Measure;
 
@@ -38,6 +39,8 @@ internal static class BesideEtcd
     {
         try
         {
+            // Its versions differ much in speed, and Debian 12 and conda-forge have 3.4.
+            Console.WriteLine((await Tool.Run(".", "etcd", "--version")).Split('\n')[0]);
             foreach (var part in parts.Length > 0 ? parts : [.. Parts.Keys])
                 await Parts[part]();
             return 0;
