@@ -34,7 +34,7 @@ internal static partial class MutantList
         new("reads a record of a later format", nameof(RaftCodec),
             "record[0] is < RecordVersion || record[0] > newest", "record[0] is < RecordVersion"),
         new("a checksum ignores the last bytes", nameof(Crc32C),
-            "foreach (var single in bytes)", "foreach (var single in bytes[..0])"),
+            "bytes.Length % sizeof(ulong)", "0"),
         new("a checksum does not continue the one before it", nameof(Crc32C), "~checksum", "~0u"),
         new("a stored snapshot has no vote", nameof(EventCodec),
             "if (ledger.VotedFor is { } votedFor)", "if (ledger.VotedFor is { } votedFor && ledger.Term < 0)",
