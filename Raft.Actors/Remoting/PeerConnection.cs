@@ -7,6 +7,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
 using Google.Protobuf;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Remoting;
 
@@ -19,14 +20,15 @@ internal sealed class PeerConnection : AssociationHandle
     private const int LengthBytes = sizeof(int), ChunkBytes = 64 << 10, MostGreetingBytes = 4 << 10;
 
     // Akka.Remote would queue a refused message too. Raft's windows and the budget of responses limit what waits.
-    private readonly Queue<ByteString> _waiting = [];
+    // The first piece of each frame has the frame's length.
+    private readonly Queue<(int? Length, ReadOnlyMemory<byte> Bytes)> _waiting = [];
     private readonly Stream _stream;
     private readonly PeerSockets _settings;
     private readonly ILoggingAdapter _log;
     private readonly Action _close;
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile int _reads;
-    private ReadOnlyMemory<byte> _rest;         // of the frame that is being sent
+    private ReadOnlyMemory<byte> _rest;         // of the piece that is being sent
     private bool _isSending, _isClosing;
 
     /// <param name="local">The address of this actor system.</param>
@@ -59,11 +61,15 @@ internal sealed class PeerConnection : AssociationHandle
     /// <summary>It never waits. Returns false only if the connection is closed.</summary>
     public override bool Write(ByteString payload)
     {
+        var pieces = _settings.Parcels is { } parcels ? MessageFrame.Expand(payload.Span, parcels) : null;
         lock (_waiting)
         {
             if (_isClosing)
                 return false;
-            _waiting.Enqueue(payload);
+            if (pieces is null)
+                _waiting.Enqueue((payload.Length, payload.Memory));
+            else
+                Enqueue(pieces);
             if (_isSending)
                 return true;
             _isSending = true;
@@ -84,6 +90,15 @@ internal sealed class PeerConnection : AssociationHandle
             _ = Task.Delay(_settings.Timeout).ContinueWith(_ => Close(), TaskScheduler.Default);
         else
             Close();
+    }
+
+    /// <summary>Adds all pieces or none, also if the memory is exhausted.</summary>
+    private void Enqueue(List<ReadOnlyMemory<byte>> pieces)
+    {
+        _waiting.EnsureCapacity(_waiting.Count + pieces.Count);
+        _waiting.Enqueue((pieces.Sum(static piece => piece.Length), pieces[0]));
+        for (var i = 1; i < pieces.Count; i++)
+            _waiting.Enqueue((null, pieces[i]));
     }
 
     private void Close()
@@ -133,8 +148,11 @@ internal sealed class PeerConnection : AssociationHandle
                 (_rest, at) = (part < _rest.Length ? _rest[part..] : default, at + part);
                 if (chunk.Length - at < LengthBytes || !_waiting.TryDequeue(out var next))
                     break;
-                BinaryPrimitives.WriteInt32LittleEndian(chunk[at..], InByteOrder(next.Length));
-                (_rest, at) = (next.Memory, at + LengthBytes);
+                _rest = next.Bytes;
+                if (next.Length is not { } length)
+                    continue;
+                BinaryPrimitives.WriteInt32LittleEndian(chunk[at..], InByteOrder(length));
+                at += LengthBytes;
             }
 
             (_isSending, isClosing) = (at > 0, _isClosing);
@@ -219,9 +237,7 @@ internal sealed class PeerConnection : AssociationHandle
                 break;
             if (length > 0)
             {
-                var copy = GC.AllocateUninitializedArray<byte>((int)length);
-                rest.Slice(LengthBytes, length).CopyTo(copy);
-                var frame = UnsafeByteOperations.UnsafeWrap(copy);
+                var frame = UnsafeByteOperations.UnsafeWrap(Keep(rest.Slice(LengthBytes, length)));
                 slow?.Arrived(frame);
                 listener.Notify(new InboundPayload(frame));
             }
@@ -230,6 +246,16 @@ internal sealed class PeerConnection : AssociationHandle
         }
 
         return true;
+    }
+
+    /// <summary>Takes a frame out of the reader's buffers.</summary>
+    private byte[] Keep(ReadOnlySequence<byte> frame)
+    {
+        if (_settings.Parcels is { } parcels && MessageFrame.Reduce(frame, parcels) is { } reduced)
+            return reduced;
+        var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length);
+        frame.CopyTo(copy);
+        return copy;
     }
 
     /// <summary>Akka.Remote reports a lost connection itself.</summary>

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Remoting;
 
@@ -15,6 +16,9 @@ internal sealed class PeerSockets(Config config)
 
     /// <summary>Whether each connection has a <see cref="ReadingThread"/>.</summary>
     public bool HasReadingThreads { get; init; }
+
+    /// <summary>The large messages of the actor system, or null if they pass through Akka.Remote.</summary>
+    public Parcels? Parcels { get; init; }
 
     /// <summary>The size of the largest message.</summary>
     public int FrameBytes { get; } = (int)config.GetByteSize("maximum-frame-size")!;

@@ -5,6 +5,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Remoting;
 
@@ -38,7 +39,15 @@ public class RaftTcpTransport : Transport
     {
         ArgumentNullException.ThrowIfNull(system);
         (System, Config) = (system, config);
-        _sockets = new PeerSockets(config) { HasReadingThreads = Threads.NodeThreads.AreOwn(system) };
+        // Another transport would send a ticket as it is, and an adapter could drop it.
+        var getsAllFrames = system.Settings.Config.GetStringList("akka.remote.enabled-transports", []).Count == 1
+            && config.GetStringList("applied-adapters", []).Count == 0;
+        _sockets = new PeerSockets(config)
+        {
+            HasReadingThreads = Threads.NodeThreads.AreOwn(system),
+            Parcels = getsAllFrames ? Parcels.Of(system) : null,
+        };
+        _sockets.Parcels?.Open(_sockets.FrameBytes);
         _log = Logging.GetLogger(system, typeof(RaftTcpTransport));
         _owners = new AddressOwners(_log);
         _silent = new SilentConnections(_sockets.Timeout, () => _log.Error(

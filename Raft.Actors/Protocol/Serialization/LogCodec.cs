@@ -6,6 +6,7 @@ namespace Raft.Actors.Protocol.Serialization;
 /// </summary>
 internal static class LogCodec
 {
+    // A command gets its own array, so the log and the state machine can use the same memory without the message.
     // Smaller commands stay in the array of their message, because a copy needs more time than it saves memory.
     private const int LeastOwnBytes = 64;
 
@@ -47,7 +48,7 @@ internal static class LogCodec
                 case 4: clockMs = from.Number(); break;
                 case 5: session = from.Number(); break;
                 case 6: sequence = from.Number(); break;
-                case 7: payload = OwnBytes(from.Bytes()); break;
+                case 7: payload = from.Bytes(LeastOwnBytes); break;
                 case 8: configuration = ReadConfiguration(from.Message()); break;
                 case 9: acknowledged = from.Number(); break;
                 default: from.Skip(); break;
@@ -68,19 +69,6 @@ internal static class LogCodec
             Payload = payload,
             Configuration = configuration,
         };
-    }
-
-    /// <summary>
-    /// Gives a command its own array. So the log and the state machine can use the same memory, and the message is
-    /// not needed any more.
-    /// </summary>
-    private static ReadOnlyMemory<byte> OwnBytes(ReadOnlyMemory<byte> command)
-    {
-        if (command.Length < LeastOwnBytes)
-            return command;
-        var own = GC.AllocateUninitializedArray<byte>(command.Length);
-        command.CopyTo(own);
-        return own;
     }
 
     public static void Write(WireWriter to, int field, ClusterConfiguration configuration)

@@ -49,9 +49,30 @@ internal static class RaftCodec
         var format = FormatOf(message);
         using var writer = new WireWriter();
         format.Write(writer, message);
-        return format.IsRecord
-            ? AddHeader(writer.ToArray(HeaderBytes), format.Manifest, VersionOf(message))
-            : writer.ToArray();
+        var bytes = writer.ToArray(format.IsRecord ? HeaderBytes : 0);
+        if (format.IsRecord)
+            AddHeader(bytes, format.Manifest, VersionOf(message));
+        return bytes;
+    }
+
+    /// <summary>Writes an event as <see cref="Encode"/> does, into a buffer that the caller returns.</summary>
+    public static RentedBytes EncodeRented(RaftEvent happened)
+    {
+        var format = FormatOf(happened);
+        using var writer = new WireWriter();
+        format.Write(writer, happened);
+        var record = new RentedBytes(checked(HeaderBytes + writer.Length));
+        writer.CopyTo(record.Span[HeaderBytes..]);
+        AddHeader(record.Span, format.Manifest, VersionOf(happened));
+        return record;
+    }
+
+    /// <summary>Writes a message as <see cref="Encode"/> does, but does not copy its large commands.</summary>
+    public static List<ReadOnlyMemory<byte>> EncodePieces(PeerEnvelope message)
+    {
+        using var writer = new WireWriter();
+        FormatOf(message).Write(writer, message);
+        return writer.ToPieces();
     }
 
     /// <summary>
@@ -66,22 +87,15 @@ internal static class RaftCodec
     {
         if (!ByManifest.TryGetValue(manifest, out var format))
             throw new UnreadableMessageException(manifest, "this version does not know the manifest");
-        var start = 0;
         if (format.IsRecord)
-        {
             CheckHeader(manifest, bytes);
-            start = HeaderBytes;
-        }
-
-        try
-        {
-            return format.Read(new WireReader(bytes, start, bytes.Length));
-        }
-        catch (Exception cause) when (cause is WireException or ArgumentException)
-        {
-            throw new UnreadableMessageException(manifest, $"{format.Type.Name}: {cause.Message}", cause);
-        }
+        return Read(format, new WireReader(bytes, format.IsRecord ? HeaderBytes : 0, bytes.Length));
     }
+
+    /// <summary>Reads a message that <see cref="Travels"/>. The result does not use the memory of the bytes.</summary>
+    /// <exception cref="UnreadableMessageException">This version does not know a value in the bytes.</exception>
+    public static object DecodeRented(string manifest, ArraySegment<byte> bytes) => Read(
+        ByManifest[manifest], new WireReader(bytes.Array!, bytes.Offset, bytes.Offset + bytes.Count, isRented: true));
 
     /// <summary>Writes a message within a message: its manifest in one field, and its bytes in another field.</summary>
     internal static void WriteWithin(WireWriter to, int manifestField, int field, object message)
@@ -99,6 +113,18 @@ internal static class RaftCodec
             ? format.Read(from)
             : throw new WireException($"it contains a message with manifest '{manifest}', which is not allowed there");
 
+    private static object Read(Format format, WireReader from)
+    {
+        try
+        {
+            return format.Read(from);
+        }
+        catch (Exception cause) when (cause is WireException or ArgumentException)
+        {
+            throw new UnreadableMessageException(format.Manifest, $"{format.Type.Name}: {cause.Message}", cause);
+        }
+    }
+
     private static Format FormatOf(object message) => ByType.TryGetValue(message.GetType(), out var format)
         ? format
         : throw new ArgumentException($"{message.GetType()} has no wire format", nameof(message));
@@ -111,11 +137,10 @@ internal static class RaftCodec
         _ => RecordVersion,
     };
 
-    private static byte[] AddHeader(byte[] record, string manifest, byte version)
+    private static void AddHeader(Span<byte> record, string manifest, byte version)
     {
         record[0] = version;
-        BinaryPrimitives.WriteUInt32LittleEndian(record.AsSpan(1), Checksum(manifest, record));
-        return record;
+        BinaryPrimitives.WriteUInt32LittleEndian(record[1..], Checksum(manifest, record));
     }
 
     private static void CheckHeader(string manifest, byte[] record)
@@ -140,10 +165,10 @@ internal static class RaftCodec
 
     // The checksum includes the manifest, which is stored in another column. Otherwise a damaged manifest could make
     // the record another event.
-    private static uint Checksum(string manifest, byte[] record)
+    private static uint Checksum(string manifest, ReadOnlySpan<byte> record)
     {
         Span<byte> name = stackalloc byte[8];
-        var checksum = Crc32C.Append(Crc32C.Of(record.AsSpan(0, 1)), name[..Encoding.ASCII.GetBytes(manifest, name)]);
-        return Crc32C.Append(checksum, record.AsSpan(HeaderBytes));
+        var checksum = Crc32C.Append(Crc32C.Of(record[..1]), name[..Encoding.ASCII.GetBytes(manifest, name)]);
+        return Crc32C.Append(checksum, record[HeaderBytes..]);
     }
 }

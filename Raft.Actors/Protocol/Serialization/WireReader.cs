@@ -16,10 +16,10 @@ internal enum WireKind
 internal sealed class WireException(string message) : Exception(message);
 
 /// <summary>
-/// Reads the wire format of Protocol Buffers. It returns bytes as slices of the array, not as copies. It checks each
-/// length before it uses it, so invalid bytes only cause an exception.
+/// Reads the wire format of Protocol Buffers. It returns bytes as slices of the array, unless the array is
+/// rented. It checks each length before it uses it, so invalid bytes only cause an exception.
 /// </summary>
-internal struct WireReader(byte[] bytes, int start, int end)
+internal struct WireReader(byte[] bytes, int start, int end, bool isRented = false)
 {
     private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
     private int _at = start;
@@ -27,6 +27,9 @@ internal struct WireReader(byte[] bytes, int start, int end)
 
     /// <summary>The number of the field that <see cref="Next"/> moved to.</summary>
     public int Field { get; private set; }
+
+    /// <summary>The index of the next byte in the array.</summary>
+    public readonly int Position => _at;
 
     /// <summary>Moves to the next field. Read or skip its value afterwards.</summary>
     public bool Next()
@@ -77,12 +80,17 @@ internal struct WireReader(byte[] bytes, int start, int end)
         return BinaryPrimitives.ReadInt64LittleEndian(Take(sizeof(long)));
     }
 
-    public ReadOnlyMemory<byte> Bytes()
+    /// <param name="leastCopied">From this length on, the bytes get an array of their own.</param>
+    public ReadOnlyMemory<byte> Bytes(int leastCopied = int.MaxValue)
     {
         var length = Length();
         var slice = bytes.AsMemory(_at, length);
         _at += length;
-        return slice;
+        if (length < leastCopied && !isRented)
+            return slice;
+        var own = GC.AllocateUninitializedArray<byte>(length);
+        slice.CopyTo(own);
+        return own;
     }
 
     public string Text() => StrictUtf8.GetString(Take(Length()));
@@ -96,7 +104,7 @@ internal struct WireReader(byte[] bytes, int start, int end)
     {
         var length = Length();
         _at += length;
-        return new WireReader(bytes, _at - length, _at);
+        return new WireReader(bytes, _at - length, _at, isRented);
     }
 
     /// <summary>Skips a field that this version does not know.</summary>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -11,14 +10,14 @@ namespace Raft.Actors.Protocol.Serialization;
 /// </summary>
 internal sealed class WireWriter : IDisposable
 {
-    // The pool would keep the buffers of a large snapshot record in memory.
-    private const int LargestPooled = 4 << 20;
-
     private const int LargeBytes = 2048;
 
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(512);
+    private byte[] _buffer = RentedBytes.Rent(512);
     private int _length;
     private List<(int At, ReadOnlyMemory<byte> Bytes)>? _large;     // fields that belong between the buffer's bytes
+
+    /// <summary>The number of written bytes.</summary>
+    public int Length => checked(_length + (_large?.Sum(static one => one.Bytes.Length) ?? 0));
 
     /// <summary>Writes the fields 1, 2, 3 … of a message that has only numbers.</summary>
     public void Numbers(params ReadOnlySpan<long> values)
@@ -84,7 +83,7 @@ internal sealed class WireWriter : IDisposable
         Text(field, node.Value);
     }
 
-    /// <summary>Writes bytes. They must not change until <see cref="ToArray"/>, which copies large ones.</summary>
+    /// <summary>Writes bytes. They must not change afterwards, because large ones are not copied yet.</summary>
     public void Bytes(int field, ReadOnlyMemory<byte> value)
     {
         HeadOfBytes(field, value.Length);
@@ -131,26 +130,46 @@ internal sealed class WireWriter : IDisposable
         Varint.Write(_buffer.AsSpan(start - 1), length);
     }
 
+    /// <summary>Copies the written bytes. The target has room for <see cref="Length"/> of them.</summary>
+    public void CopyTo(Span<byte> target)
+    {
+        var (from, shift) = (0, 0);
+        foreach (var (at, large) in CollectionsMarshal.AsSpan(_large))
+        {
+            _buffer.AsSpan(from..at).CopyTo(target[(shift + from)..]);
+            large.Span.CopyTo(target[(shift + at)..]);
+            (from, shift) = (at, shift + large.Length);
+        }
+
+        _buffer.AsSpan(from.._length).CopyTo(target[(shift + from)..]);
+    }
+
     /// <summary>Returns the written bytes, after <paramref name="room"/> free bytes for a header.</summary>
     public byte[] ToArray(int room = 0)
     {
-        var bytes = GC.AllocateUninitializedArray<byte>(
-            checked(room + _length + (_large?.Sum(static one => one.Bytes.Length) ?? 0)));
-        var from = 0;
+        var bytes = GC.AllocateUninitializedArray<byte>(checked(room + Length));
+        CopyTo(bytes.AsSpan(room));
+        return bytes;
+    }
+
+    /// <summary>Returns the written bytes in pieces. A large field is a piece, and is not copied.</summary>
+    public List<ReadOnlyMemory<byte>> ToPieces()
+    {
+        var (small, from) = (_buffer.AsSpan(0, _length).ToArray(), 0);
+        List<ReadOnlyMemory<byte>> pieces = [];
         foreach (var (at, large) in CollectionsMarshal.AsSpan(_large))
         {
-            _buffer.AsSpan(from..at).CopyTo(bytes.AsSpan(room + from));
-            large.Span.CopyTo(bytes.AsSpan(room + at));
-            (from, room) = (at, room + large.Length);
+            pieces.AddRange(small.AsMemory(from..at), large);
+            from = at;
         }
 
-        _buffer.AsSpan(from.._length).CopyTo(bytes.AsSpan(room + from));
-        return bytes;
+        pieces.Add(small.AsMemory(from));
+        return pieces;
     }
 
     public void Dispose()
     {
-        Return(_buffer);
+        RentedBytes.Return(_buffer);
         _buffer = [];
     }
 
@@ -175,17 +194,9 @@ internal sealed class WireWriter : IDisposable
         if (count <= _buffer.Length - _length)
             return;
         var wanted = (int)Math.Min(Array.MaxLength, Math.Max(2L * _buffer.Length, (long)_length + count));
-        var larger = wanted <= LargestPooled
-            ? ArrayPool<byte>.Shared.Rent(wanted)
-            : GC.AllocateUninitializedArray<byte>(wanted);
+        var larger = RentedBytes.Rent(wanted);
         _buffer.AsSpan(0, _length).CopyTo(larger);
-        Return(_buffer);
+        RentedBytes.Return(_buffer);
         _buffer = larger;
-    }
-
-    private static void Return(byte[] buffer)
-    {
-        if (buffer.Length <= LargestPooled)
-            ArrayPool<byte>.Shared.Return(buffer);
     }
 }

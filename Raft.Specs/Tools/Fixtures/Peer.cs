@@ -19,8 +19,9 @@ internal sealed class Peer : IAsyncDisposable
 
     public Address Address => Provider.DefaultAddress;
 
-    public static Peer Start(string name, string config = "", int port = 0) =>
-        new(ActorSystem.Create(name, ConfigurationFactory.ParseString(config).WithFallback(Basics(port))));
+    public static Peer Start(string name, string config = "", int port = 0, Config? defaults = null) =>
+        new(ActorSystem.Create(
+            name, ConfigurationFactory.ParseString(config).WithFallback(Basics(port)).SafeWithFallback(defaults)));
 
     /// <summary>Starts an actor under <c>/user</c> that records its messages for the spec.</summary>
     public MessageRecorder NewRecorder(string name)

@@ -73,7 +73,7 @@ internal sealed class MutantRunner
         var framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         var sources = _healthy.SyntaxTrees.Where(
             tree => SimulatedSources.Any(folder => tree.FilePath.StartsWith(folder, StringComparison.Ordinal))
-                && Path.GetFileName(tree.FilePath) is not ("RaftSerializer.cs" or "SystemDefaults.cs"));
+                && Path.GetFileName(tree.FilePath) is not ("RaftSerializer.cs" or "Parcels.cs" or "SystemDefaults.cs"));
         var references = _healthy.References.Where(one => Path.GetDirectoryName(one.Display) == framework);
         return
         [
