@@ -2,6 +2,9 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
+using SQLitePCL;
 
 namespace Raft.Actors.Storage;
 
@@ -12,6 +15,19 @@ namespace Raft.Actors.Storage;
 internal sealed class EventTable : IDisposable
 {
     private const string Section = "raft.journal";
+
+    // The journal runs its checkpoints between writes. SQLite's own would delay the answer of a write, so it comes only
+    // after much larger transactions.
+    private const int CheckpointBytes = 4 << 20, MostLogPages = 3000;
+
+    // A transaction with more pages writes some early. If one of them changes again, its commit rewrites all frames.
+    // SQLite takes a multiple of 256 for "off".
+    private const int MostUnwrittenPages = 2000;
+
+    private const string Insertion = """
+        INSERT INTO event_journal (persistence_id, sequence_nr, timestamp, is_deleted, manifest, payload, serializer_id)
+        VALUES (?, ?, ?, 0, ?, ?, ?)
+        """;
 
     private const string Create = """
         CREATE TABLE IF NOT EXISTS event_journal (
@@ -38,7 +54,8 @@ internal sealed class EventTable : IDisposable
     private readonly SqliteConnection _file;
     private readonly SqliteCommand _begin;
     private readonly SqliteCommand _commit;
-    private readonly SqliteCommand _insert;
+    private readonly BufferedFiles? _buffered;
+    private sqlite3_stmt? _insert;              // ADO.NET would need the payload in an array of its own
 
     /// <summary>Opens the journal's file.</summary>
     /// <param name="system">The actor system that serializes the events.</param>
@@ -53,14 +70,13 @@ internal sealed class EventTable : IDisposable
         // lock.
         _begin = _file.Prepare("BEGIN IMMEDIATE", 0);
         _commit = _file.Prepare("COMMIT", 0);
-        _insert = Prepare(
-            """
-            INSERT INTO event_journal
-                (persistence_id, sequence_nr, timestamp, is_deleted, manifest, payload, serializer_id)
-            VALUES (@0, @1, @2, 0, @3, @4, @5)
-            """,
-            6);
+        _file.Run($"PRAGMA cache_spill = {MostUnwrittenPages}");
+        if ((_buffered = BufferedFiles.Over(_file.Handle!)) is not null)
+            _file.LimitLog(MostLogPages);
     }
+
+    /// <summary>Whether the last transaction has filled the write-ahead log.</summary>
+    public bool NeedsCheckpoint => _buffered?.LogBytes >= CheckpointBytes;
 
     /// <summary>Starts a transaction.</summary>
     public void Begin() => _begin.ExecuteNonQuery();
@@ -71,11 +87,23 @@ internal sealed class EventTable : IDisposable
     /// <summary>Adds an event to the transaction.</summary>
     public void Insert(IPersistentRepresentation e)
     {
-        var payload = StoredPayload.Of(e.Payload, _system);
-        _insert.With(
-            e.PersistenceId, e.SequenceNr, DateTime.UtcNow.Ticks, payload.Manifest, payload.Bytes, payload.SerializerId)
-            .ExecuteNonQuery();
+        if (e.Payload is RaftEvent own && _system.Serialization.FindSerializerFor(own) is RaftSerializer)
+        {
+            using var record = RaftCodec.EncodeRented(own);
+            Insert(e, record.Span, RaftSerializer.SerializerId, RaftCodec.ManifestOf(own));
+            return;
+        }
+
+        var (bytes, serializerId, manifest) = StoredPayload.Of(e.Payload, _system);
+        Insert(e, bytes, serializerId, manifest);
     }
+
+    /// <summary>
+    /// Copies the write-ahead log into the database. A failure loses nothing, and the next checkpoint writes the same
+    /// pages again. FULL takes the writer's lock, which <see cref="BufferedFiles"/> needs. It waits for no reader.
+    /// </summary>
+    public void Checkpoint() => raw.sqlite3_wal_checkpoint_v2(
+        _file.Handle, "main", raw.SQLITE_CHECKPOINT_FULL, out _, out _);
 
     /// <summary>The highest sequence number that an actor has used, or 0 if there is none.</summary>
     public long Highest(string persistenceId)
@@ -133,9 +161,25 @@ internal sealed class EventTable : IDisposable
     {
         _begin.Dispose();
         _commit.Dispose();
-        _insert.Dispose();
+        _insert?.Dispose();
         _file.Dispose();
     }
+
+    private void Insert(IPersistentRepresentation e, ReadOnlySpan<byte> payload, int serializerId, string manifest)
+    {
+        if (_insert is null)
+            Check(raw.sqlite3_prepare_v2(_file.Handle, _names.In(Insertion), out _insert));
+        Check(raw.sqlite3_bind_text(_insert, 1, e.PersistenceId));
+        Check(raw.sqlite3_bind_int64(_insert, 2, e.SequenceNr));
+        Check(raw.sqlite3_bind_int64(_insert, 3, DateTime.UtcNow.Ticks));
+        Check(raw.sqlite3_bind_text(_insert, 4, manifest));
+        Check(raw.sqlite3_bind_blob(_insert, 5, payload));
+        Check(raw.sqlite3_bind_int(_insert, 6, serializerId));
+        Check(raw.sqlite3_step(_insert));
+        Check(raw.sqlite3_reset(_insert));
+    }
+
+    private void Check(int code) => SqliteException.ThrowExceptionForRC(code, _file.Handle);
 
     private SqliteCommand Prepare(string sql, int parameters) => _file.Prepare(_names.In(sql), parameters);
 

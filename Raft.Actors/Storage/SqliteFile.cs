@@ -17,8 +17,6 @@ internal static class SqliteFile
         "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; "
         + "PRAGMA wal_checkpoint(TRUNCATE);";
 
-    // The log starts again after this number of pages. Only a larger transaction makes its file longer, and without a
-    // limit the file would stay so. A commit is faster if it does not make the file longer.
     private const int LogPages = 1000, LogBytesOfPage = 4400;
 
     private const int CannotOpen = 14;          // SQLITE_CANTOPEN
@@ -66,8 +64,7 @@ internal static class SqliteFile
             // Only a new file takes this setting at once. Then Shrink can return single pages.
             connection.Run("PRAGMA auto_vacuum = INCREMENTAL");
             connection.Run(Settings);
-            connection.Run(
-                $"PRAGMA wal_autocheckpoint = {logPages}; PRAGMA journal_size_limit = {logPages * LogBytesOfPage}");
+            connection.LimitLog(logPages);
             connection.Verify();
             connection.Run(tables);
             connection.Rebuild();
@@ -87,6 +84,14 @@ internal static class SqliteFile
             throw;
         }
     }
+
+    /// <summary>
+    /// Makes the commit that fills this number of pages run a checkpoint, after which the log starts again. Only a
+    /// larger transaction makes its file longer, and without a limit the file would stay so. A commit is faster if it
+    /// does not make the file longer.
+    /// </summary>
+    public static void LimitLog(this SqliteConnection connection, int pages) =>
+        connection.Run($"PRAGMA wal_autocheckpoint = {pages}; PRAGMA journal_size_limit = {pages * LogBytesOfPage}");
 
     /// <summary>
     /// Whether the content of a file can have caused a failure to read it. A flipped bit can also rename a column,

@@ -54,6 +54,7 @@ public sealed class SqliteJournal : ActorBase
                     Self.Tell(StoreWaiting.Instance);
                 break;
             case StoreWaiting: Store(); break;
+            case CheckpointDue: Checkpoint(); break;
             case DeleteMessagesTo delete: Delete(delete, hasDeleted: false); break;
             case ContinueShrink shrink: Delete(shrink.Request, hasDeleted: true); break;
             case ReplayMessages replay:
@@ -175,6 +176,9 @@ public sealed class SqliteJournal : ActorBase
         try
         {
             Events.Commit();
+            // Before the answers, so that a dispatcher does not let their receivers wait for this thread.
+            if (Events.NeedsCheckpoint)
+                Self.Tell(CheckpointDue.Instance);
             return null;
         }
         catch (Exception failure)
@@ -182,6 +186,12 @@ public sealed class SqliteJournal : ActorBase
             Close();
             return failure;
         }
+    }
+
+    private void Checkpoint()
+    {
+        if (_events is { NeedsCheckpoint: true })
+            _events.Checkpoint();
     }
 
     private void Answer(WriteMessages request, Exception? failure)
@@ -273,6 +283,11 @@ public sealed class SqliteJournal : ActorBase
     private sealed class StoreWaiting
     {
         public static readonly StoreWaiting Instance = new();
+    }
+
+    private sealed class CheckpointDue : INoSerializationVerificationNeeded
+    {
+        public static readonly CheckpointDue Instance = new();
     }
 
     private sealed record ContinueShrink(DeleteMessagesTo Request) : INoSerializationVerificationNeeded;

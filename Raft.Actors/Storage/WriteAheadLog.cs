@@ -15,8 +15,9 @@ namespace Raft.Actors.Storage;
 /// </remarks>
 internal static class WriteAheadLog
 {
+    public const int FrameHeaderSize = 24;
+
     private const int HeaderSize = 32;
-    private const int FrameHeaderSize = 24;
     private const uint Magic = 0x377f0682;
 
     /// <summary>Checks the log of a database that no process has open.</summary>

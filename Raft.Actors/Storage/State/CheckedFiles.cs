@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using SQLitePCL;
+using static Raft.Actors.Storage.State.SqliteStructures;
 
 namespace Raft.Actors.Storage.State;
 
@@ -10,8 +11,7 @@ namespace Raft.Actors.Storage.State;
 /// </summary>
 internal static class CheckedFiles
 {
-    private const int Version = 3;              // of SQLite's two structures, which end with tables of functions
-    private const int SystemFunctions = 16, FileFunctions = 18;
+    private const int SystemFunctions = 16;
     private const int MainFile = 0x100, LogFile = 0x80000;      // SQLITE_OPEN_MAIN_DB, SQLITE_OPEN_WAL
 
     private static readonly ConcurrentDictionary<nint, OpenFile> Files = new();
@@ -32,15 +32,6 @@ internal static class CheckedFiles
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate int OpenCall(nint system, nint name, nint file, int flags, nint flagsOut);
-
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate int CloseCall(nint file);
-
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate int TransferCall(nint file, nint bytes, int length, long offset);
-
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate int TruncateCall(nint file, long length);
 
     /// <summary>
     /// Opens a connection. If the application has chosen another SQLite, and that hides its functions, the pages are
@@ -64,7 +55,7 @@ internal static class CheckedFiles
         if (SqliteFunctions.OfProcess() is not { } sqlite)
             return null;
         var usual = sqlite.FindSystem(0);
-        if (usual == 0 || Marshal.ReadInt32(usual) < Version)
+        if (usual == 0 || Marshal.ReadInt32(usual) < StructureVersion)
             return null;
         // Three numbers, then the next system, the name, the system's own data, and the functions.
         var next = ((3 * sizeof(int)) + nint.Size - 1) / nint.Size;
@@ -83,7 +74,7 @@ internal static class CheckedFiles
         var database = (flags & MainFile) != 0 ? _opening
             : (flags & LogFile) != 0 ? Files.GetValueOrDefault(native.DatabaseOf(name))?.Database
             : null;
-        if (code != raw.SQLITE_OK || database is null || Marshal.ReadInt32(Marshal.ReadIntPtr(file)) < Version)
+        if (code != raw.SQLITE_OK || database is null || !HasAllFunctions(file))
             return code;
         var methods = Tables.GetOrAdd(Marshal.ReadIntPtr(file), usual => new(() => new Methods(usual))).Value;
         Files[file] = new OpenFile(methods, database, (flags & MainFile) != 0 ? database.Main : database.Log);
@@ -153,27 +144,6 @@ internal static class CheckedFiles
             _page = new byte[length];
         Marshal.Copy(bytes, _page, 0, length);
         return _page.AsSpan(0, length);
-    }
-
-    private static T Call<T>(nint function) => Marshal.GetDelegateForFunctionPointer<T>(function);
-
-    /// <summary>Copies one of SQLite's structures. The copy is never freed.</summary>
-    private static nint CopyOf(nint structure, int words)
-    {
-        var (copy, content) = (Marshal.AllocHGlobal(words * nint.Size), new nint[words]);
-        Marshal.Copy(structure, content, 0, words);
-        Marshal.Copy(content, 0, copy, words);
-        Marshal.WriteInt32(copy, Version);
-        return copy;
-    }
-
-    /// <summary>Replaces a function in a structure, and returns the one that was there.</summary>
-    private static T Swap<T>(nint structure, int word, T function)
-        where T : Delegate
-    {
-        var before = Call<T>(Marshal.ReadIntPtr(structure, word * nint.Size));
-        Marshal.WriteIntPtr(structure, word * nint.Size, Marshal.GetFunctionPointerForDelegate(function));
-        return before;
     }
 
     private sealed record Library(string Name, nint Usual, OpenCall Open, SqliteFunctions.FindCall DatabaseOf);

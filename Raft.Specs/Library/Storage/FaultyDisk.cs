@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using static Raft.Actors.Storage.State.SqliteStructures;
 
 namespace Raft.Specs.Library.Storage;
 
@@ -24,8 +25,9 @@ internal sealed class FaultyDisk : IDisposable
     private static readonly OpenFile RealOpen;
     private static readonly DeleteFile RealDelete;
     private static readonly ConcurrentDictionary<nint, nint> Methods = [];      // the real ones and ours
-    private static WriteFile _realWrite = null!;
-    private static TruncateFile _realTruncate = null!;
+    private static TransferCall _realWrite = null!;
+    private static TransferCall _realRead = null!;
+    private static TruncateCall _realTruncate = null!;
 
     private readonly Dictionary<string, StoredFile> _files = new(StringComparer.Ordinal);
     private readonly Random _random;
@@ -62,6 +64,15 @@ internal sealed class FaultyDisk : IDisposable
 
     /// <summary>How many syncs fail, from 0 to 1.</summary>
     public double FailingSyncs { get; set; }
+
+    /// <summary>The number of calls that have read.</summary>
+    public int Reads { get; private set; }
+
+    /// <summary>The number of calls that have written, or tried to.</summary>
+    public int Writes { get; private set; }
+
+    /// <summary>The value of <see cref="Writes"/> at which one write fails, as on a full disk.</summary>
+    public int? FailingWrite { get; set; }
 
     private bool IsOff => StepsLeft <= 0;
 
@@ -110,7 +121,7 @@ internal sealed class FaultyDisk : IDisposable
         return Ok;
     }
 
-    /// <summary>The methods of a file of SQLite, with three of ours.</summary>
+    /// <summary>The methods of a file of SQLite, with four of ours.</summary>
     private static nint Replace(nint real)
     {
         const int size = 152;
@@ -118,18 +129,26 @@ internal sealed class FaultyDisk : IDisposable
         Marshal.Copy(real, bytes, 0, size);
         var mine = Marshal.AllocHGlobal(size);
         Marshal.Copy(bytes, 0, mine, size);
-        _realWrite = Marshal.GetDelegateForFunctionPointer<WriteFile>(Marshal.ReadIntPtr(real, 24));
-        _realTruncate = Marshal.GetDelegateForFunctionPointer<TruncateFile>(Marshal.ReadIntPtr(real, 32));
-        Marshal.WriteIntPtr(mine, 24, PointerTo<WriteFile>(OnWrite));
-        Marshal.WriteIntPtr(mine, 32, PointerTo<TruncateFile>(OnTruncate));
-        Marshal.WriteIntPtr(mine, 40, PointerTo<SyncFile>(OnSync));
+        _realRead = Marshal.GetDelegateForFunctionPointer<TransferCall>(Marshal.ReadIntPtr(real, 16));
+        _realWrite = Marshal.GetDelegateForFunctionPointer<TransferCall>(Marshal.ReadIntPtr(real, 24));
+        _realTruncate = Marshal.GetDelegateForFunctionPointer<TruncateCall>(Marshal.ReadIntPtr(real, 32));
+        Marshal.WriteIntPtr(mine, 16, PointerTo<TransferCall>(OnRead));
+        Marshal.WriteIntPtr(mine, 24, PointerTo<TransferCall>(OnWrite));
+        Marshal.WriteIntPtr(mine, 32, PointerTo<TruncateCall>(OnTruncate));
+        Marshal.WriteIntPtr(mine, 40, PointerTo<SyncCall>(OnSync));
         return mine;
+    }
+
+    private static int OnRead(nint file, nint data, int count, long offset)
+    {
+        Open[file].Disk.Reads++;
+        return _realRead(file, data, count, offset);
     }
 
     private static int OnWrite(nint file, nint data, int count, long offset)
     {
         var stored = Open[file];
-        if (stored.Disk.IsOff)
+        if (stored.Disk.IsOff || ++stored.Disk.Writes == stored.Disk.FailingWrite)
             return WriteFailed;
         var bytes = new byte[count];
         Marshal.Copy(data, bytes, 0, count);
@@ -178,9 +197,11 @@ internal sealed class FaultyDisk : IDisposable
 
     private StoredFile Find(string path)
     {
-        if (!_files.TryGetValue(path, out var file))
-            _files[path] = file = new StoredFile(this, File.Exists(path) ? File.ReadAllBytes(path) : []);
-        return file;
+        if (_files.TryGetValue(path, out var file))
+            return file;
+        var durable = new MemoryStream();
+        durable.Write(File.Exists(path) ? File.ReadAllBytes(path) : []);
+        return _files[path] = new StoredFile(this, durable);
     }
 
     [DllImport("e_sqlite3", EntryPoint = "sqlite3_vfs_find")]
@@ -195,21 +216,12 @@ internal sealed class FaultyDisk : IDisposable
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate int DeleteFile(nint vfs, nint name, int isSynced);
 
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate int WriteFile(nint file, nint data, int count, long offset);
-
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate int TruncateFile(nint file, long size);
-
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate int SyncFile(nint file, int flags);
-
     /// <summary>The durable bytes of a file, and the writes since its last sync.</summary>
-    private sealed class StoredFile(FaultyDisk disk, byte[] durable)
+    private sealed class StoredFile(FaultyDisk disk, MemoryStream durable)
     {
         public FaultyDisk Disk => disk;
 
-        public byte[] Durable { get; private set; } = durable;
+        public byte[] Durable => durable.ToArray();
 
         /// <summary>Bytes and their position; null instead of bytes if the file was cut there.</summary>
         public List<(long Offset, byte[]? Data)> Pending { get; } = [];
@@ -222,7 +234,7 @@ internal sealed class FaultyDisk : IDisposable
             foreach (var (offset, data) in Pending)
             {
                 if (data is null)
-                    Durable = [.. Durable.AsSpan(0, (int)Math.Min(offset, Durable.Length))];
+                    durable.SetLength(Math.Min(offset, durable.Length));
                 else if (some?.Next(3) != 0)
                     Store(offset, data, some?.Next(3) == 0 ? some : null);
             }
@@ -232,12 +244,11 @@ internal sealed class FaultyDisk : IDisposable
 
         private void Store(long offset, byte[] data, Random? some)
         {
-            if (Durable.Length < offset + data.Length)
-                Durable = [.. Durable, .. new byte[offset + data.Length - Durable.Length]];
+            durable.SetLength(Math.Max(durable.Length, offset + data.Length));
             for (var at = 0; at < data.Length; at += SectorBytes)
             {
                 if (some?.Next(2) != 0)
-                    data.AsSpan(at, Math.Min(SectorBytes, data.Length - at)).CopyTo(Durable.AsSpan((int)offset + at));
+                    Array.Copy(data, at, durable.GetBuffer(), offset + at, Math.Min(SectorBytes, data.Length - at));
             }
         }
     }

@@ -26,6 +26,20 @@ public sealed class SqliteJournalSpecs : StoragePluginSpecs
     }
 
     [Fact]
+    public void The_write_ahead_log_starts_again_when_it_has_4_MiB()
+    {
+        var (writer, journal) = (Writer("a"), Start<SqliteJournal>());
+
+        for (var number = 1; number <= 10; number++)
+        {
+            writer.Write(journal, number, new string('x', 1 << 20));
+            writer.ExpectStored(number);
+        }
+
+        Assert.InRange(new FileInfo(Place + "-wal").Length, 4 << 20, 6 << 20);
+    }
+
+    [Fact]
     public void Waiting_writes_become_one_transaction()
     {
         var journal = Start<SqliteJournal>();

@@ -8,7 +8,7 @@ namespace Raft.Specs.Library.Storage;
 
 /// <summary>
 /// The real journal plug-in on a disk that fails: the power goes off in the middle of a write, processes are killed,
-/// and syncs fail. A seed decides everything.
+/// and writes and syncs fail. A seed decides everything.
 /// </summary>
 public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.ConfigurationFactory.ParseString(
     "akka { loglevel = OFF, stdout-loglevel = OFF }").WithFallback(RaftSettings.DefaultConfig()))
@@ -39,6 +39,7 @@ public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.Configurati
         private readonly List<(long Number, string Text)> _unanswered = [];
         private long _last;
         private long _deleted;
+        private int _mostLetters;
 
         public void Live(string life)
         {
@@ -48,7 +49,9 @@ public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.Configurati
                 Props.Create<SqliteJournal>(config).WithDispatcher("raft.journal-dispatcher"));
             Recover(journal, life);
             disk.FailingSyncs = random.Next(3) == 0 ? 0.05 : 0;
-            disk.StepsLeft = random.Next(2) == 0 ? random.Next(1, 300) : null;
+            disk.StepsLeft = random.Next(2) == 0 ? random.Next(1, 120) : null;
+            disk.FailingWrite = random.Next(3) == 0 ? disk.Writes + random.Next(1, 120) : null;
+            _mostLetters = random.Next(6) == 0 ? 150_000 : 9000;        // large events fill the write-ahead log
             for (var writes = random.Next(60); writes > 0 && Write(journal); writes--)
             {
                 if (random.Next(10) == 0 && !Delete(journal))
@@ -62,7 +65,7 @@ public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.Configurati
             specs.Watch(journal);
             specs.Sys.Stop(journal);
             specs.ExpectTerminated(journal, MaxWait);
-            disk.FailingSyncs = 0;
+            (disk.FailingSyncs, disk.FailingWrite) = (0, null);
             if (hasPower || random.Next(3) == 0)
                 disk.Restart();
             else
@@ -100,7 +103,7 @@ public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.Configurati
         {
             for (var count = random.Next(1, 8); count > 0; count--)
                 _unanswered.Add((
-                    _last + _unanswered.Count + 1, new string((char)('a' + random.Next(26)), random.Next(1, 9000))));
+                    _last + _unanswered.Count + 1, random.GetString("abcdefgh", random.Next(1, _mostLetters))));
             IPersistentRepresentation[] events =
                 [.. _unanswered.Select(e => new Persistent(e.Text, e.Number, "a", sender: specs.TestActor))];
             var write = new AtomicWrite(System.Collections.Immutable.ImmutableList.Create(events));

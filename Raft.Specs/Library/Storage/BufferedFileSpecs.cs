@@ -1,0 +1,193 @@
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.TestKit.Xunit2;
+using Microsoft.Data.Sqlite;
+using Raft.Actors;
+using Raft.Actors.Storage;
+
+namespace Raft.Specs.Library.Storage;
+
+/// <summary>The journal joins the calls for large events, and no failure or other connection loses one.</summary>
+public sealed class BufferedFileSpecs() : TestKit(ConfigurationFactory.ParseString(
+    "akka { loglevel = OFF, stdout-loglevel = OFF }").WithFallback(RaftSettings.DefaultConfig()))
+{
+    private const int MiB = 1 << 20, PageBytes = 4096;
+
+    [Fact]
+    public void A_large_event_needs_few_calls_and_its_commit_does_not_wait_for_the_checkpoint()
+    {
+        using var journal = new Journal(this);
+        var before = journal.Disk.Writes + journal.Disk.Reads;
+
+        journal.Store(5 * MiB);
+        Assert.True(journal.Table.NeedsCheckpoint);
+        Assert.InRange(new FileInfo(journal.Place).Length, 0, MiB);
+        journal.Table.Checkpoint();
+
+        Assert.InRange(new FileInfo(journal.Place).Length, 5 * MiB, 6 * MiB);
+        Assert.InRange(journal.Disk.Writes + journal.Disk.Reads - before, 1, 5 * MiB / PageBytes / 6);
+        journal.Store(0);
+        Assert.False(journal.Table.NeedsCheckpoint);
+        journal.ExpectAllAfterPowerFailure();
+    }
+
+    [Fact]
+    public void A_transaction_keeps_at_most_8_MiB_of_pages_in_memory()
+    {
+        using var journal = new Journal(this);
+
+        journal.Table.Begin();
+        journal.Table.Insert(new Persistent(new byte[10 * MiB], 1, "a"));
+
+        Assert.InRange(new FileInfo(journal.Place + "-wal").Length, 2 * MiB, 3 * MiB);
+    }
+
+    [Fact]
+    public void A_commit_reports_each_failed_write() => WithEachFailingWrite((journal, fail) =>
+    {
+        journal.Store(100);
+        fail();
+        if (Record.Exception(() => journal.Store(400_000)) is { } failure)
+            Assert.IsType<SqliteException>(failure);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_checkpoint_is_repeated_after_a_failed_write(bool hasReader) => WithEachFailingWrite((journal, fail) =>
+    {
+        journal.Store(60_000);
+        // SQLite does not sync a checkpoint that a reader limits.
+        using (var reader = DiskNode.Open(journal.Place))
+        {
+            reader.Run(hasReader ? "BEGIN; SELECT COUNT(*) FROM event_journal" : "SELECT 1");
+            journal.Store(200_000);
+            fail();
+            journal.Table.Checkpoint();
+        }
+
+        journal.Disk.FailingWrite = null;
+        journal.Table.Checkpoint();
+        journal.Store(100);
+    });
+
+    [Fact]
+    public void Two_connections_keep_what_the_other_one_has_committed()
+    {
+        using var journal = new Journal(this);
+        using var other = journal.Open();
+        var random = new Random(1);
+
+        for (var step = 0; step < 60; step++)
+        {
+            var table = random.Next(2) == 0 ? journal.Table : other;
+            journal.Store(step == 30 ? 10 * MiB : random.Next(200_000), table);
+            if (random.Next(3) == 0)
+                table.Checkpoint();
+        }
+
+        Assert.Equal(journal.Stored, Journal.Read(other));
+        Assert.Equal(journal.Stored, Journal.Read(journal.Table));
+    }
+
+    [Fact]
+    public void Pages_of_an_aborted_transaction_do_not_replace_a_later_commit()
+    {
+        using var journal = new Journal(this);
+        using var aborted = SqliteFile.Open(journal.Config, "raft.journal", "CREATE TABLE t (x)");
+        Assert.NotNull(BufferedFiles.Over(aborted.Handle!));
+
+        // It exceeds the cache, so SQLite writes pages before the end. With an empty log the rollback reads none.
+        aborted.Run("PRAGMA wal_checkpoint(TRUNCATE)");
+        aborted.Run("BEGIN; INSERT INTO t VALUES (zeroblob(2500000)); ROLLBACK");
+        journal.Store(MiB);
+        aborted.Run("PRAGMA wal_checkpoint(FULL)");
+
+        Assert.Equal(journal.Stored, Journal.Read(journal.Table));
+    }
+
+    [Theory]
+    [InlineData("Data Source=:memory:")]
+    [InlineData("Data Source=file:FOLDER/journal.db?psow=0")]
+    public void Other_kinds_of_files_get_no_buffers(string connection)
+    {
+        using var folder = TempFolder.Create("buffered");
+        var config = ConfigurationFactory.ParseString(
+            $"connection-string = \"{connection.Replace("FOLDER", folder).Replace('\\', '/')}\"");
+        using var file = SqliteFile.Open(config, "raft.journal", "CREATE TABLE t (x)");
+
+        Assert.Null(BufferedFiles.Over(file.Handle!));
+    }
+
+    /// <summary>Repeats some work until each write after its call of the action has failed once.</summary>
+    private void WithEachFailingWrite(Action<Journal, Action> work)
+    {
+        for (var (write, hasFailed) = (1, true); hasFailed; write++)
+        {
+            using var journal = new Journal(this);
+            var failing = 0;
+            work(journal, () => journal.Disk.FailingWrite = failing = journal.Disk.Writes + write);
+            hasFailed = journal.Disk.Writes >= failing;
+            Assert.True(hasFailed || write > 3, "the work has hardly written");
+            journal.ExpectAllAfterPowerFailure();
+        }
+    }
+
+    private sealed class Journal : IDisposable
+    {
+        private readonly TempFolder _folder = TempFolder.Create("buffered");
+        private readonly BufferedFileSpecs _specs;
+        private readonly Random _random = new(1);
+
+        public Journal(BufferedFileSpecs specs)
+        {
+            (_specs, Disk) = (specs, new FaultyDisk(_folder, seed: 1));
+            Table = Open();
+        }
+
+        public FaultyDisk Disk { get; }
+
+        public EventTable Table { get; private set; }
+
+        /// <summary>The checksums of the committed events.</summary>
+        public List<uint> Stored { get; } = [];
+
+        public string Place => Path.Combine(_folder, "journal.db");
+
+        public Config Config => ConfigurationFactory.ParseString(
+            $"connection-string = \"Data Source={Place.Replace('\\', '/')};Vfs={FaultyDisk.Name}\"");
+
+        public static List<uint> Read(EventTable table) =>
+            [.. table.Read("a", 1, long.MaxValue, long.MaxValue).Select(e => ChecksumOf((byte[])e.Payload))];
+
+        public EventTable Open() => new(_specs.Sys, Config);
+
+        public void Store(int length, EventTable? table = null)
+        {
+            var bytes = new byte[length];
+            _random.NextBytes(bytes);
+            (table ??= Table).Begin();
+            table.Insert(new Persistent(bytes, Stored.Count + 1, "a"));
+            table.Commit();
+            Stored.Add(ChecksumOf(bytes));
+        }
+
+        public void ExpectAllAfterPowerFailure()
+        {
+            (Disk.StepsLeft, Disk.FailingWrite) = (0, null);
+            Table.Dispose();
+            Disk.LosePower();
+            Table = Open();
+            Assert.Equal(Stored, Read(Table));
+        }
+
+        public void Dispose()
+        {
+            Table.Dispose();
+            Disk.Dispose();
+            _folder.Dispose();
+        }
+
+        private static uint ChecksumOf(byte[] bytes) => Raft.Actors.Protocol.Crc32C.Of(bytes);
+    }
+}
