@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Raft.Specs.Host;
+using Raft.Specs.Processes.Shipped;
 
 namespace Raft.Specs.Measure;
 
@@ -45,9 +46,7 @@ internal sealed class Placement(int roundTripMs, int fsyncMs) : IDisposable
     {
         var program = Path.Combine(_folder, "slow-fsync");
         var source = Path.Combine(Tidy.Repository.Root, "Raft.Specs/Tools/Measure/slow-fsync.c");
-        using var compiler = Process.Start("cc", ["-O", "-o", program, source]);
-        compiler.WaitForExit();
-        Assert.True(compiler.ExitCode == 0, $"{source} does not compile");
+        Tool.Run(_folder, "cc", "-O", "-o", program, source).GetAwaiter().GetResult();
         return program;
     }
 
