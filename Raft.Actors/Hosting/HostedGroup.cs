@@ -186,7 +186,7 @@ internal sealed class HostedGroup(
     }
 
     /// <summary>
-    /// The plug-in for the group's file. A file has only one plug-in, so the groups with the same file share it.
+    /// The plug-in for the group's file. Groups with the same file share its journal, or its snapshot store.
     /// </summary>
     private string PluginFor(string id, Config config, ActorSystem system)
     {
@@ -209,7 +209,7 @@ internal sealed class HostedGroup(
 
         string Place(Config one) => one.GetString(Connection, "") is var text && text.Length > 0 && isOurs
             && one.GetString("class", "") == plugin.GetString("class") && SqliteFile.PathOf(one, id) is { } file
-                ? Path.GetFullPath(file)
+                ? $"{one.GetString("class")} {Path.GetFullPath(file)}"
                 : $"{one.GetString("class", "")} {text}";
     }
 }

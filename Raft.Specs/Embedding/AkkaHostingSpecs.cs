@@ -104,6 +104,35 @@ public sealed class AkkaHostingSpecs : IDisposable
     }
 
     [Fact]
+    public async Task Each_group_can_have_its_journal_and_its_snapshots_in_one_file()
+    {
+        string[] names = ["first", "second"];
+        using var host = Build(services => services.AddAkka("shop", akka =>
+        {
+            foreach (var name in names)
+                akka.WithRaftGroup<Bank>(name, options => InOneFile(options, $"{name}.db"));
+        }));
+
+        await host.StartAsync();
+
+        var groups = RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>());
+        foreach (var name in names)
+        {
+            Assert.True(await groups.Find(name)!.Leadership.WaitUntilLeader(MaxWait));
+            Assert.True(File.Exists(Path.Combine(_folder, $"{name}.db")));
+        }
+
+        await host.StopAsync();
+
+        void InOneFile(RaftGroupOptions options, string name)
+        {
+            var file = HoconText.Quote($"Data Source={Path.Combine(_folder, name)}");
+            Alone(options);
+            options.Hocon = $"raft {{ journal.connection-string = {file}, snapshots.connection-string = {file} }}";
+        }
+    }
+
+    [Fact]
     public async Task An_invalid_setting_stops_the_start_and_is_reported_by_name()
     {
         using var host = Build(services => services.AddAkka("shop", akka => akka.WithRaftGroup<Bank>("bank", options =>
