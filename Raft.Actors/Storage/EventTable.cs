@@ -102,8 +102,12 @@ internal sealed class EventTable : IDisposable
     /// Copies the write-ahead log into the database. A failure loses nothing, and the next checkpoint writes the same
     /// pages again. FULL takes the writer's lock, which <see cref="BufferedFiles"/> needs. It waits for no reader.
     /// </summary>
-    public void Checkpoint() => raw.sqlite3_wal_checkpoint_v2(
-        _file.Handle, "main", raw.SQLITE_CHECKPOINT_FULL, out _, out _);
+    /// <returns>The reason of a failure, or null.</returns>
+    public string? Checkpoint()
+    {
+        var code = raw.sqlite3_wal_checkpoint_v2(_file.Handle, "main", raw.SQLITE_CHECKPOINT_FULL, out _, out _);
+        return code is raw.SQLITE_OK or raw.SQLITE_BUSY ? null : raw.sqlite3_errstr(code).utf8_to_string();
+    }
 
     /// <summary>The highest sequence number that an actor has used, or 0 if there is none.</summary>
     public long Highest(string persistenceId)

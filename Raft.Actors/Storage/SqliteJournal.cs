@@ -33,6 +33,7 @@ public sealed class SqliteJournal : ActorBase
     private readonly Queue<ReplayMessages> _replays = new();
     private FileLock? _lock;
     private EventTable? _events;
+    private bool _checkpointFails;
 
     /// <summary>Creates the journal. The first request opens the file.</summary>
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
@@ -190,8 +191,14 @@ public sealed class SqliteJournal : ActorBase
 
     private void Checkpoint()
     {
-        if (_events is { NeedsCheckpoint: true })
-            _events.Checkpoint();
+        if (_events is not { NeedsCheckpoint: true })
+            return;
+        var problem = _events.Checkpoint();
+        if (problem is not null && !_checkpointFails)
+            Context.GetLogger().Warning(
+                "The checkpoint of {0} has failed ({1}). Nothing is lost, but its write-ahead log grows until one "
+                + "succeeds. Check the disk and its free space", SqliteFile.PathOf(_config, Section), problem);
+        _checkpointFails = problem is not null;
     }
 
     private void Answer(WriteMessages request, Exception? failure)

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.TestKit.Xunit2;
@@ -9,9 +10,12 @@ namespace Raft.Specs.Library.Storage;
 
 /// <summary>The journal joins the calls for large events, and no failure or other connection loses one.</summary>
 public sealed class BufferedFileSpecs() : TestKit(ConfigurationFactory.ParseString(
-    "akka { loglevel = OFF, stdout-loglevel = OFF }").WithFallback(RaftSettings.DefaultConfig()))
+    "akka { loglevel = WARNING, stdout-loglevel = OFF }").WithFallback(RaftSettings.DefaultConfig()))
 {
     private const int MiB = 1 << 20, PageBytes = 4096;
+
+    // The limit for a busy machine.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     [Fact]
     public void A_large_event_needs_few_calls_and_its_commit_does_not_wait_for_the_checkpoint()
@@ -70,6 +74,33 @@ public sealed class BufferedFileSpecs() : TestKit(ConfigurationFactory.ParseStri
         journal.Table.Checkpoint();
         journal.Store(100);
     });
+
+    [Fact]
+    public void The_journal_reports_a_failed_checkpoint_and_continues()
+    {
+        using var journal = new Journal(this);
+        var actor = Sys.ActorOf(Props.Create<SqliteJournal>(journal.Config).WithDispatcher("raft.journal-dispatcher"));
+        Write(1);
+
+        journal.Disk.LargestDatabase = MiB;
+        EventFilter.Warning(contains: "its write-ahead log grows").ExpectOne(MaxWait, () =>
+        {
+            for (var number = 2; number <= 5; number++)
+                Write(number);
+        });
+
+        Watch(actor);
+        Sys.Stop(actor);
+        ExpectTerminated(actor, MaxWait);
+
+        void Write(int number)
+        {
+            var write = new AtomicWrite(new Persistent(new byte[2 * MiB], number, "a", sender: ActorRefs.Nobody));
+            actor.Tell(new WriteMessages([write], TestActor, 1));
+            ExpectMsg<WriteMessagesSuccessful>(MaxWait);
+            ExpectMsg<WriteMessageSuccess>(MaxWait);
+        }
+    }
 
     [Fact]
     public void Two_connections_keep_what_the_other_one_has_committed()

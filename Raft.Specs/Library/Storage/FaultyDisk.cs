@@ -74,6 +74,9 @@ internal sealed class FaultyDisk : IDisposable
     /// <summary>The value of <see cref="Writes"/> at which one write fails, as on a full disk.</summary>
     public int? FailingWrite { get; set; }
 
+    /// <summary>The size beyond which writes to a database fail. Its log can still grow.</summary>
+    public long LargestDatabase { get; set; } = long.MaxValue;
+
     private bool IsOff => StepsLeft <= 0;
 
     /// <summary>
@@ -148,7 +151,8 @@ internal sealed class FaultyDisk : IDisposable
     private static int OnWrite(nint file, nint data, int count, long offset)
     {
         var stored = Open[file];
-        if (stored.Disk.IsOff || ++stored.Disk.Writes == stored.Disk.FailingWrite)
+        if (stored.Disk.IsOff || ++stored.Disk.Writes == stored.Disk.FailingWrite
+            || (!stored.IsLog && offset + count > stored.Disk.LargestDatabase))
             return WriteFailed;
         var bytes = new byte[count];
         Marshal.Copy(data, bytes, 0, count);
@@ -201,7 +205,8 @@ internal sealed class FaultyDisk : IDisposable
             return file;
         var durable = new MemoryStream();
         durable.Write(File.Exists(path) ? File.ReadAllBytes(path) : []);
-        return _files[path] = new StoredFile(this, durable);
+        return _files[path] =
+            new StoredFile(this, durable) { IsLog = path.EndsWith("-wal", StringComparison.Ordinal) };
     }
 
     [DllImport("e_sqlite3", EntryPoint = "sqlite3_vfs_find")]
@@ -220,6 +225,8 @@ internal sealed class FaultyDisk : IDisposable
     private sealed class StoredFile(FaultyDisk disk, MemoryStream durable)
     {
         public FaultyDisk Disk => disk;
+
+        public bool IsLog { get; init; }
 
         public byte[] Durable => durable.ToArray();
 
