@@ -7,7 +7,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
 using Google.Protobuf;
-using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Remoting;
 

@@ -41,7 +41,7 @@ internal sealed class Parcels(Func<ClusterSecret?> secret, Func<TimeSpan> clock)
 
     public static Parcels Of(ActorSystem system) => Provider.Instance.Apply(system);
 
-    /// <summary>Starts to give tickets to the serializer. The caller must get all frames that the system sends.</summary>
+    /// <summary>Starts to give tickets to the serializer. The caller must get every frame that is sent.</summary>
     public void Open(int frameBytes) => _frameBytes = frameBytes;
 
     /// <summary>The ticket for a message that is about to be sent, or null.</summary>
