@@ -4,6 +4,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
 
 namespace Raft.Actors;
@@ -11,12 +12,6 @@ namespace Raft.Actors;
 /// <summary>The checked settings of a node. <c>reference.conf</c> explains them.</summary>
 public sealed record RaftSettings : NodeSettings
 {
-    /// <summary>
-    /// The most bytes of a message without its entries or its chunk: the envelope, addresses and fields of the
-    /// transport.
-    /// </summary>
-    internal const int FrameOverheadBytes = 16 * 1024;
-
     /// <summary>The secret of the cluster's nodes and clients, or null if there is none.</summary>
     public ClusterSecret? Secret { get; init; }
 
@@ -100,12 +95,12 @@ public sealed record RaftSettings : NodeSettings
         };
         foreach (var (key, bytes) in sizes)
         {
-            if (bytes + FrameOverheadBytes <= frameBytes)
+            if (bytes + RaftCodec.FrameOverheadBytes <= frameBytes)
                 continue;
             throw new RaftConfigException(
                 key,
                 $"{bytes} bytes",
-                $"with {FrameOverheadBytes} bytes around it, "
+                $"with {RaftCodec.FrameOverheadBytes} bytes around it, "
                     + $"it must fit into akka.remote.dot-netty.tcp.maximum-frame-size, which is {frameBytes}");
         }
     }

@@ -9,6 +9,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Journal;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
 
 namespace Raft.Persistence;
@@ -54,7 +55,7 @@ internal sealed class JournalMember
     public int CommandBytes => (int)Math.Min(
         Math.Min(MostCommandBytes, Raft.Size("max-command-size", LeastCommandBytes, 16 << 20)),
         Transport.Of(_system).FrameBytes is > 0 and var frame
-            ? Math.Max(LeastCommandBytes, frame - RaftSettings.FrameOverheadBytes)
+            ? Math.Max(LeastCommandBytes, frame - RaftCodec.FrameOverheadBytes)
             : long.MaxValue);
 
     /// <summary>A time for which a read can wait at a node: neither the node nor the client gives it up.</summary>

@@ -173,26 +173,11 @@ internal sealed class BufferedFiles
 
     private sealed record OpenFile(Methods Usual, BufferedFiles Layer);
 
-    /// <summary>The usual functions of a kind of file, and a table in which they are replaced.</summary>
-    private sealed class Methods
+    private sealed class Methods : FileMethods
     {
         public Methods(nint usual)
-        {
-            Table = CopyOf(usual, 1 + FileFunctions);
-            (Close, Read, Write) = (Swap(Table, 1, OnClose), Swap(Table, 2, OnRead), Swap(Table, 3, OnWrite));
-            (Truncate, Sync) = (Swap(Table, 4, OnTruncate), Swap(Table, 5, OnSync));
-            (Size, Lock) = (Swap(Table, 6, OnSize), Swap(Table, 14, OnLock));
-        }
-
-        public nint Table { get; }
-
-        public CloseCall Close { get; }
-
-        public TransferCall Read { get; }
-
-        public TransferCall Write { get; }
-
-        public TruncateCall Truncate { get; }
+            : base(usual, OnClose, OnRead, OnWrite, OnTruncate) =>
+            (Sync, Size, Lock) = (Swap(Table, 5, OnSync), Swap(Table, 6, OnSize), Swap(Table, 14, OnLock));
 
         public SyncCall Sync { get; }
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Configuration;
-using Raft.Actors;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Host.Configuration;
 
@@ -48,7 +48,7 @@ internal sealed partial record OldSettings(Config Replaced, IReadOnlyList<string
         const string key = "raft.max-command-size";
         var (all, size) = (written.WithFallback(defaults), defaults.GetByteSize(key));
         return IsBelow("raft.pending.max-size", size)
-            || IsBelow("akka.remote.dot-netty.tcp.maximum-frame-size", size + RaftSettings.FrameOverheadBytes)
+            || IsBelow("akka.remote.dot-netty.tcp.maximum-frame-size", size + RaftCodec.FrameOverheadBytes)
             ? ConfigurationFactory.ParseString($"{key} = 1032KiB")
             : Config.Empty;
 

@@ -30,9 +30,6 @@ internal sealed class Parcels(Func<ClusterSecret?> secret, Func<TimeSpan> clock)
     // A zero, with which no message begins, and a random GUID.
     private const int TicketBytes = 17;
 
-    // More than Akka.Remote's envelope needs. A message that may not fit into a frame is left to Akka.Remote's check.
-    private const int EnvelopeBytes = 16 << 10;
-
     private readonly Dictionary<Guid, (Parcel Parcel, TimeSpan Until)> _waiting = [];
     private volatile int _bytes, _frameBytes;
 
@@ -53,7 +50,8 @@ internal sealed class Parcels(Func<ClusterSecret?> secret, Func<TimeSpan> clock)
         if (secret() is { } key)
             MessageTag.AddTo(key, RaftCodec.ManifestOf(envelope), pieces);
         var bytes = pieces.Sum(static piece => piece.Length);
-        return bytes <= _frameBytes - EnvelopeBytes ? Leave(new Parcel(envelope, pieces, bytes)) : null;
+        // A message that may not fit into a frame is left to Akka.Remote's check.
+        return bytes <= _frameBytes - RaftCodec.FrameOverheadBytes ? Leave(new Parcel(envelope, pieces, bytes)) : null;
     }
 
     /// <summary>

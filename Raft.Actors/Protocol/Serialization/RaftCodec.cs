@@ -23,6 +23,12 @@ internal static class RaftCodec
     /// <summary>The version of a snapshot that has only the changes of a state on the disk.</summary>
     public const byte ChangesVersion = 3;
 
+    /// <summary>
+    /// The most bytes of a message without its entries or its chunk: the envelope, addresses and fields of the
+    /// transport.
+    /// </summary>
+    public const int FrameOverheadBytes = 16 * 1024;
+
     private const int HeaderBytes = sizeof(byte) + sizeof(uint);
 
     private static readonly Format[] Formats =

@@ -15,7 +15,7 @@ internal static class CheckedFiles
     private const int MainFile = 0x100, LogFile = 0x80000;      // SQLITE_OPEN_MAIN_DB, SQLITE_OPEN_WAL
 
     private static readonly ConcurrentDictionary<nint, OpenFile> Files = new();
-    private static readonly ConcurrentDictionary<nint, Lazy<Methods>> Tables = new();
+    private static readonly ConcurrentDictionary<nint, Lazy<FileMethods>> Tables = new();
 
     // SQLite calls these for as long as the process runs.
     private static readonly OpenCall OnOpen = Open;
@@ -76,7 +76,9 @@ internal static class CheckedFiles
             : null;
         if (code != raw.SQLITE_OK || database is null || !HasAllFunctions(file))
             return code;
-        var methods = Tables.GetOrAdd(Marshal.ReadIntPtr(file), usual => new(() => new Methods(usual))).Value;
+        var methods = Tables.GetOrAdd(
+            Marshal.ReadIntPtr(file),
+            usual => new(() => new FileMethods(usual, OnClose, OnRead, OnWrite, OnTruncate))).Value;
         Files[file] = new OpenFile(methods, database, (flags & MainFile) != 0 ? database.Main : database.Log);
         Marshal.WriteIntPtr(file, methods.Table);
         return code;
@@ -148,26 +150,5 @@ internal static class CheckedFiles
 
     private sealed record Library(string Name, nint Usual, OpenCall Open, SqliteFunctions.FindCall DatabaseOf);
 
-    private sealed record OpenFile(Methods Usual, DatabaseChecksums Database, PageChecksums Pages);
-
-    /// <summary>The usual functions of a kind of file, and a table in which four of them are replaced.</summary>
-    private sealed class Methods
-    {
-        public Methods(nint usual)
-        {
-            Table = CopyOf(usual, 1 + FileFunctions);
-            (Close, Read) = (Swap(Table, 1, OnClose), Swap(Table, 2, OnRead));
-            (Write, Truncate) = (Swap(Table, 3, OnWrite), Swap(Table, 4, OnTruncate));
-        }
-
-        public nint Table { get; }
-
-        public CloseCall Close { get; }
-
-        public TransferCall Read { get; }
-
-        public TransferCall Write { get; }
-
-        public TruncateCall Truncate { get; }
-    }
+    private sealed record OpenFile(FileMethods Usual, DatabaseChecksums Database, PageChecksums Pages);
 }

@@ -7,7 +7,7 @@ namespace Raft.Actors.Storage.State;
 /// </summary>
 internal static class SqliteStructures
 {
-    public const int StructureVersion = 3, FileFunctions = 18;
+    public const int StructureVersion = 3;
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     public delegate int CloseCall(nint file);

@@ -23,7 +23,7 @@ namespace Raft.Specs.Library.Remoting;
 public sealed class GuestSpecs : IDisposable
 {
     private const string Tcp = "akka.remote.dot-netty.tcp";
-    private const string OwnTransport =
+    internal const string OwnTransport =
         $"{Tcp}.transport-class = \"Raft.Actors.Remoting.RaftTcpTransport, Raft.Actors\"\n";
 
     private readonly TempFolder _folder = TempFolder.Create("guest");

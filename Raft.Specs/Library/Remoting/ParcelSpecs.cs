@@ -15,8 +15,7 @@ public sealed class ParcelSpecs
 {
     private const int FrameBytes = 4 << 20;
 
-    private const string Own =
-        "akka.remote.dot-netty.tcp.transport-class = \"Raft.Actors.Remoting.RaftTcpTransport, Raft.Actors\"\n";
+    private const string Own = GuestSpecs.OwnTransport;
 
     private const string Secret = "raft.secret.text = \"correct horse battery\"\n";
 

@@ -122,6 +122,22 @@ public sealed class BufferedFileSpecs() : TestKit(ConfigurationFactory.ParseStri
     }
 
     [Fact]
+    public void A_transaction_reads_its_own_pages_while_they_wait()
+    {
+        using var journal = new Journal(this);
+        using var file = SqliteFile.Open(journal.Config, "raft.journal", "CREATE TABLE t (x)");
+        Assert.NotNull(BufferedFiles.Over(file.Handle!));
+        var bytes = new Random(1).GetItems<byte>([1, 2, 3], 100_000);
+        using var write = file.Prepare("INSERT INTO t VALUES (@0)", 1);
+        using var read = file.Prepare("SELECT x FROM t", 0);
+
+        file.Run("PRAGMA cache_size = 5; BEGIN");
+        write.With(bytes).ExecuteNonQuery();
+
+        Assert.Equal(bytes, read.ExecuteScalar());
+    }
+
+    [Fact]
     public void Pages_of_an_aborted_transaction_do_not_replace_a_later_commit()
     {
         using var journal = new Journal(this);

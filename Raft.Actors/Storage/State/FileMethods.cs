@@ -1,0 +1,26 @@
+using static Raft.Actors.Storage.State.SqliteStructures;
+
+namespace Raft.Actors.Storage.State;
+
+/// <summary>The usual functions of a kind of file, and a table in which those of a layer replace them.</summary>
+internal class FileMethods
+{
+    private const int Functions = 18;
+
+    public FileMethods(nint usual, CloseCall close, TransferCall read, TransferCall write, TruncateCall truncate)
+    {
+        Table = CopyOf(usual, 1 + Functions);
+        (Close, Read) = (Swap(Table, 1, close), Swap(Table, 2, read));
+        (Write, Truncate) = (Swap(Table, 3, write), Swap(Table, 4, truncate));
+    }
+
+    public nint Table { get; }
+
+    public CloseCall Close { get; }
+
+    public TransferCall Read { get; }
+
+    public TransferCall Write { get; }
+
+    public TruncateCall Truncate { get; }
+}
