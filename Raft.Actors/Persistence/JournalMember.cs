@@ -6,11 +6,11 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
-using Raft.Actors.Journal;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

@@ -1,6 +1,6 @@
 using Akka.Streams;
 using Akka.Streams.Stage;
-using Raft.Actors.Journal;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Serialization;
-using Raft.Actors.Journal;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

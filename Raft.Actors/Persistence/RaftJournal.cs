@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using Raft.Actors.Journal;
-using static Raft.Actors.Journal.JournalOperation;
+using Raft.Persistence.Machine;
+using static Raft.Persistence.Machine.JournalOperation;
 
 namespace Raft.Persistence;
 

@@ -8,8 +8,8 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
-using Raft.Actors.Journal;
 using Raft.Actors.Offline;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

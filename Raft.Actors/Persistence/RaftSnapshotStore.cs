@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
-using Raft.Actors.Journal;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

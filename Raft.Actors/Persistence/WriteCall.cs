@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using Raft.Actors.Journal;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

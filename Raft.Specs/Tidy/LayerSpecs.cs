@@ -37,13 +37,20 @@ public sealed class LayerSpecs
     public void Applications_use_the_core_as_a_state_machine_of_a_user_does()
     {
         var layers = LayersOf("Raft.Actors");
-        var uses = UsesIn("Raft.Actors").Where(use => layers[use.From].Name == "applications").ToList();
+        var uses = UsesIn("Raft.Actors").Where(use => layers[use.From].Name == "applications")
+            .Concat(UsesIn("Raft.Persistence").Where(use => IsJournalMachine(use.File))).ToList();
 
         Assert.Contains(uses, use => use.To == "Client");
+        Assert.Contains(uses, use => IsJournalMachine(use.File));
+        Nothing(uses.Where(use => layers[use.To].Name == "hosting"));
         // Storage/State has the checked files for their own state.
         Nothing(uses.Where(use => layers[use.To].Name is "pure core" or "actors" && use.To != "Client"
             && !use.Used.Contains("/Storage/State/", StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void The_state_machine_of_the_journal_does_not_use_its_plug_ins() => Nothing(AllUsesIn("Raft.Persistence")
+        .Where(use => IsJournalMachine(use.File) && use.To == "Persistence" && !IsJournalMachine(use.Used)));
 
     [Fact]
     public void The_protocols_do_not_use_each_other() => Nothing(UsesIn("Raft.Host").Where(use =>
@@ -76,13 +83,19 @@ public sealed class LayerSpecs
         return inner.Count == uses.Count ? inner : Cycles(inner);
     }
 
-    private static List<Use> UsesIn(string project) =>
-    [
-        .. (from type in CompiledCode.Of(project).Types
-            from used in CompiledCode.TypesUsedBy(type).OfType<TypeDefinition>().Select(CompiledCode.PathOf)
-            where used is not null
-            select new Use(CompiledCode.PathOf(type)!, used)).Distinct().Where(use => use.From != use.To),
-    ];
+    private static bool IsJournalMachine(string file) =>
+        file.StartsWith("Raft.Actors/Persistence/Machine/", StringComparison.Ordinal);
+
+    private static List<Use> UsesIn(string project) => [.. AllUsesIn(project).Where(use => use.From != use.To)];
+
+    // The program may use any part of the library, so only the journal's uses of other assemblies count.
+    private static IEnumerable<Use> AllUsesIn(string project) =>
+        (from type in CompiledCode.Of(project).Types
+         from used in CompiledCode.TypesUsedBy(type)
+         where used is TypeDefinition || project == "Raft.Persistence"
+         let path = CompiledCode.PathOf(used)
+         where path is not null
+         select new Use(CompiledCode.PathOf(type)!, path)).Distinct();
 
     /// <summary>The rows of the diagram below the name of a project: a layer, and its folders.</summary>
     private static Dictionary<string, (int Row, string Name)> LayersOf(string project)

@@ -1,4 +1,4 @@
-using Raft.Actors.Journal;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

@@ -1,7 +1,7 @@
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
-using Raft.Actors.Journal;
 using Raft.Actors.Protocol;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

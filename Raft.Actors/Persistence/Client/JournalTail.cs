@@ -1,6 +1,6 @@
-using Raft.Actors.Journal;
 using Raft.Actors.Protocol;
 using Raft.Actors.Timing;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

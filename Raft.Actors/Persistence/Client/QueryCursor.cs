@@ -1,6 +1,6 @@
 using Akka.Event;
-using Raft.Actors.Journal;
 using Raft.Actors.Timing;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.Unicode;
-using Raft.Actors.Journal;
 using Raft.Actors.Machines;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

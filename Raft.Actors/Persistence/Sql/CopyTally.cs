@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Raft.Actors.Journal;
 using Raft.Actors.Protocol;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

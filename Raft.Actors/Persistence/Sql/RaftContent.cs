@@ -1,5 +1,5 @@
-using Raft.Actors.Journal;
-using static Raft.Actors.Journal.JournalOperation;
+using Raft.Persistence.Machine;
+using static Raft.Persistence.Machine.JournalOperation;
 
 namespace Raft.Persistence;
 

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Raft.Actors.Journal;
+using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 

@@ -1,8 +1,8 @@
 using System.Data.Common;
 using Akka.Actor;
 using Raft.Actors.Configuration;
-using Raft.Actors.Journal;
-using static Raft.Actors.Journal.JournalOperation;
+using Raft.Persistence.Machine;
+using static Raft.Persistence.Machine.JournalOperation;
 
 namespace Raft.Persistence;
 

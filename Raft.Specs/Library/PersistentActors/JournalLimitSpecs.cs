@@ -2,8 +2,8 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
-using Raft.Actors.Journal;
 using Raft.Persistence;
+using Raft.Persistence.Machine;
 
 namespace Raft.Specs.Library.PersistentActors;
 

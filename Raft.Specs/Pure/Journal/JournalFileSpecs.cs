@@ -1,9 +1,9 @@
-using Raft.Actors.Journal;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage.State;
+using Raft.Persistence.Machine;
 using Raft.Specs.Pure.KeyValue;
-using static Raft.Actors.Journal.JournalOperation;
+using static Raft.Persistence.Machine.JournalOperation;
 
 namespace Raft.Specs.Pure.Journal;
 

@@ -1,9 +1,9 @@
-using Raft.Actors.Journal;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Persistence.Machine;
 using Raft.Specs.Pure.KeyValue;
-using static Raft.Actors.Journal.JournalOperation;
-using static Raft.Actors.Journal.JournalOutcome;
+using static Raft.Persistence.Machine.JournalOperation;
+using static Raft.Persistence.Machine.JournalOutcome;
 
 namespace Raft.Specs.Pure.Journal;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Raft.Actors.Journal;
 using Raft.Actors.Machines;
+using Raft.Persistence.Machine;
 using Raft.Testing.Simulation;
-using static Raft.Actors.Journal.JournalOperation;
-using static Raft.Actors.Journal.JournalOutcome;
+using static Raft.Persistence.Machine.JournalOperation;
+using static Raft.Persistence.Machine.JournalOutcome;
 
 namespace Raft.Specs.Pure.Journal;
 

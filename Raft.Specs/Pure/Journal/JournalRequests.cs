@@ -1,6 +1,6 @@
-using Raft.Actors.Journal;
 using Raft.Actors.Machines;
-using static Raft.Actors.Journal.JournalOperation;
+using Raft.Persistence.Machine;
+using static Raft.Persistence.Machine.JournalOperation;
 
 namespace Raft.Specs.Pure.Journal;
 

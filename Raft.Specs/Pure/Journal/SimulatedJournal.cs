@@ -1,7 +1,7 @@
 using Raft.Actors.Driver;
-using Raft.Actors.Journal;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Persistence.Machine;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Journal;

@@ -1,4 +1,4 @@
-using Raft.Actors.Journal;
+using Raft.Persistence.Machine;
 using Raft.Specs.Pure.Journal;
 
 namespace Raft.Specs.Simulation.Mutants;

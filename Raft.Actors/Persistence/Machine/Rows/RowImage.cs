@@ -1,7 +1,7 @@
 using System.Text;
 using Raft.Actors.Machines;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>The bytes of a whole journal, or of its changes since a commit.</summary>
 /// <param name="Since">The position of that commit, or 0.</param>

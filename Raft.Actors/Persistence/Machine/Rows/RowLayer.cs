@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>The rows that have changed since a commit, in memory.</summary>
 internal sealed class RowLayer

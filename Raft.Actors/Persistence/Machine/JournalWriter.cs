@@ -1,8 +1,8 @@
 using Raft.Actors.Machines;
-using static Raft.Actors.Journal.JournalOperation;
-using static Raft.Actors.Journal.JournalOutcome;
+using static Raft.Persistence.Machine.JournalOperation;
+using static Raft.Persistence.Machine.JournalOutcome;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>Applies one command. It gives each event its offset, so none can appear behind a reader.</summary>
 internal sealed class JournalWriter(RowStore rows, CommandContext context, JournalLimits limits)

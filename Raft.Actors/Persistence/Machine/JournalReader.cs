@@ -1,4 +1,4 @@
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>Answers a query from one view of a journal.</summary>
 internal sealed class JournalReader(RowView view, JournalLimits limits)

@@ -1,7 +1,7 @@
 using Raft.Actors.Machines;
-using static Raft.Actors.Journal.JournalOutcome;
+using static Raft.Persistence.Machine.JournalOutcome;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>
 /// Uploads and snapshots. Each part belongs to exactly one of them, and its number is never used again. So a reader

@@ -1,7 +1,7 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>What a query asks for, and what the items of its page are. The numbers are sent.</summary>
 internal enum JournalRead : byte

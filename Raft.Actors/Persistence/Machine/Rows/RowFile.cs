@@ -1,6 +1,6 @@
 using Raft.Actors.Storage.State;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>The tables of a journal in a <see cref="StateFile"/>.</summary>
 internal sealed class RowFile(StateFile file) : IStateFile

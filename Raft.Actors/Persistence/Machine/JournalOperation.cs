@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>One atomic change of a journal. Many share a command, and each has a result of its own.</summary>
 internal abstract record JournalOperation

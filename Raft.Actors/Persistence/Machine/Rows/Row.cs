@@ -1,7 +1,7 @@
 using System.Numerics;
 using Raft.Actors.Protocol;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>The tables of a journal, each with its key and its value. The numbers and the names are stored.</summary>
 internal enum RowTable : byte

@@ -1,6 +1,6 @@
-using static Raft.Actors.Journal.JournalOutcome;
+using static Raft.Persistence.Machine.JournalOutcome;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>
 /// The deletes of one command. They share a budget, so that no command delays a heartbeat. A delete of events is still

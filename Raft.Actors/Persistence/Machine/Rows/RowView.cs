@@ -1,4 +1,4 @@
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>A journal at one position: its changes in memory, over the rows on the disk.</summary>
 /// <param name="Head">The state without the rows.</param>

@@ -2,7 +2,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Memory;
 using Raft.Actors.Storage.State;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>
 /// The events and snapshots of persistent actors, as a state machine. Their bytes are opaque, so a node needs no types

@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>The first byte of a command. It tells the leader whether the command passes a full journal.</summary>
 internal enum CommandKind : byte

@@ -1,12 +1,12 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>The state of a journal without its rows. Its size is fixed.</summary>
 /// <param name="Rows">The size and the hash of all rows.</param>
 /// <param name="LastOffset">All later events get higher offsets.</param>
 /// <param name="LastPart">All later parts get higher numbers.</param>
-/// <param name="Epoch">The <see cref="Machines.CommandContext.Epoch"/> of the last command.</param>
+/// <param name="Epoch">The <see cref="Actors.Machines.CommandContext.Epoch"/> of the last command.</param>
 /// <param name="Chores">The number of uploads and purges in progress. Without any, no command looks for them.</param>
 /// <param name="IsImporting">Whether an import has begun and has not been confirmed.</param>
 internal record struct JournalHead(

@@ -1,7 +1,7 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Storage.State;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>
 /// The rows of one node, from a restore to the next. The node's thread changes them in memory, another thread commits

@@ -1,6 +1,6 @@
 using Raft.Actors.Storage.State;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>Reads the rows of a <see cref="RowFile"/> and verifies each. One thread at a time may use it.</summary>
 /// <param name="database">A connection. The reader owns it.</param>

@@ -1,4 +1,4 @@
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>
 /// What one command or query of a journal may cost. Those of commands decide results, so a change needs a feature

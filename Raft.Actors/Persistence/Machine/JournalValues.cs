@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Actors.Journal;
+namespace Raft.Persistence.Machine;
 
 /// <summary>An event. Commands, rows and pages have the same bytes of it, so no node encodes it again.</summary>
 /// <param name="Id">The persistence id.</param>
