@@ -10,19 +10,20 @@ namespace Raft.Specs.Docs;
 /// </summary>
 public sealed class PublicApiSpecs
 {
+    /// <summary>The files in <c>Embedding/</c> with the code of the documents. A release freezes them.</summary>
+    internal static readonly string[] Samples =
+    [
+        "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
+        "JobSpecs.cs", "Catalog.cs", "Maintenance.cs", "Fragments.cs", "Hall.cs", "MutableBank.cs",
+        "Journaled.cs", "Sharded.cs", "Visits.cs",
+    ];
+
     /// <summary>These specs can use internal types, so the samples are compiled again for another assembly.</summary>
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_samples_in_the_documents_use_only_the_public_API()
     {
-        string[] samples =
-        [
-            "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
-            "JobSpecs.cs", "Catalog.cs", "Maintenance.cs", "Fragments.cs", "Hall.cs", "MutableBank.cs",
-            "Journaled.cs",
-        ];
-
-        var problems = Compiler.Compile("Samples", [.. samples.Select(EmbeddingSpecs.Text)]).GetDiagnostics();
+        var problems = Compiler.Compile("Samples", [.. Samples.Select(EmbeddingSpecs.Text)]).GetDiagnostics();
 
         Assert.DoesNotContain(problems, problem => problem.Severity == DiagnosticSeverity.Error);
     }

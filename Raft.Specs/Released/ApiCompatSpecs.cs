@@ -10,13 +10,13 @@ namespace Raft.Specs.Released;
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class ApiCompatSpecs
 {
+    public static TheoryData<string> Assemblies => [.. Release.Packages.Select(name => $"{name}.dll")];
+
     [Theory]
-    [InlineData("Raft.Actors.dll")]
-    [InlineData("Raft.TestKit.dll")]
+    [MemberData(nameof(Assemblies))]
     public async Task A_package_has_the_whole_API_of_the_latest_release(string assembly)
     {
-        var built = Path.GetDirectoryName(await Release.All[^1].Program())!;
-        var released = Path.Combine(built, "..", "packages", assembly);
+        var released = Path.Combine((await Release.Last.Build()).Library, assembly);
 
         var (exitCode, output) = await Compare(released, Path.Combine(AppContext.BaseDirectory, assembly));
 

@@ -4,36 +4,33 @@ using Raft.Actors.Machines;
 using Raft.Host.Nodes;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Host;
 using Raft.Specs.Processes;
 
 namespace Raft.Specs.Released;
 
 /// <summary>Data folders, backups and formats of released versions. freeze.sh made them; they never change.</summary>
-public sealed class FrozenDataSpecs : IDisposable
+public sealed class FrozenDataSpecs
 {
-    private readonly TempFolder _folder = TempFolder.Create("frozen");
-
     public static TheoryData<string> Versions => Release.FrozenVersions;
-
-    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public async Task The_data_of_a_release_opens_whole(string version)
+    public Task The_data_of_a_release_opens_whole(string version) => AssertTheStoreOpens(Release.Of(version).Folder);
+
+    internal static async Task AssertTheStoreOpens(string folder)
     {
-        var folder = Release.Of(version).Folder;
         await AssertOpensWhole(folder, "");
         // Since state can rest on the disk, there is also a node with such a state.
         if (Directory.Exists(Path.Combine(folder, "disk")))
             await AssertOpensWhole(Path.Combine(folder, "disk"), "raft.state-memory = 1KiB");
     }
 
-    private async Task AssertOpensWhole(string folder, string setting)
+    private static async Task AssertOpensWhole(string folder, string setting)
     {
-        var data = Directory.CreateDirectory(Path.Combine(_folder, Path.GetFileName(folder), "node-1")).FullName;
+        using var work = TempFolder.Create("frozen");
+        var data = Directory.CreateDirectory(Path.Combine(work, "data", "node-1")).FullName;
         CopyDatabases(folder, data);
-        var config = Path.Combine(_folder, "node.conf");
+        var config = Path.Combine(work, "node.conf");
         File.WriteAllText(
             config,
             $"""
@@ -52,9 +49,11 @@ public sealed class FrozenDataSpecs : IDisposable
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public void A_backup_of_a_release_opens_whole(string version)
+    public void A_backup_of_a_release_opens_whole(string version) => AssertTheBackupOpens(Release.Of(version).Folder);
+
+    internal static void AssertTheBackupOpens(string folder)
     {
-        using var backup = Backup.Open(File.OpenRead(Release.Of(version).File("backup.raft")));
+        using var backup = Backup.Open(File.OpenRead(Path.Combine(folder, "backup.raft")));
 
         Assert.InRange(backup.Index, 30, 60);
         Assert.Equal("node-1", Assert.Single(backup.Configuration.Members.Keys).Value);
@@ -78,21 +77,16 @@ public sealed class FrozenDataSpecs : IDisposable
     [Theory]
     [MemberData(nameof(Versions))]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task The_samples_of_a_release_read_their_data(string version)
+    public Task The_samples_of_a_release_read_their_data(string version) =>
+        AssertTheSamplesRead(Release.Of(version).Folder);
+
+    internal static async Task AssertTheSamplesRead(string folder)
     {
-        var release = Release.Of(version);
-        CopyDatabases(release.File("embedded"), _folder);
-        var (program, config) = (Path.Combine(_folder, "Shop.dll"), Path.Combine(_folder, "shop.conf"));
-        OldProgramSpecs.Compile(release, program);
-        File.WriteAllText(config, $$"""
-            akka.loglevel = WARNING
-            raft {
-              node = "node-1"
-              members { node-1 = "127.0.0.1:{{FreePort.Next()}}" }
-              journal.connection-string = "Data Source={{_folder}}/journal.db"
-              snapshots.connection-string = "Data Source={{_folder}}/snapshots.db"
-            }
-            """);
+        using var work = TempFolder.Create("frozen");
+        CopyDatabases(Path.Combine(folder, "embedded"), work);
+        var (program, config) = (Path.Combine(work, "Shop.dll"), Path.Combine(work, "shop.conf"));
+        OldProgramSpecs.Compile(folder, program);
+        File.WriteAllText(config, Freezer.SampleSettings(work));
 
         await using var process = HostProcess.StartSpecs(UserProgram.Verb, program, config);
 

@@ -11,16 +11,13 @@ namespace Raft.Specs.Released;
 /// Each released feature level has a random log, with the results and the images of the release that brought the level.
 /// Today's state machine must give the same bytes: nodes of both versions apply one log, and a restart replays it.
 /// </summary>
-/// <remarks>
-/// A line has the index, the term, the clock, the command, its result, and sometimes the image after it. With
-/// <c>RAFT_FREEZE=VERSION</c> the program of that release writes the files that it does not have yet.
-/// </remarks>
+/// <remarks>A line has the index, the term, the clock, the command, its result, and sometimes the image.</remarks>
 public sealed class FrozenLogSpecs
 {
     private const int Commands = 1000, ImageEvery = 125;
 
     public static TheoryData<int, bool> Levels =>
-        Enumerable.Range(0, Release.All[^1].Level + 1).Aggregate(new TheoryData<int, bool>(), (rows, level) =>
+        Enumerable.Range(0, Release.Last.Level + 1).Aggregate(new TheoryData<int, bool>(), (rows, level) =>
         {
             rows.Add(level, false);
             rows.Add(level, true);
@@ -29,13 +26,14 @@ public sealed class FrozenLogSpecs
 
     [Theory]
     [MemberData(nameof(Levels))]
-    public async Task The_log_of_a_released_level_has_the_results_and_images_of_its_release(int level, bool isOnDisk)
+    public void The_log_of_a_released_level_has_the_results_and_images_of_its_release(int level, bool isOnDisk) =>
+        AssertReplays(Release.All.Single(one => one.NewLevels.Contains(level)).Folder, level, isOnDisk);
+
+    internal static string FileIn(string frozen, int level) => Path.Combine(frozen, $"log-of-level-{level}.txt");
+
+    internal static void AssertReplays(string frozen, int level, bool isOnDisk)
     {
-        var release = Release.All.First(one => one.Level >= level);
-        var file = release.File($"log-of-level-{level}.txt");
-        if (!File.Exists(file) && Environment.GetEnvironmentVariable("RAFT_FREEZE") == release.Version)
-            await File.WriteAllLinesAsync(file, Record(new(await ReleasedMachine.Load(release)), level));
-        var lines = await File.ReadAllLinesAsync(file);
+        var lines = File.ReadAllLines(FileIn(frozen, level));
         using var folder = TempFolder.InMemory();
         using var machine = new HostMachine(new KeyValueMachine(), new UserView(TimeProvider.System));
         machine.Open(folder, isOnDisk ? 0 : long.MaxValue);
@@ -61,8 +59,10 @@ public sealed class FrozenLogSpecs
         machine.Restore(new MemoryStream(Convert.FromBase64String(image)), at.Index);
     }
 
-    private static IEnumerable<string> Record(ReleasedMachine machine, int level)
+    /// <summary>The lines of a new log, with the results of a build.</summary>
+    internal static IEnumerable<string> Record(ProductBuild build, int level)
     {
+        var machine = new ReleasedMachine(ReleasedMachine.Load(build.Program));
         var (random, at) = (new Random(level), new CommandContext(1, 1));
         for (var number = 1; number <= Commands; number++)
         {

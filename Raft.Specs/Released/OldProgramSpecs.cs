@@ -12,30 +12,31 @@ public sealed partial class OldProgramSpecs
 {
     public static TheoryData<string> Versions => Release.Versions;
 
+    public static TheoryData<string> Packages => [.. Release.Packages];
+
     [Theory]
     [MemberData(nameof(Versions))]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_samples_of_a_release_compile(string version)
     {
-        var problems = Compile(Release.Of(version)).GetDiagnostics();
+        var problems = Compile(Release.Of(version).Folder).GetDiagnostics();
 
         Assert.DoesNotContain(problems, problem => problem.Severity == DiagnosticSeverity.Error);
     }
 
     /// <summary>Compiles the samples of a release with this version.</summary>
-    internal static void Compile(Release release, string file) => Assert.True(Compile(release).Emit(file).Success);
+    internal static void Compile(string frozen, string file) => Assert.True(Compile(frozen).Emit(file).Success);
 
-    private static CSharpCompilation Compile(Release release) => Compiler.Compile(
+    private static CSharpCompilation Compile(string frozen) => Compiler.Compile(
         "Shop",
-        [UsingsOfThePackage(), .. Directory.GetFiles(release.Folder, "*.cs.txt").Select(File.ReadAllText)]);
+        [UsingsOfThePackage(), .. Directory.GetFiles(frozen, "*.cs.txt").Select(File.ReadAllText)]);
 
     /// <summary>
     /// No variable writes these lists, so a member can only become obsolete. An exception is in <c>gone.txt</c> of the
     /// release, with its reason.
     /// </summary>
     [Theory]
-    [InlineData("Raft.Actors")]
-    [InlineData("Raft.TestKit")]
+    [MemberData(nameof(Packages))]
     public void The_public_API_of_a_release_is_still_there(string assembly)
     {
         var offered = PublicApi.Of(assembly).Select(WithoutModifiers).ToHashSet(StringComparer.Ordinal);

@@ -26,11 +26,10 @@ internal sealed class ReleasedMachine
         _apply = _machine.GetType().GetMethod("Apply")!;
     }
 
-    /// <summary>Loads the program of a release with its own library.</summary>
-    public static async Task<Assembly> Load(Release release)
+    /// <summary>Loads a Raft.Host.dll with its own library.</summary>
+    public static Assembly Load(string program)
     {
-        var program = await release.Program();
-        var context = new AssemblyLoadContext(release.Version);
+        var context = new AssemblyLoadContext(program);
         context.LoadFromAssemblyPath(Path.Combine(Path.GetDirectoryName(program)!, "Raft.Actors.dll"));
         context.Resolving += (_, name) =>
             Path.Combine(Path.GetDirectoryName(program)!, $"{name.Name}.dll") is var file && File.Exists(file)

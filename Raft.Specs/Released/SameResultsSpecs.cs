@@ -21,7 +21,7 @@ public sealed class SameResultsSpecs
     [InlineData(3)]
     public async Task Random_commands_with_quotas_and_shared_leases_have_the_same_results(int level)
     {
-        var old = await ReleasedMachine.Load(Release.Of("0.1.0"));
+        var old = ReleasedMachine.Load(await Release.Of("0.1.0").Program());
         for (var seed = 0; seed < 150; seed++)
         {
             using var both = new BothVersions(old, level, $"seed {seed}");
@@ -47,7 +47,7 @@ public sealed class SameResultsSpecs
     [Fact]
     public async Task Large_results_are_cut_in_the_same_place_and_a_dropped_one_has_the_same_checksum()
     {
-        using var both = new BothVersions(await ReleasedMachine.Load(Release.Of("0.1.0")), 3, "large");
+        using var both = new BothVersions(ReleasedMachine.Load(await Release.Of("0.1.0").Program()), 3, "large");
         both.Apply(new KeyValueCommand.Grant(7, 1000));
         for (var key = 0; key < 170; key++)
             both.Run(Put($"{(key < 20 ? "a" : "b")}{key}", MiB) with { Lease = 7 });

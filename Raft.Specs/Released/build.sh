@@ -41,11 +41,14 @@ XML
 esac
 build() {
     AkkaVersion=1.5.75 AkkaSource=packages \
-        dotnet build "$1" -c Release -v q --nologo -o "$folder/$2" -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false -nodeReuse:false
+        dotnet build "$1" -c Release -v q --nologo -o "$folder/$2" -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false -nodeReuse:false \
+        -p:CopyLocalLockFileAssemblies=true
 }
-# ApiCompatSpecs compares both packages, from 0.1.0 on. The program comes last, because it shows that the build is complete.
+# The packages that the release has, with their dependencies: ApiCompatSpecs compares them, and UserProgram compiles with them.
 case $version in
 0.0.*) ;;
 *) build Raft.Specs/TestKit packages ;;
 esac
+[ ! -d Raft.Actors/Persistence ] || build Raft.Actors/Persistence packages
+# The program comes last, because it shows that the build is complete.
 build Raft.Host out

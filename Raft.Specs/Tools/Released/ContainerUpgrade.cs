@@ -28,9 +28,10 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
     private readonly RemoteClients _remote;
     private Task _remoteLoad = Task.CompletedTask;
 
-    private ContainerUpgrade(Release release, UpgradePace pace, string released)
+    private ContainerUpgrade(Release release, UpgradePace pace, ProductBuild released)
     {
-        (Release, _pace, _released) = (release, pace, released);
+        (Release, _pace) = (release, pace);
+        _released = released.Compile(Path.Combine(_folder, "released"), typeof(ContainerNode), typeof(ContainerLoad));
         _remote = new RemoteClients(ContainerNode.Group, Addresses);
     }
 
@@ -43,7 +44,7 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
     /// <summary>Starts three programs with the released library, and the clients.</summary>
     public static async Task<IUpgradeCluster> Start(Release release, UpgradePace pace)
     {
-        var cluster = new ContainerUpgrade(release, pace, await release.ContainerProgram());
+        var cluster = new ContainerUpgrade(release, pace, await release.Build());
         await Task.WhenAll(MixedCluster.Members.Select(node => cluster.Return(node, isReleased: true)));
         var nodes = string.Join(", ", cluster.Addresses.Select(address => $"\"{address}\""));
         await cluster.Run("released-client", port: 0, isReleased: true, $"nodes = [{nodes}]");

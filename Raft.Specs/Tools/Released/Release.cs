@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Raft.Specs.Tidy;
-using Raft.Specs.Verbs;
 
 namespace Raft.Specs.Released;
 
@@ -24,16 +23,30 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         new("0.0.2", 1, "1291f79"),
         new("0.1.0", 3, "0a3a19a"),
         new("0.2.0", 4, "a80905c"),
+        new("0.3.0", 4, "a6b58b0"),
     ];
 
     /// <summary>The releases, and two builds that were never released. Only their frozen files are used.</summary>
     public static readonly IReadOnlyList<Release> Frozen = [.. All, new("0.1.0-dev.1", 2), new("0.1.0-dev.2", 3)];
 
+    /// <summary>The assemblies of the packages with a public API.</summary>
+    public static readonly IReadOnlyList<string> Packages = ["Raft.Actors", "Raft.Persistence", "Raft.TestKit"];
+
+    public static Release Last => All[^1];
+
     public static TheoryData<string> Versions => [.. All.Select(release => release.Version)];
 
     public static TheoryData<string> FrozenVersions => [.. Frozen.Select(release => release.Version)];
 
+    /// <summary>A version and all later ones.</summary>
+    public static TheoryData<string> Since(string first) =>
+        [.. All.Select(release => release.Version).SkipWhile(version => version != first)];
+
     public static Release Of(string version) => Frozen.Single(release => release.Version == version);
+
+    /// <summary>The feature levels that no earlier release had.</summary>
+    public IEnumerable<int> NewLevels =>
+        Enumerable.Range(0, Level + 1).Where(level => All.First(one => one.Level >= level) == this);
 
     /// <summary>The files that were made with the version, or belong to it. They never change.</summary>
     public string Folder => Path.Combine(Repository.Root, "Raft.Specs", "Released", Version);
@@ -57,7 +70,7 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         try
         {
             if (!System.IO.File.Exists(program))
-                await Build(folder);
+                await BuildIn(folder);
         }
         finally
         {
@@ -67,32 +80,17 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         return program;
     }
 
-    /// <summary>
-    /// The program <see cref="ContainerNode"/>, compiled with the library of this version as its users did.
-    /// </summary>
-    public async Task<string> ContainerProgram()
+    /// <summary>The source, the program and the packages of the version.</summary>
+    public async Task<ProductBuild> Build()
     {
-        var host = await Program();
-        var folder = Path.GetDirectoryName(host)!;
-        var program = Path.Combine(folder, $"{nameof(ContainerNode)}.dll");
-        var sources = ((string[])[nameof(ContainerNode), nameof(ContainerLoad)]).Select(name =>
-            System.IO.File.ReadAllText(Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Released", $"{name}.cs")));
-        var start = $"return await Raft.Specs.Released.{nameof(ContainerNode)}.Run(args[0]);";
-        using (var file = System.IO.File.Create(program + ".new"))
-        {
-            var made = Compiler.CompileProgram(nameof(ContainerNode), folder, [.. sources, start]).Emit(file);
-            Assert.True(made.Success, string.Join('\n', made.Diagnostics));
-        }
-
-        System.IO.File.Move(program + ".new", program, overwrite: true);
-        // The program finds its assemblies as that of the release does.
-        foreach (var kind in (string[])["runtimeconfig.json", "deps.json"])
-            System.IO.File.Copy(
-                Path.ChangeExtension(host, kind), Path.ChangeExtension(program, kind), overwrite: true);
-        return program;
+        var program = await Program();
+        var source = Path.GetDirectoryName(Path.GetDirectoryName(program))!;
+        // Before the journal for persistent actors, the program had the whole library.
+        var hasJournal = System.IO.File.Exists(Path.Combine(source, "packages", "Raft.Persistence.dll"));
+        return new ProductBuild(source, program, Path.Combine(source, hasJournal ? "packages" : "out"));
     }
 
-    private async Task Build(string folder)
+    private async Task BuildIn(string folder)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
         var script = Path.Combine(Repository.Root, "Raft.Specs", "Released", "build.sh");
@@ -107,7 +105,8 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         var output = await build.StandardOutput.ReadToEndAsync(late.Token);
         await build.WaitForExitAsync(late.Token);
         Assert.True(build.ExitCode == 0, $"{Version} was not built:\n{await error}{output}");
-        UseMachineCode(Path.Combine(folder, "out"));
+        foreach (var built in new[] { $"{folder}/out", $"{folder}/packages" }.Where(Directory.Exists))
+            UseMachineCode(built);
     }
 
     /// <summary>This build has the same Akka.NET and DotNetty with ReadyToRun code, which start sooner.</summary>

@@ -11,6 +11,8 @@ internal static class Compiler
         "global using System; global using System.Collections.Generic; global using System.IO; "
         + "global using System.Linq; global using System.Threading; global using System.Threading.Tasks;";
 
+    private const string Intrusive = "LanguageExt.Core.dll";
+
     private static readonly string Own = typeof(Compiler).Assembly.Location;
 
     /// <summary>
@@ -19,7 +21,7 @@ internal static class Compiler
     public static readonly string[] Known =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-            .Where(file => Path.GetFileName(file) != "LanguageExt.Core.dll"),
+            .Where(file => Path.GetFileName(file) != Intrusive),
     ];
 
     /// <summary>Compiles sources with the global usings of a project of specs.</summary>
@@ -29,14 +31,16 @@ internal static class Compiler
         sources.Prepend("global using Xunit;"));
 
     /// <summary>Compiles a program with .NET and the assemblies of another folder.</summary>
-    public static CSharpCompilation CompileProgram(string name, string folder, params string[] sources)
-    {
-        var own = Path.GetDirectoryName(Own);
-        var framework = Known.Where(file => Path.GetDirectoryName(file) != own).ToList();
-        var names = framework.Select(Path.GetFileName).ToHashSet();
-        var library = Directory.GetFiles(folder, "*.dll").Where(file => !names.Contains(Path.GetFileName(file)));
-        return Compile(name, OutputKind.ConsoleApplication, framework.Concat(library), sources);
-    }
+    public static CSharpCompilation CompileProgram(string name, string folder, params string[] sources) =>
+        Compile(name, OutputKind.ConsoleApplication, Framework.Concat(PackagesIn(folder)), sources);
+
+    /// <summary>The assemblies in a folder that a user's program can have beside .NET.</summary>
+    public static IEnumerable<string> PackagesIn(string folder) => Directory.GetFiles(folder, "*.dll")
+        .ExceptBy(Framework.Select(Path.GetFileName).Append(Intrusive), Path.GetFileName)
+        .Where(file => !Path.GetFileName(file).StartsWith("Raft.Specs.", StringComparison.Ordinal));
+
+    private static IEnumerable<string> Framework =>
+        Known.Where(file => Path.GetDirectoryName(file) != Path.GetDirectoryName(Own));
 
     private static CSharpCompilation Compile(
         string name, OutputKind kind, IEnumerable<string> references, IEnumerable<string> sources) =>

@@ -1,0 +1,35 @@
+using Raft.Specs.Library.PersistentActors;
+using Raft.Specs.Processes;
+
+namespace Raft.Specs.Released;
+
+/// <summary>
+/// A release is frozen only once, so each run freezes this build into a temporary folder, and opens the result. With
+/// <c>RAFT_FREEZE=VERSION</c>, as in freeze.sh, that release is frozen instead, and its files are kept.
+/// </summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalSystems>
+{
+    [Fact]
+    public async Task A_build_writes_all_frozen_files_and_they_open()
+    {
+        using var folder = TempFolder.Create("frozen");
+        var release = Environment.GetEnvironmentVariable("RAFT_FREEZE") is { Length: > 0 } version
+            ? Release.Of(version)
+            : null;
+        Assert.False(Directory.Exists(release?.Folder), $"{release?.Folder} exists, and frozen files never change");
+        int[] levels = release is null ? [Release.Last.Level] : [.. release.NewLevels];
+
+        await Freezer.Freeze(release is null ? ProductBuild.Present : await release.Build(), levels, folder);
+
+        await FrozenDataSpecs.AssertTheStoreOpens(folder);
+        await FrozenDataSpecs.AssertTheSamplesRead(folder);
+        await FrozenMachineSpecs.AssertOpens(folder);
+        await FrozenJournalSpecs.AssertOpens(folder, systems);
+        FrozenDataSpecs.AssertTheBackupOpens(folder);
+        Assert.All(levels, level => FrozenLogSpecs.AssertReplays(folder, level, isOnDisk: false));
+        Assert.All(Release.Packages, name => Assert.True(File.Exists(Path.Combine(folder, $"{name}.api.txt")), name));
+        if (release is not null)
+            Folders.Copy(folder, release.Folder);
+    }
+}

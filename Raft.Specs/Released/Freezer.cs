@@ -1,0 +1,72 @@
+using Raft.Specs.Docs;
+using Raft.Specs.Host;
+using Raft.Specs.Processes;
+
+namespace Raft.Specs.Released;
+
+/// <summary>
+/// Lets a build write the files that later versions must understand: examples of its formats, the listings of its API,
+/// its samples, logs with their results, and the data of the store, of a user's machine and of the journal.
+/// </summary>
+internal static class Freezer
+{
+    /// <param name="build">Its code writes all data.</param>
+    /// <param name="levels">The feature levels of the store that it has brought.</param>
+    /// <param name="folder">An empty folder.</param>
+    public static async Task Freeze(ProductBuild build, IEnumerable<int> levels, string folder)
+    {
+        using var work = TempFolder.Create("freeze");
+        var specs = Path.Combine(build.Source, "Raft.Specs");
+        string[] listings =
+        [
+            Path.Combine(specs, "Pure", "Protocol", "golden.txt"),
+            Path.Combine(specs, "Library", "Protocol", "plain.txt"),
+            .. Directory.GetFiles(Path.Combine(specs, "Docs"), "*.api.txt"),
+        ];
+        foreach (var file in listings)
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+        foreach (var sample in PublicApiSpecs.Samples)
+            File.Copy(Path.Combine(specs, "Embedding", sample), Path.Combine(folder, $"{sample}.txt"));
+        foreach (var level in levels)
+            await File.WriteAllLinesAsync(FrozenLogSpecs.FileIn(folder, level), FrozenLogSpecs.Record(build, level));
+
+        await FrozenStore.Write(build.Program, folder);
+        await RunSamples(build, folder, work);
+        await Run(
+            build.Compile(Path.Combine(work, "writer"), typeof(FrozenWriter), typeof(Errands), typeof(Scribe)), folder);
+
+        // Locks belong to a running node.
+        foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))
+        {
+            if (Path.GetExtension(file) is ".lock" or ".pid")
+                File.Delete(file);
+        }
+    }
+
+    /// <summary>The settings of a node of the samples, with its data in a folder.</summary>
+    public static string SampleSettings(string data) => $$"""
+        akka.loglevel = WARNING
+        raft {
+          node = "node-1"
+          members { node-1 = "127.0.0.1:{{FreePort.Next()}}" }
+          journal.connection-string = "Data Source={{data.Replace('\\', '/')}}/journal.db"
+          snapshots.connection-string = "Data Source={{data.Replace('\\', '/')}}/snapshots.db"
+        }
+        """;
+
+    private static async Task RunSamples(ProductBuild build, string folder, string work)
+    {
+        File.Copy(Release.Of("0.2.0").File("Program.cs.txt"), Path.Combine(folder, "Program.cs.txt"));
+        var sources = ((string[])["Program", "Sample", "SharedState"])
+            .Select(name => File.ReadAllText(Path.Combine(folder, $"{name}.cs.txt")));
+        var config = Path.Combine(work, "shop.conf");
+        File.WriteAllText(config, SampleSettings(Directory.CreateDirectory(Path.Combine(folder, "embedded")).FullName));
+        await Run(build.Compile(Path.Combine(work, "shop"), "Shop", [.. sources]), config);
+    }
+
+    private static async Task Run(string program, string argument)
+    {
+        await using var process = HostProcess.StartVersion(program, argument);
+        Assert.True(await process.Exit(ProcessCluster.MaxWait) == 0, process.Output + process.Error);
+    }
+}
