@@ -1,0 +1,108 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Query;
+using Akka.Streams.Dsl;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Persistence;
+
+namespace Raft.Specs.Released;
+
+/// <summary>
+/// A user's program with a node of <see cref="Errands"/> or of the journal for persistent actors. It writes unique
+/// texts all the time, and prints each one that the group has promised to keep. It ends with its standard input.
+/// </summary>
+internal sealed class WritingNode(ActorSystem system, string name, bool isJournal)
+{
+    /// <summary>Begins a line with an acknowledged text.</summary>
+    public const string Wrote = "wrote ";
+
+    /// <summary>The lines of input. The response is the line, " = ", and a list with commas.</summary>
+    public const string AskRole = "role", EndWrites = "end", AskContent = "content";
+
+    private const int SnapshotEvery = 7;
+
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30), Think = TimeSpan.FromMilliseconds(50);
+
+    private readonly RaftClient _client = isJournal
+        ? RaftPersistence.Get(system).Client
+        : RaftGroups.Get(system)
+            .Start(Errands.Group, () => new Errands((text, _) => Task.FromResult($"delivered {text}"))).Client;
+
+    private IActorRef? _scribe;
+
+    /// <param name="file">The configuration of its system. It runs the journal if that has a data folder.</param>
+    public static async Task<int> Run(string file)
+    {
+        var config = ConfigurationFactory.ParseString(await File.ReadAllTextAsync(file));
+        var isJournal = config.HasPath($"{RaftPersistence.JournalId}.data-folder");
+        using var system = ActorSystem.Create(
+            "shop", isJournal ? config.WithFallback(RaftPersistence.DefaultConfig()) : config);
+        var node = new WritingNode(system, config.GetString("raft.node"), isJournal);
+        using var end = new CancellationTokenSource();
+        var writes = node.Write(end.Token);
+        while (Console.ReadLine() is { } line)
+        {
+            if (line.StartsWith(EndWrites, StringComparison.Ordinal))
+                await Task.WhenAll(end.CancelAsync(), writes);
+            Console.WriteLine($"{line} = {string.Join(',', await node.Answer(line.Split(' ')[0]))}");
+        }
+
+        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        return 0;
+    }
+
+    private async Task<IEnumerable<string>> Answer(string question) => question switch
+    {
+        AskRole => [$"{(await _client.Status(MaxWait)).Role}"],
+        AskContent when isJournal => await system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
+            .CurrentAllEvents().Select(one => $"{one.Event}").RunWith(Sink.Seq<string>(), system),
+        AskContent => (await _client.For<Errands>(MaxWait).TryRead(new Errands.AllNotes(), ReadConsistency.Stale))
+            .Value ?? [],
+        _ => [],
+    };
+
+    private async Task Write(CancellationToken end)
+    {
+        var run = Guid.NewGuid();
+        for (var number = 1; !end.IsCancellationRequested; number++)
+        {
+            try
+            {
+                var text = $"{name}-{run:n}-{number}";
+                await (isJournal ? Persist(text) : Send(text));
+                if (number % SnapshotEvery == 0)
+                    await _client.TakeSnapshot(MaxWait, CancellationToken.None);
+            }
+            catch (Exception failure) when (failure is RaftRequestException or RaftJournalException or AkkaException)
+            {
+                // The outcome may be unknown. A persistent actor stops after a failure, so the next write recovers it.
+                Console.WriteLine($"not acknowledged: {failure.Message}");
+                _scribe = null;
+            }
+
+            await Task.Delay(Think, CancellationToken.None);
+        }
+    }
+
+    private async Task Persist(string text)
+    {
+        await (_scribe ??= Scribe.In(system, name)).Ask(text, MaxWait);
+        Console.WriteLine(Wrote + text);
+    }
+
+    // An acknowledged timer or effect is a promise of a later note.
+    private async Task Send(string text)
+    {
+        var errands = _client.For<Errands>(MaxWait);
+        await errands.Send(new Errands.Note(text));
+        Console.WriteLine(Wrote + text);
+        await errands.Send(new Errands.Remind(text, DelayMs: 2_000));
+        Console.WriteLine($"{Wrote}rang {text}");
+        await errands.Send(new Errands.Post(text));
+        Console.WriteLine($"{Wrote}delivered {text}");
+    }
+}
