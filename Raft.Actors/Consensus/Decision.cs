@@ -133,7 +133,7 @@ internal abstract record Decision
     /// <summary>This leader raised the feature level of the log. Older versions cannot read the log any more.</summary>
     /// <param name="Index">The entry's index.</param>
     /// <param name="Level">The new level.</param>
-    public sealed record LevelRaised(long Index, int Level) : Decision
+    public sealed record LevelRaised(long Index, FeatureLevel Level) : Decision
     {
         protected override string Text => $"Entry {Index} raises the feature level to {Level}: a command needs it. "
             + "Versions with a lower level cannot join this cluster any more";
@@ -142,7 +142,7 @@ internal abstract record Decision
     /// <summary>A member's version is too old for the log, so the leader sends it no entries.</summary>
     /// <param name="Member">The member.</param>
     /// <param name="Level">The level of the log.</param>
-    public sealed record MemberTooOld(NodeId Member, int Level) : Decision
+    public sealed record MemberTooOld(NodeId Member, FeatureLevel Level) : Decision
     {
         public override bool IsFault => true;
 

@@ -199,7 +199,8 @@ internal sealed partial class Leader : Role
     private void OnPropose(Propose propose, Turn turn)
     {
         var isNew = turn.Now - _electedAt < Settings.ElectionTimeoutMax;
-        var level = Math.Max(propose.Level, Replica.Levels.IfKnown(propose.WantedLevel, isNew));
+        var level = Replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
+            .And(new(propose.Level, propose.LibraryLevel)).And(Replica.Levels.OfLog);
         if (Replica.Levels.Refuse(level, isNew) is { } refusal)
             turn.Answer(propose.Ticket, refusal);
         else if (Replica.Levels.MustRaise(level) && !_change.IsCommitted)
@@ -219,9 +220,13 @@ internal sealed partial class Leader : Role
         if (turn.Now >= BatchAt
             && _proposals.TakeBatch(Log.LastIndex + 1, Ledger.Term, ClockMs(turn.Now), turn.Now) is { } batch)
         {
-            Append(Replica.Rehearse?.Invoke(batch) ?? batch, turn);
-            turn.IsWritingBatch = true;
+            var (ready, needed) = Replica.Rehearse?.Invoke(batch) ?? (batch, 0);
+            if (ready.Count > 0)
+                Append(ready, turn);
+            turn.IsWritingBatch = needed == 0;
             _replication.SendEntries(turn);
+            foreach (var again in _proposals.TakeBack(batch, ready.Count, needed))
+                OnPropose(again, turn);
         }
 
         ConfirmReads(turn);
@@ -369,7 +374,7 @@ internal sealed partial class Leader : Role
     /// <summary>Appends a configuration. A node uses the latest one in its log, committed or not (§6).</summary>
     private void Install(ClusterConfiguration configuration, Turn turn)
     {
-        configuration = configuration.In(Ledger.Configuration.Epoch).At(Ledger.Configuration.Level);
+        configuration = configuration.In(Ledger.Configuration.Epoch).At(Ledger.Configuration.Levels);
         Append([_clock.NewEntry(EntryKind.Configuration, turn.Now, configuration)], turn);
         turn.Note(new Decision.ConfigurationAppended(Log.LastIndex, configuration));
         if (_replication.AddNewMembers())

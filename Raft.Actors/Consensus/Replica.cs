@@ -21,7 +21,7 @@ internal sealed class Replica
     /// <param name="level">The feature level of this node.</param>
     public Replica(
         NodeId self, ConsensusSettings settings, Ledger ledger, Random random, TimeSpan startedAt,
-        SnapshotHeader? snapshot = null, SnapshotAssembly? receiving = null, int level = 0)
+        SnapshotHeader? snapshot = null, SnapshotAssembly? receiving = null, FeatureLevel level = default)
     {
         (Snapshot, Image) = (snapshot, snapshot);
         Receiver = new SnapshotReceiver(this, receiving);
@@ -57,8 +57,11 @@ internal sealed class Replica
     /// <summary>The cluster's time after the last entry.</summary>
     public IdleClock IdleClock { get; }
 
-    /// <summary>Replaces the payloads of a batch before the leader appends it, or null.</summary>
-    public Func<IReadOnlyList<LogEntry>, IReadOnlyList<LogEntry>>? Rehearse { get; init; }
+    /// <summary>
+    /// Replaces the payloads of a batch before the leader appends it, or null. It stops before a command that needs a
+    /// higher feature level of the library than the log has, and then also returns that level.
+    /// </summary>
+    public Func<IReadOnlyList<LogEntry>, (IReadOnlyList<LogEntry> Ready, int LibraryLevel)>? Rehearse { get; init; }
 
     /// <summary>The time at which this node started.</summary>
     public TimeSpan StartedAt { get; }

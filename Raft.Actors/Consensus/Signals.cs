@@ -17,6 +17,12 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>The feature level that the sender tells, or null.</summary>
     public int? Level { get; init; }
 
+    /// <summary>The feature level of the library that the sender tells.</summary>
+    public int LibraryLevel { get; init; }
+
+    /// <summary>The sender's time of day in Unix milliseconds, or 0.</summary>
+    public long UtcMs { get; init; }
+
     /// <summary>The sender's history, or null if the message has none.</summary>
     public HistoryClaim? History { get; init; }
 
@@ -35,6 +41,8 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
         {
             Epoch = envelope.Epoch,
             Level = envelope.Level,
+            LibraryLevel = envelope.LibraryLevel,
+            UtcMs = envelope.UtcMs,
             History = envelope.History,
             Shortage = envelope.Shortage,
             Origin = origin,
@@ -130,9 +138,10 @@ internal sealed record BootstrapGroup(IReadOnlyList<Member> Members) : Signal;
 /// <param name="Acknowledged">All answers of the session below this number have arrived.</param>
 /// <param name="Level">The feature level that it needs.</param>
 /// <param name="WantedLevel">A level that the log should get as soon as all members know it, or 0.</param>
+/// <param name="LibraryLevel">The feature level of the library that it needs.</param>
 internal sealed record Propose(
     long Ticket, EntryKind Kind, ReadOnlyMemory<byte> Payload, long Session = 0, long Sequence = 0,
-    long Acknowledged = 0, int Level = 0, int WantedLevel = 0) : Signal;
+    long Acknowledged = 0, int Level = 0, int WantedLevel = 0, int LibraryLevel = 0) : Signal;
 
 /// <summary>A client's read. The role only decides when the state machine may answer it.</summary>
 /// <param name="Ticket">Returned with the permission; not 0.</param>

@@ -310,6 +310,8 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     {
         if (members.Level > machine.Level)
             throw new TooOldException(members.Level, machine.Level);
+        if (members.LibraryLevel > FeatureLevel.KnownLibrary)
+            throw new TooOldException(members.LibraryLevel, FeatureLevel.KnownLibrary, " of RaftAkka");
     }
 
     private long PositionOf(long index) => ClusterConfiguration.PositionOf(_epoch, index);
@@ -327,7 +329,7 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     }
 }
 
-/// <summary>The log needs a higher feature level than this version of the state machine has.</summary>
-internal sealed class TooOldException(int needed, int known) : Exception(
-    $"the log of this cluster needs the feature level {needed}, and this version of the node knows levels up to "
+/// <summary>The log needs a higher feature level than this version of the node has.</summary>
+internal sealed class TooOldException(int needed, int known, string of = "") : Exception(
+    $"the log of this cluster needs the feature level {needed}{of}, and this version of the node knows levels up to "
     + $"{known}. Start the node with the version of the other nodes, or a newer one");

@@ -12,6 +12,9 @@ internal interface INodeEffects
     /// <summary>The time, on the node's monotonic clock.</summary>
     TimeSpan Now { get; }
 
+    /// <summary>The time of day. It can be wrong and can jump, so only <see cref="WallClock"/> reads it.</summary>
+    DateTimeOffset UtcNow { get; }
+
     /// <summary>Null unless other nodes use the same snapshot store, and it can save their marks together.</summary>
     IMarkSharing? MarkSharing => null;
 

@@ -23,6 +23,9 @@ internal interface INodeState
     /// <summary>What the node holds of the memory of its process.</summary>
     NodeMemory Memory { get; }
 
+    /// <summary>The time of day.</summary>
+    WallClock WallClock { get; }
+
     /// <summary>Keeps other histories out.</summary>
     PeerGate Gate { get; }
 

@@ -74,10 +74,11 @@ internal sealed partial class NodeDriver
         var marked = _start.Lost is { } mark ? (mark.LastLogTerm, mark.LastLogIndex) : default;
         var lost = _repair.Forget(marked);
         var replica = new Replica(
-            Settings.Node, Settings.Consensus, Ledger, _random, now, latest, _start.Receiving, Applier.MachineLevel)
+            Settings.Node, Settings.Consensus, Ledger, _random, now, latest, _start.Receiving,
+            new FeatureLevel(Applier.MachineLevel, FeatureLevel.KnownLibrary))
         {
             Image = latest is null ? null : _snapshots.Whole.Latest?.Snapshot,
-            Rehearse = Machine.Rehearsal is { } machine ? new BatchRehearsal(this, machine, _observer).Run : null,
+            Rehearse = Machine.Rehearsal is { } own ? new BatchRehearsal(this, own, _observer, _random).Run : null,
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };

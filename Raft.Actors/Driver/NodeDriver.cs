@@ -46,7 +46,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? TurnObserver.None);
         (Machine, Applier) = (machine, new Applier(machine, hashesState: settings.CompareInterval > TimeSpan.Zero));
         Comparison = new StateComparison(this, this, _observer);
-        Gate = new PeerGate(this, effects, _observer);
+        (Gate, WallClock) = (new PeerGate(this, effects, _observer), new WallClock(this, effects, _observer));
         _restorer = new MachineRestorer(this, this, effects, images);
         _requests = new Requests(this, _observer);
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
@@ -68,6 +68,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public StateComparison Comparison { get; }
 
     public PeerGate Gate { get; }
+
+    public WallClock WallClock { get; }
 
     public NodeMemory Memory { get; }
 

@@ -39,6 +39,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         {
             Epoch = Ledger.DataEpoch,
             Level = node.Applier.MachineLevel,
+            LibraryLevel = FeatureLevel.KnownLibrary,
+            UtcMs = node.WallClock.ReadingFor(message),
             History = Replica.History.ClaimFor(to),
             Shards = node.Settings.Shard?.Count ?? 0,
             Shortage = node.Memory.Shortage,
@@ -57,6 +59,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         {
             effects.RecordSender(received);
             node.Memory.Heard(received.From, received.Shortage);
+            node.WallClock.Heard(received);
             return true;
         }
 

@@ -13,7 +13,24 @@ internal interface IRehearsal
     /// <param name="context">The context that the command will have.</param>
     /// <param name="command">The command.</param>
     /// <param name="isInLog">Whether an earlier leader has appended it, so that it cannot be replaced.</param>
-    Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog);
+    /// <param name="leader">The time of day and random numbers, or null if there are none.</param>
+    Rehearsed Rehearse(
+        CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader = null);
+}
+
+/// <summary>
+/// What only the leader may read. A rehearsal puts what it has read into the payload, for the other nodes. A call
+/// before the log has the level for such payloads gets a dummy, and the leader discards that rehearsal.
+/// </summary>
+internal interface ILeaderInputs
+{
+    const int SeedBytes = 16;
+
+    /// <summary>The time of day in Unix milliseconds, or null if no majority confirms the leader's clock.</summary>
+    long? UtcMs();
+
+    /// <summary>New random bytes.</summary>
+    byte[] NewSeed();
 }
 
 /// <summary>What a command will do.</summary>

@@ -18,6 +18,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     /// <summary>The default step of Akka's scheduler. Many batches are committed in this time.</summary>
     private static readonly TimeSpan SchedulerStep = TimeSpan.FromMilliseconds(10);
 
+    private readonly TimeProvider _time = Timing.SystemTime.Of(Context.System);
     private readonly ITimer _shortTimer;
     private readonly TimerThread? _ownTimers = Context.Dispatcher is GroupDispatcher ? TimerThread.Shared : null;
     private readonly SharedMarks? _marks;
@@ -25,6 +26,8 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     private Action? _eventsDeleted;
 
     public TimeSpan Now => _setup.Clock();
+
+    public DateTimeOffset UtcNow => _time.GetUtcNow();
 
     public IMarkSharing? MarkSharing => _marks is { HasSeveralNodes: true } ? this : null;
 
@@ -55,7 +58,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         }
 
         sender.Forwarded();
-        if (!CallerVersion.MayForwardInBatch(call, _driver.Role.Replica.Levels.Of(leader)))
+        if (!CallerVersion.MayForwardInBatch(call, _driver.Role.Replica.Levels.Of(leader).Machine))
         {
             _setup.Peers.Send(leader, call, sender.Who);
             return;

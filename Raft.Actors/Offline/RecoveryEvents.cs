@@ -94,7 +94,7 @@ internal static class RecoveryEvents
         }
 
         var configuration = ClusterConfiguration.Of(members).In(ClusterConfiguration.EpochAfter(epoch, mark))
-            .At(header.Configuration.Level);
+            .At(header.Configuration.Levels);
         return new LedgerSnapshot(
             new NodeBootstrapped(clusterId, self, incarnation, configuration) { StartIndex = header.Index },
             Math.Max(backup.Term, (long)since.TotalSeconds), VotedFor: null,

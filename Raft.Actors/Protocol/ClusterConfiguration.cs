@@ -23,6 +23,18 @@ public sealed record Member(NodeId Node, string Address, int Priority = Member.D
     /// until then.
     /// </summary>
     public int Level { get; init; }
+
+    /// <summary>
+    /// The feature level of RaftAkka that the member has told the leader. It is 0 until then, and for version 0.3.0.
+    /// </summary>
+    public int LibraryLevel { get; init; }
+
+    /// <summary>Both feature levels.</summary>
+    internal FeatureLevel Levels
+    {
+        get => new(Level, LibraryLevel);
+        init => (Level, LibraryLevel) = value;
+    }
 }
 
 /// <summary>
@@ -83,7 +95,16 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// The feature level of the log: the highest level that a command in it needed. A node with a lower level cannot
     /// apply the log. It is 0 until a command needs a level that older versions cannot read.
     /// </summary>
-    public int Level { get; private init; }
+    public int Level => Levels.Machine;
+
+    /// <summary>
+    /// The feature level of RaftAkka that the log needs. It is 0, and version 0.3.0 can read the log, until a command
+    /// uses something newer.
+    /// </summary>
+    public int LibraryLevel => Levels.Library;
+
+    /// <summary>Both feature levels of the log.</summary>
+    internal FeatureLevel Levels { get; private init; }
 
     /// <summary>The voters that become learners at the end of the membership change. Null if there are none.</summary>
     public ImmutableSortedSet<NodeId>? Demoted { get; }
@@ -147,14 +168,14 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     }
 
     /// <summary>Returns the same configuration with another epoch.</summary>
-    internal ClusterConfiguration In(long epoch) => With(epoch, Level);
+    internal ClusterConfiguration In(long epoch) => With(epoch, Levels);
 
-    /// <summary>Returns the same configuration with another feature level.</summary>
-    internal ClusterConfiguration At(int level) => With(Epoch, level);
+    /// <summary>Returns the same configuration with other feature levels.</summary>
+    internal ClusterConfiguration At(FeatureLevel levels) => With(Epoch, levels);
 
-    private ClusterConfiguration With(long epoch, int level) => (epoch, level) == (Epoch, Level)
+    private ClusterConfiguration With(long epoch, FeatureLevel levels) => (epoch, levels) == (Epoch, Levels)
         ? this
-        : new ClusterConfiguration(Members, Voters, Outgoing, Target, Demoted) { Epoch = epoch, Level = level };
+        : new ClusterConfiguration(Members, Voters, Outgoing, Target, Demoted) { Epoch = epoch, Levels = levels };
 
     /// <summary>Computes the epoch after a recovery or a restore.</summary>
     /// <param name="epoch">The last epoch.</param>
@@ -179,7 +200,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
 
     /// <inheritdoc/>
     public bool Equals(ClusterConfiguration? other) =>
-        other is not null && Epoch == other.Epoch && Level == other.Level
+        other is not null && Epoch == other.Epoch && Levels == other.Levels
         && Members.Values.SequenceEqual(other.Members.Values) && Voters.SetEquals(other.Voters)
         && Outgoing.SetEquals(other.Outgoing)
         && AreSame(Target, other.Target) && AreSame(Demoted, other.Demoted);

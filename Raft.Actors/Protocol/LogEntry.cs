@@ -20,6 +20,9 @@ public enum EntryKind
     /// not know this kind cannot read the entry, so it never applies the commands after it.
     /// </summary>
     Level = 4,
+
+    /// <summary>The same for a log that needs a feature level of RaftAkka. Version 0.3.0 cannot read it.</summary>
+    LibraryLevel = 5,
 }
 
 /// <summary>An entry of the replicated log. It is immutable.</summary>
@@ -59,8 +62,8 @@ public sealed record LogEntry
     public ReadOnlyMemory<byte> Payload { get; init; }
 
     /// <summary>
-    /// The configuration, if <see cref="Kind"/> is Configuration or Level, and in the first entry of a cluster;
-    /// otherwise null.
+    /// The configuration, if <see cref="Kind"/> is Configuration, Level or LibraryLevel, and in the first entry of a
+    /// cluster; otherwise null.
     /// </summary>
     public ClusterConfiguration? Configuration { get; init; }
 

@@ -29,6 +29,12 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// </summary>
     public int? Level { get; init; }
 
+    /// <summary>The highest feature level of the library that the sender knows; 0 up to version 0.3.0.</summary>
+    public int LibraryLevel { get; init; }
+
+    /// <summary>The sender's time of day in Unix milliseconds, or 0 if its leader has no use for it.</summary>
+    public long UtcMs { get; init; }
+
     /// <summary>The sender's history; null from a version without identities.</summary>
     public HistoryClaim? History { get; init; }
 

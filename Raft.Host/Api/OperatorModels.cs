@@ -65,7 +65,7 @@ public sealed record EntryBody(
             EntryKind.NoOp => "noop",
             EntryKind.Command => "command",
             EntryKind.Configuration => "configuration",
-            EntryKind.Level => "level",
+            EntryKind.Level or EntryKind.LibraryLevel => "level",
             _ => "openSession",
         },
         entry.Session == 0 ? null : entry.Session,

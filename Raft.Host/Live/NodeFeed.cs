@@ -190,7 +190,7 @@ internal sealed class NodeFeed(string node, ConsensusSettings settings, DemoNetw
         EntryKind.NoOp => "a new leader's no-op",
         EntryKind.OpenSession => "opens a client's session",
         EntryKind.Configuration => "changes the members",
-        EntryKind.Level => "raises the feature level",
+        EntryKind.Level or EntryKind.LibraryLevel => "raises the feature level",
         _ => KeyValueCodec.DecodeCommand(entry.Payload, out _) switch
         {
             KeyValueCommand.Put put => $"{Shorten(put.Key)} = {Shorten(Text(put.Value))}",

@@ -81,7 +81,7 @@ internal sealed class EtcdSnapshot : IDisposable
     public LedgerSnapshot Record(RaftSettings settings)
     {
         var members = settings.InitialConfiguration.In(ClusterConfiguration.EpochOf(Keys.Revision))
-            .At(HostMachine.KnownLevel);
+            .At(new(HostMachine.KnownLevel, 0));
         // The checksum becomes part of the epoch. So nodes that got different files ignore each other.
         var header = new SnapshotHeader(1, EtcdKeys.Term, 0, members, 0, Crc32C.Of(KeyOfSalts(settings.Secret)));
         return new LedgerSnapshot(

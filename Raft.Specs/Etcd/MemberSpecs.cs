@@ -77,12 +77,12 @@ public sealed class MemberSpecs
         var users = new Host.Security.LocalUsers();
         var all = Three.ToDictionary(member => member.Node.Value, _ => "http://configured");
         var urls = new ClientUrls(users.Administration, "http://own", () => all);
-        var now = FakeStatus.Of("node-1") with { Configuration = ClusterConfiguration.Of(Three).At(4) };
+        var now = FakeStatus.Of("node-1") with { Configuration = ClusterConfiguration.Of(Three).At(new(4, 0)) };
         Assert.False(urls.IsDue(now));
 
         all.Remove("node-2");
 
-        Assert.False(urls.IsDue(now with { Configuration = now.Configuration.At(3) }));
+        Assert.False(urls.IsDue(now with { Configuration = now.Configuration.At(new(3, 0)) }));
         Assert.True(urls.IsDue(now));
         users.Do(new UserCommand.Publish(new("removed", 1, "http://gone"), []));
         await urls.Publish(now, TimeSpan.FromSeconds(1), CancellationToken.None);

@@ -3,14 +3,14 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// The feature levels of the members. A level stands for the commands that a version can apply:
-/// <see cref="Machines.IStateMachine.Level"/>. Each message between nodes tells the sender's level, and the leader
-/// keeps the levels in the configuration. So a new leader knows them too, also those of members that do not answer.
+/// The feature levels of the members. A level stands for the commands that a version of the state machine and of the
+/// library can apply. Each message between nodes tells the sender's level, and the leader keeps the levels in the
+/// configuration. So a new leader knows them too, also those of members that do not answer.
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="ledger">The node's ledger.</param>
 /// <param name="own">The level of this node.</param>
-internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
+internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own)
 {
     /// <summary>
     /// The first level that is written into the log. Versions with a lower level tell none, and cannot read the entry.
@@ -22,18 +22,18 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
 
     private const int MaxHeard = 256;
 
-    private readonly Dictionary<NodeId, int> _heard = [];
+    private readonly Dictionary<NodeId, FeatureLevel> _heard = [];
     private readonly HashSet<NodeId> _tooOld = [];
 
     /// <summary>The level of the log.</summary>
-    public int OfLog => ledger.Configuration.Level;
+    public FeatureLevel OfLog => ledger.Configuration.Levels;
 
     /// <summary>Records the level that a peer's message tells.</summary>
     public void Heard(Received received)
     {
         if (_heard.Count >= MaxHeard && !_heard.ContainsKey(received.From))
             _heard.Clear();
-        _heard[received.From] = LevelOf(received);
+        _heard[received.From] = new(LevelOf(received), received.LibraryLevel);
     }
 
     /// <summary>
@@ -43,13 +43,13 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
     public void Forget() => _heard.Clear();
 
     /// <summary>The level of a node: what it told last, or what the configuration has. 0 if it is not known.</summary>
-    public int Of(NodeId node)
+    public FeatureLevel Of(NodeId node)
     {
         if (node == self)
             return own;
         return _heard.TryGetValue(node, out var heard) ? heard
-            : ledger.Configuration.Members.TryGetValue(node, out var member) ? member.Level
-            : 0;
+            : ledger.Configuration.Members.TryGetValue(node, out var member) ? member.Levels
+            : default;
     }
 
     /// <summary>The reason why the leader must not append a command, or null.</summary>
@@ -58,40 +58,43 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, int own)
     /// Whether this node has been the leader for a short time only. Members that did not answer yet may still tell
     /// another level than the configuration has, so the client should try again.
     /// </param>
-    public CommandAnswer? Refuse(int needed, bool isNewLeader)
+    public CommandAnswer? Refuse(FeatureLevel needed, bool isNewLeader)
     {
-        if (needed == 0 || needed <= OfLog)
+        if (OfLog.Covers(needed))
             return null;
-        if (needed == Unreadable)
+        if (needed.Machine == Unreadable)
             return new CommandAnswer.Refused(
                 $"the leader, {self}, cannot read this command: it is damaged, or of a newer version");
         var members = ledger.Configuration.Members.Keys;
         if (isNewLeader && members.Except([self, .. _heard.Keys]).ToList() is [var silent, ..])
             return new CommandAnswer.NotCommitted($"{silent} has not told its version yet");
-        var behind = members.Where(member => Of(member) < needed && !IsUnstarted(member)).ToList();
+        var behind = members.Where(member => !Of(member).Covers(needed.Beyond(OfLog)) && !IsUnstarted(member)).ToList();
         if (behind.Count == 0)
             return null;
         return CommandAnswer.NeedsUpgrade.Of(behind);
     }
 
     /// <summary>Returns a level if the log lacks it and all members know it; otherwise 0.</summary>
-    public int IfKnown(int level, bool isNewLeader) =>
-        MustRaise(level) && Refuse(level, isNewLeader) is null ? level : 0;
+    public FeatureLevel IfKnown(FeatureLevel level, bool isNewLeader) =>
+        MustRaise(level) && Refuse(level, isNewLeader) is null ? level : default;
 
     /// <summary>Whether the log needs a higher level before it gets a command.</summary>
-    public bool MustRaise(int needed) => needed > OfLog;
+    public bool MustRaise(FeatureLevel needed) => !OfLog.Covers(needed);
 
     /// <summary>
     /// The kind of the entry that raises the log to a level. The second version has level 1 and must read the entry, so
     /// it is an ordinary configuration.
     /// </summary>
-    public static EntryKind KindFor(int level) => level < FirstWritten ? EntryKind.Configuration : EntryKind.Level;
+    public static EntryKind KindFor(FeatureLevel level) =>
+        level.Library > 0 ? EntryKind.LibraryLevel
+        : level.Machine < FirstWritten ? EntryKind.Configuration : EntryKind.Level;
 
     /// <summary>
-    /// Whether a node gets entries and votes. A version without levels does not notice that it cannot apply the log. A
-    /// later version gets them, and says itself why it stops.
+    /// Whether a node gets entries and votes. A version without levels does not notice that it cannot apply the log, and
+    /// version 0.3.0 does not notice the library's. A later version gets them, and says itself why it stops.
     /// </summary>
-    public bool CanRead(NodeId node) => OfLog == 0 || Of(node) >= Math.Min(OfLog, FirstWritten);
+    public bool CanRead(NodeId node) => OfLog == default
+        || Of(node).Covers(new(Math.Min(OfLog.Machine, FirstWritten), Math.Min(OfLog.Library, FeatureLevel.Stamps)));
 
     /// <summary>Whether this is the first time that a node cannot read the log, so that it is logged once.</summary>
     public bool IsFirstTooOld(NodeId node) => _heard.ContainsKey(node) && _tooOld.Add(node);

@@ -17,7 +17,8 @@ internal static class GroupBootstrap
     public static LogEntry Entry(Ledger ledger, NodeId self, IReadOnlyList<Member> members, long epoch)
     {
         // The others start with empty disks, which this node does not know yet.
-        var known = members.Select(m => m.Node == self ? OnlyVoter(m) : m with { Incarnation = 0, Level = 0 }).ToList();
+        var known = members
+            .Select(m => m.Node == self ? OnlyVoter(m) : m with { Incarnation = 0, Levels = default }).ToList();
         var target = known.Count == 1 ? null : known.Select(m => m.Node);
         return new LogEntry
         {
@@ -26,7 +27,7 @@ internal static class GroupBootstrap
             Kind = EntryKind.Configuration,
             ClockMs = ledger.ClockMs,
             Configuration = ClusterConfiguration.Create(known, [self], target: target)
-                .In(epoch).At(ledger.Configuration.Level),
+                .In(epoch).At(ledger.Configuration.Levels),
         };
 
         // With priority 0 it would never start an election, and no other node can.

@@ -94,7 +94,7 @@ internal sealed class MembershipChange(
         var (unknown, silent) = (false, false);
         foreach (var (node, member) in Configuration.Members)
         {
-            unknown |= member.Incarnation == 0 || member.Level != replica.Levels.Of(node);
+            unknown |= member.Incarnation == 0 || member.Levels != replica.Levels.Of(node);
             silent |= member.Incarnation == 0 && replication.IncarnationOf(node) == 0;
         }
 

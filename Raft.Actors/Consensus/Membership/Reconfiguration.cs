@@ -116,7 +116,8 @@ internal static class Reconfiguration
         return WithoutDisks(one).Equals(WithoutDisks(other));
 
         static ClusterConfiguration WithoutDisks(ClusterConfiguration configuration) =>
-            With(configuration, [.. configuration.Members.Values.Select(m => m with { Incarnation = 0, Level = 0 })]);
+            With(
+                configuration, [.. configuration.Members.Values.Select(m => m with { Incarnation = 0, Levels = default })]);
     }
 
     /// <summary>
@@ -127,11 +128,11 @@ internal static class Reconfiguration
     /// <param name="incarnationOf">The incarnation of a member's disk, or 0 if it is not known yet.</param>
     /// <param name="levelOf">The feature level of a member.</param>
     public static ClusterConfiguration? Identify(
-        ClusterConfiguration current, Func<NodeId, long> incarnationOf, Func<NodeId, int> levelOf)
+        ClusterConfiguration current, Func<NodeId, long> incarnationOf, Func<NodeId, FeatureLevel> levelOf)
     {
         var members = current.Members.Values
             .Select(m => m.Incarnation == 0 ? m with { Incarnation = incarnationOf(m.Node) } : m)
-            .Select(m => m with { Level = levelOf(m.Node) })
+            .Select(m => m with { Levels = levelOf(m.Node) })
             .ToList();
         return members.SequenceEqual(current.Members.Values)
             ? null
@@ -143,14 +144,14 @@ internal static class Reconfiguration
         With(current, [.. current.Members.Values.Select(m => m with
         {
             Address = addresses.Members.GetValueOrDefault(m.Node, m).Address,
-        })]).In(current.Epoch).At(current.Level);
+        })]).In(current.Epoch).At(current.Levels);
 
     private static ClusterConfiguration With(ClusterConfiguration current, IReadOnlyList<Member> members) =>
         ClusterConfiguration.Create(members, current.Voters, current.Outgoing, current.Target, current.Demoted);
 
     private static Member Known(ClusterConfiguration current, Member wanted) =>
         current.Members.TryGetValue(wanted.Node, out var known)
-            ? wanted with { Incarnation = known.Incarnation, Level = known.Level }
+            ? wanted with { Incarnation = known.Incarnation, Levels = known.Levels }
             : wanted;
 
     /// <summary>The next configuration, or null if the present one stays.</summary>

@@ -91,6 +91,25 @@ internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distan
         return batch;
     }
 
+    /// <summary>Turns the end of a batch, which the log has not got, into proposals again.</summary>
+    /// <param name="batch">The last batch.</param>
+    /// <param name="from">The number of its entries that the log has.</param>
+    /// <param name="libraryLevel">The feature level of the library that the next one needs.</param>
+    public Propose[] TakeBack(IReadOnlyList<LogEntry> batch, int from, int libraryLevel)
+    {
+        var rest = from == batch.Count ? [] : new Propose[batch.Count - from];
+        for (var i = 0; i < rest.Length; i++)
+        {
+            var entry = batch[from + i];
+            _tickets.Remove(entry.Index, out var ticket);
+            rest[i] = new Propose(
+                ticket, entry.Kind, entry.Payload, entry.Session, entry.Sequence, entry.Acknowledged,
+                LibraryLevel: i == 0 ? libraryLevel : 0);
+        }
+
+        return rest;
+    }
+
     /// <summary>
     /// Records a batch that ends at <paramref name="last"/>. It counts as uncommitted until that entry is committed.
     /// </summary>

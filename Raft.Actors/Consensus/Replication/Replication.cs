@@ -181,7 +181,7 @@ internal sealed class Replication
             _snapshots.Begin(peer, progress, turn);
         else if (!SendEntries(peer, progress, turn) && !_replica.Levels.CanRead(peer)
             && _replica.Levels.IsFirstTooOld(peer))
-            turn.Note(new Decision.MemberTooOld(peer, Configuration.Level));
+            turn.Note(new Decision.MemberTooOld(peer, Configuration.Levels));
     }
 
     /// <summary>Sends each follower a message with the number of the new round.</summary>

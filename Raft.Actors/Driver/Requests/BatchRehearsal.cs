@@ -7,16 +7,18 @@ namespace Raft.Actors.Driver;
 /// Runs a leader's batch before it is appended: see <see cref="IRehearsal"/>. A second applier with a copy of the
 /// sessions follows the end of the log, so the machine sees exactly the commands that it will get after the commit.
 /// </summary>
-internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnObserver observer)
+internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnObserver observer, Random random)
+    : ILeaderInputs
 {
     private Applier? _ahead;
     private long _term;
     private bool _isInLog;
+    private int _missingLevel;
     private ReadOnlyMemory<byte> _payload;
 
-    /// <summary>Returns the entries that the log gets for a batch.</summary>
+    /// <summary>Returns what the log gets for a batch: see <see cref="Consensus.Replica.Rehearse"/>.</summary>
     /// <exception cref="InvalidOperationException">This node cannot continue, and must stop.</exception>
-    public IReadOnlyList<LogEntry> Run(IReadOnlyList<LogEntry> batch)
+    public (IReadOnlyList<LogEntry> Ready, int LibraryLevel) Run(IReadOnlyList<LogEntry> batch)
     {
         if (_ahead is null || _term != node.Ledger.Term || _ahead.AppliedIndex < node.Applier.AppliedIndex)
         {
@@ -28,13 +30,37 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
             Run(node.Ledger.Log[_ahead.AppliedIndex + 1], isInLog: true);
         var entries = new LogEntry[batch.Count];
         for (var i = 0; i < entries.Length; i++)
+        {
             entries[i] = Run(batch[i], isInLog: false);
-        return entries;
+            if (_missingLevel == 0)
+                continue;
+            _ahead = null;                      // it has applied a command that the log does not get here
+            return (entries[..i], _missingLevel);
+        }
+
+        return (entries, 0);
+    }
+
+    long? ILeaderInputs.UtcMs() => HasLevel(FeatureLevel.Stamps) ? node.WallClock.Agreed() : null;
+
+    byte[] ILeaderInputs.NewSeed()
+    {
+        var seed = new byte[ILeaderInputs.SeedBytes];
+        if (HasLevel(FeatureLevel.Stamps))
+            random.NextBytes(seed);
+        return seed;
+    }
+
+    private bool HasLevel(int level)
+    {
+        if (level > node.Ledger.Configuration.LibraryLevel)
+            _missingLevel = level;
+        return _missingLevel == 0;
     }
 
     private LogEntry Run(LogEntry entry, bool isInLog)
     {
-        (_isInLog, _payload) = (isInLog, entry.Payload);
+        (_isInLog, _payload, _missingLevel) = (isInLog, entry.Payload, 0);
         if (_ahead!.TryApply(entry, out _) is { } broken)
             throw new InvalidOperationException(ApplyFailure.Explain(entry, broken, _ahead));
         return _payload.Equals(entry.Payload) ? entry : entry with { Payload = _payload };
@@ -42,8 +68,8 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
 
     private CommandAnswer Execute(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        (_payload, var result, var failure, var bug) = machine.Rehearse(context, command, _isInLog);
-        if (bug is not null)
+        (_payload, var result, var failure, var bug) = machine.Rehearse(context, command, _isInLog, this);
+        if (bug is not null && _missingLevel == 0)
             observer.HandlerThrew(failure!, bug);
         return failure is null
             ? new CommandAnswer.Committed(context.Index, context.Term, result)

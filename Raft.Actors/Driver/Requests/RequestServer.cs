@@ -40,10 +40,10 @@ internal sealed class RequestServer(
         else if (call.IsForwarded)
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} is not the leader"));
         else if (restorer.IsBusy && call.Request is ClientCommand
-            && Replica.Levels.Of(leader) < node.Applier.MachineLevel)
+            && Replica.Levels.Of(leader).Machine < node.Applier.MachineLevel)
             requests.Answer(caller, Requests.Refusal(call, "a snapshot is replacing this node's state"));
         else if (!restorer.IsBusy && LevelsOf(call.Request).Needed is not FeatureLevels.Unreadable and var needed
-            && needed > Replica.Levels.Of(leader))
+            && needed > Replica.Levels.Of(leader).Machine)
             requests.Answer(caller, NeedsUpgrade(needed));      // an old leader does not check it
         else
             effects.Forward(leader, call with { IsForwarded = true, History = Replica.History.Name }, caller);
@@ -65,7 +65,7 @@ internal sealed class RequestServer(
     private CommandAnswer.NeedsUpgrade NeedsUpgrade(int level) => CommandAnswer.NeedsUpgrade.Of(
     [
         .. node.Ledger.Configuration.Members.Keys.Union([Replica.Leader!.Value]).Where(member =>
-            member == Replica.Leader || (Replica.Levels.Of(member) is > 0 and var known && known < level)),
+            member == Replica.Leader || (Replica.Levels.Of(member).Machine is > 0 and var known && known < level)),
     ]);
 
     private bool IsServedByAnyNode(IClientRequest request) => request switch
@@ -82,7 +82,7 @@ internal sealed class RequestServer(
     private bool IsFasterAt(NodeId leader, ClientRead read) =>
         Replica.AnnouncedCommit > Replica.CommitIndex && !read.Query.IsEmpty
         && (restorer.IsBusy || !Replica.Data.IsWithin(node.Settings.Consensus.ElectionTimeoutMax, node.Now))
-        && Replica.Levels.Of(leader) >= node.Applier.MachineLevel;
+        && Replica.Levels.Of(leader).Machine >= node.Applier.MachineLevel;
 
     private Signal? ServeHere(ClientCall call, ICaller caller)
     {
@@ -132,7 +132,9 @@ internal sealed class RequestServer(
     }
 
     private (int Needed, int Wanted) LevelsOf(IClientRequest request) =>
-        request is ClientCommand command ? node.Applier.LevelsOf(command.Command, Replica.Levels.OfLog) : default;
+        request is ClientCommand command
+            ? node.Applier.LevelsOf(command.Command, Replica.Levels.OfLog.Machine)
+            : default;
 
     private long Admit(ClientCall call, ICaller caller) => requests.Admit(call, caller, node.Now);
 }

@@ -86,6 +86,7 @@ internal static class LogCodec
             to.Node(5, demoted);
         to.Number(6, configuration.Epoch);
         to.Number(7, configuration.Level);
+        to.Number(8, configuration.LibraryLevel);
         to.Close(start);
     }
 
@@ -96,7 +97,7 @@ internal static class LogCodec
         List<NodeId> outgoing = [];
         List<NodeId>? target = null;
         long epoch = 0;
-        var level = 0;
+        var (level, library) = (0, 0);
         List<NodeId> demoted = [];
         while (from.Next())
         {
@@ -109,11 +110,12 @@ internal static class LogCodec
                 case 5: demoted.Add(from.Node()); break;
                 case 6: epoch = from.Number(); break;
                 case 7: level = from.SmallNumber(); break;
+                case 8: library = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
 
-        return ClusterConfiguration.Create(members, voters, outgoing, target, demoted).In(epoch).At(level);
+        return ClusterConfiguration.Create(members, voters, outgoing, target, demoted).In(epoch).At(new(level, library));
     }
 
     public static void Write(WireWriter to, int field, SnapshotHeader header)
@@ -160,6 +162,7 @@ internal static class LogCodec
         to.Number(3, member.Priority);
         to.Fixed64(4, member.Incarnation);
         to.Number(5, member.Level);
+        to.Number(6, member.LibraryLevel);
         to.Close(start);
     }
 
@@ -167,7 +170,7 @@ internal static class LogCodec
     {
         NodeId? node = null;
         var address = "";
-        var (priority, level) = (0, 0);
+        var (priority, level, library) = (0, 0, 0);
         long incarnation = 0;
         while (from.Next())
         {
@@ -178,13 +181,14 @@ internal static class LogCodec
                 case 3: priority = from.SmallNumber(); break;
                 case 4: incarnation = from.Fixed64(); break;
                 case 5: level = from.SmallNumber(); break;
+                case 6: library = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
 
         return new Member(node ?? throw new WireException("a member has no name"), address, priority, incarnation)
         {
-            Level = level,
+            Levels = new(level, library),
         };
     }
 
@@ -210,7 +214,7 @@ internal static class LogCodec
         return nodes;
     }
 
-    private static EntryKind Kind(long value) => value is >= (long)EntryKind.NoOp and <= (long)EntryKind.Level
+    private static EntryKind Kind(long value) => value is >= (long)EntryKind.NoOp and <= (long)EntryKind.LibraryLevel
         ? (EntryKind)value
         : throw new WireException($"this version does not know the entry kind {value}");
 }

@@ -57,6 +57,8 @@ internal static class PeerCodec
         var start = to.Open(field);
         Messages[field - FirstMessageField].Write(to, envelope.Message);
         to.Close(start);
+        to.Number(38, envelope.LibraryLevel);
+        to.Number(39, envelope.UtcMs);
         to.Number(40, (long)envelope.Shortage);
     }
 
@@ -64,11 +66,11 @@ internal static class PeerCodec
     {
         var clusterId = "";
         NodeId? sender = null, receiver = null;
-        long incarnation = 0;
+        long incarnation = 0, utcMs = 0;
         string? traceParent = null;
         long? epoch = null, level = null;
         HistoryClaim? history = null;
-        int shards = 0, shortage = 0;
+        int shards = 0, shortage = 0, library = 0;
         PeerMessage? message = null;
         while (from.Next())
         {
@@ -83,6 +85,8 @@ internal static class PeerCodec
                 case 7: level = from.SmallNumber(); break;
                 case 8: history = HistoryCodec.ReadClaim(from.Message()); break;
                 case 9: shards = from.SmallNumber(); break;
+                case 38: library = from.SmallNumber(); break;
+                case 39: utcMs = from.Number(); break;
                 case 40: shortage = from.SmallNumber(); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
@@ -101,6 +105,8 @@ internal static class PeerCodec
             TraceParent = traceParent,
             Epoch = epoch,
             Level = (int?)level,
+            LibraryLevel = library,
+            UtcMs = utcMs,
             History = history,
             Shards = shards,
             Shortage = (Memory.Shortage)shortage,
@@ -246,7 +252,8 @@ internal static class PeerCodec
         to.Number(2, install.Offset);
         to.Number(3, install.Round);
         to.Fixed32(4, install.Checksum);
-        LogCodec.Write(to, 5, install.Snapshot);
+        // Version 0.3.0 would skip the library's level, and install the snapshot. It refuses one without field 5.
+        LogCodec.Write(to, install.Snapshot.Configuration.LibraryLevel == 0 ? 5 : 7, install.Snapshot);
         to.Bytes(6, install.Data);
     }
 
@@ -264,7 +271,7 @@ internal static class PeerCodec
                 case 2: offset = from.Number(); break;
                 case 3: round = from.Number(); break;
                 case 4: checksum = from.Fixed32(); break;
-                case 5: snapshot = LogCodec.ReadSnapshotHeader(from.Message()); break;
+                case 5 or 7: snapshot = LogCodec.ReadSnapshotHeader(from.Message()); break;
                 case 6: data = from.Bytes(); break;
                 default: from.Skip(); break;
             }

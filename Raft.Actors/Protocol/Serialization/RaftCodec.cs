@@ -23,6 +23,9 @@ internal static class RaftCodec
     /// <summary>The version of a snapshot that has only the changes of a state on the disk.</summary>
     public const byte ChangesVersion = 3;
 
+    /// <summary>The version of a snapshot that needs a feature level of the library, which 0.3.0 would skip.</summary>
+    public const byte LibraryVersion = 4;
+
     /// <summary>
     /// The most bytes of a message without its entries or its chunk: the envelope, addresses and fields of the
     /// transport.
@@ -137,6 +140,7 @@ internal static class RaftCodec
 
     private static byte VersionOf(object record) => record switch
     {
+        LedgerSnapshot { Snapshot.Configuration.LibraryLevel: > 0 } => LibraryVersion,
         LedgerSnapshot { ChangesSince: not null } => ChangesVersion,
         LedgerSnapshot { ImageNumber: >= Driver.IImageStore.FirstFile and < Driver.IImageStore.AfterFiles }
             or LedgerSnapshot { Snapshot.Configuration.Level: > 1 } => NewSnapshotVersion,
@@ -161,7 +165,7 @@ internal static class RaftCodec
                 manifest, $"the checksum of its {record.Length} bytes is {actual:x8}, but the record has {stored:x8}");
         }
 
-        var newest = manifest == ByType[typeof(LedgerSnapshot)].Manifest ? ChangesVersion : RecordVersion;
+        var newest = manifest == ByType[typeof(LedgerSnapshot)].Manifest ? LibraryVersion : RecordVersion;
         if (record[0] is < RecordVersion || record[0] > newest)
         {
             throw new UnreadableMessageException(

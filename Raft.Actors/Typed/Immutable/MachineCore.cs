@@ -46,7 +46,8 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         _ahead = null;
     }
 
-    public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
+    public Rehearsed Rehearse(
+        CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader = null)
     {
         var (before, entry) = (_ahead ?? Last, MachineEntry.Read(command));
         if (!isInLog)

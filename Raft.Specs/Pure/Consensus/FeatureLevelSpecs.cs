@@ -36,12 +36,12 @@ public sealed class FeatureLevelSpecs
         ledger.Apply(new NodeBootstrapped("c", Me, 1, ClusterConfiguration.Create(
             Voters(2).Members.Values.Select(one => one.Node == Me ? one : one with { Incarnation = disk }),
             role == "voter" ? [Me, Other] : [Me])));
-        var levels = new FeatureLevels(Me, ledger, New);
+        var levels = new FeatureLevels(Me, ledger, new(New, 0));
 
         if (hasAnswered)
             levels.Heard(new Received(Other, new RequestVote(1, 1, 1)));
 
-        Assert.Equal(isAccepted, levels.Refuse(New, isNewLeader: false) is null);
+        Assert.Equal(isAccepted, levels.Refuse(new(New, 0), isNewLeader: false) is null);
     }
 
     [Fact]
@@ -150,9 +150,9 @@ public sealed class FeatureLevelSpecs
         var members = leader.Replica.Ledger.Configuration.Members;
         Assert.All(members.Values, member => Assert.Equal(New, member.Level));
 
-        var next = new FeatureLevels(Other, leader.Replica.Ledger, New);
+        var next = new FeatureLevels(Other, leader.Replica.Ledger, new(New, 0));
 
-        Assert.Null(next.Refuse(New, isNewLeader: false));
+        Assert.Null(next.Refuse(new(New, 0), isNewLeader: false));
     }
 
     [Fact]
@@ -169,32 +169,82 @@ public sealed class FeatureLevelSpecs
         Assert.Empty(heartbeat.Sent<AppendEntries>(Third).Entries);
     }
 
+    [Fact]
+    public void The_level_of_the_library_waits_for_all_members_and_for_a_command_that_needs_it()
+    {
+        var leader = LeaderOf(New, ofTheLog: New);
+        Tell(leader, Other, New, library: 1);
+        Tell(leader, Third, New);
+        Assert.Equal([Third], Assert.IsType<CommandAnswer.NeedsUpgrade>(Propose(leader, 0, library: 1)).Nodes);
+
+        Tell(leader, Third, New, library: 1);
+        Assert.Null(Propose(leader, 0));
+        Assert.Equal(new FeatureLevel(New, 0), leader.Replica.Ledger.Configuration.Levels);
+
+        Assert.Null(Propose(leader, 0, library: 1));
+        var raise = leader.Replica.Ledger.TailAfter(0)[^1];
+        Assert.Equal((EntryKind.LibraryLevel, new FeatureLevel(New, 1)), (raise.Kind, raise.Configuration!.Levels));
+    }
+
+    [Fact]
+    public void A_higher_level_of_the_machine_and_new_disks_keep_the_level_of_the_library()
+    {
+        var leader = LeaderOf(New, libraryOfTheLog: 1);
+        Tell(leader, Other, New, library: 1);
+        Tell(leader, Third, New, library: 1);
+
+        Assert.Null(Propose(leader, New));
+        Tell(leader, Other, New, library: 1);
+        Done(leader.On(HeartbeatDue.Instance, Later));
+
+        var members = leader.Replica.Ledger.Configuration;
+        Assert.Equal(new FeatureLevel(New, 1), members.Levels);
+        Assert.All(members.Members.Values, member => Assert.Equal(1, member.LibraryLevel));
+    }
+
+    [Fact]
+    public void A_version_without_the_level_of_the_library_gets_no_entries_and_no_vote()
+    {
+        var leader = LeaderOf(New, libraryOfTheLog: 1);
+        Tell(leader, Other, New, library: 1);
+        var refusal = new AppendReply(leader.Replica.Ledger.Term, false, 1, 0, 1, 1, 1);
+
+        var turn = leader.On(new Received(Third, refusal) { Level = New }, Later);
+        var vote = new Follower(leader.Replica, Start)
+            .On(new Received(Third, new RequestVote(9, 9, 9)) { Level = New }, Later + Later);
+
+        Assert.Contains(turn.Decisions, decision => decision is Decision.MemberTooOld { Member.Value: "n3" });
+        Assert.False(vote.Sent<VoteReply>(Third).Granted);
+    }
+
     /// <summary>A leader of three whose own disk and members are known.</summary>
-    private static Leader LeaderOf(int level, int ofTheLog = 0)
+    private static Leader LeaderOf(int level, int ofTheLog = 0, int libraryOfTheLog = 0)
     {
         var group = ClusterConfiguration.Of(
-            Voters(3).Members.Values.Select(member => member with { Incarnation = 1 })).At(ofTheLog);
+            Voters(3).Members.Values.Select(member => member with { Incarnation = 1 }))
+            .At(new(ofTheLog, libraryOfTheLog));
         var ledger = new Ledger();
         ledger.Apply(new NodeBootstrapped("c", Me, 1, group));
         var leader = Elect(new Replica(
             Me, new ConsensusSettings { CheckQuorum = false }, ledger, new Random(1), Start - TimeSpan.FromMinutes(1),
-            level: level));
+            level: new(level, FeatureLevel.KnownLibrary)));
         leader.Replica.Levels.Forget();
         return leader;
     }
 
     /// <summary>A member acknowledges the whole log, and tells its level.</summary>
-    private static void Tell(Leader leader, NodeId from, int? level) =>
-        Done(leader.On(new Received(from, Answer(leader)) { Level = level }, Later));
+    private static void Tell(Leader leader, NodeId from, int? level, int library = 0) =>
+        Done(leader.On(new Received(from, Answer(leader)) { Level = level, LibraryLevel = library }, Later));
 
     private static AppendReply Answer(Leader leader) =>
         new(leader.Replica.Ledger.Term, true, leader.Replica.Ledger.Log.LastIndex, 0, 0, 1, 1);
 
     /// <summary>Proposes a command. Returns its refusal, or null if the leader accepts it.</summary>
-    private static ClientAnswer? Propose(Leader leader, int level, TimeSpan? at = null, int wanted = 0)
+    private static ClientAnswer? Propose(Leader leader, int level, TimeSpan? at = null, int wanted = 0, int library = 0)
     {
         var turn = leader.On(
-            new Propose(7, EntryKind.Command, new byte[] { 1 }, Level: level, WantedLevel: wanted), at ?? Later);
+            new Propose(7, EntryKind.Command, new byte[] { 1 }, Level: level, WantedLevel: wanted, LibraryLevel: library),
+            at ?? Later);
         Done(turn);
         return turn.Answers.Count == 0 ? null : Assert.Single(turn.Answers).Outcome;
     }

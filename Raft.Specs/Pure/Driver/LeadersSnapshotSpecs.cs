@@ -23,6 +23,8 @@ public sealed class LeadersSnapshotSpecs : INodeEffects, ICaller
         new NodeSettings { Node = Me, ClusterId = "c", InitialConfiguration = Voters(3) }, this, _machine,
         new MemoryImages(), new Random(1));
 
+    public DateTimeOffset UtcNow => default;
+
     public TimeSpan Now { get; private set; } = Start;
 
     [Fact]

@@ -35,6 +35,17 @@ public sealed class LevelOfTheLogSpecs
     }
 
     [Fact]
+    public void A_node_whose_library_is_below_the_level_of_the_log_stops_and_says_why()
+    {
+        var later = Members.At(new(0, FeatureLevel.KnownLibrary + 1));
+
+        var broken = new Applier(new Leveled(level: 2)).TryApply(
+            new() { Index = 1, Term = 1, Kind = EntryKind.LibraryLevel, Configuration = later }, out _);
+
+        Assert.Contains("of RaftAkka", Assert.IsType<TooOldException>(broken).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_node_below_the_level_of_a_snapshot_does_not_restore_it()
     {
         var sender = new Applier(new Leveled(level: 3));
@@ -43,12 +54,13 @@ public sealed class LevelOfTheLogSpecs
         sender.Capture().WriteTo(image);
 
         image.Position = 0;
-        Assert.Throws<TooOldException>(() => new Applier(new Leveled(level: 2)).Restore(image, Members.At(3)));
+        Assert.Throws<TooOldException>(
+            () => new Applier(new Leveled(level: 2)).Restore(image, Members.At(new(3, 0))));
 
         image.Position = 0;
         var machine = new Leveled(level: 3);
         var receiver = new Applier(machine);
-        receiver.Restore(image, Members.At(3));
+        receiver.Restore(image, Members.At(new(3, 0)));
         receiver.Apply(Command(2, needs: 3));
         Assert.Equal([3], machine.Levels);
     }
@@ -71,7 +83,7 @@ public sealed class LevelOfTheLogSpecs
         new() { Index = index, Term = 1, Kind = EntryKind.Command, Payload = new[] { needs } };
 
     private static LogEntry Raise(long index, int to) =>
-        new() { Index = index, Term = 1, Kind = EntryKind.Level, Configuration = Members.At(to) };
+        new() { Index = index, Term = 1, Kind = EntryKind.Level, Configuration = Members.At(new(to, 0)) };
 
     /// <summary>Records the levels that its commands get. The first byte of a command is its level.</summary>
     private sealed class Leveled(int level) : IStateMachine, IMachineImage

@@ -59,7 +59,7 @@ public sealed class RecoveryEventsSpecs
     public void A_moved_member_has_its_new_address_in_all_configurations_of_the_log()
     {
         var ledger = Survivor();
-        var more = ClusterConfiguration.Of(Members).In(ledger.Configuration.Epoch).At(2);
+        var more = ClusterConfiguration.Of(Members).In(ledger.Configuration.Epoch).At(new(2, 0));
         ledger.Apply(new EntriesAppended(3, [Entry(4, EntryKind.Configuration) with { Configuration = more }]));
 
         ledger.Apply(RecoveryEvents.Move(ledger, [new Member(Members[1].Node, "new:1")], "another network"));

@@ -20,6 +20,8 @@ internal sealed class Samples(int seed)
             TraceParent = s.TraceParent(),
             Epoch = s.Coin() ? s.Number() : null,
             Level = s.Coin() ? s._random.Next() : null,
+            LibraryLevel = s._random.Next(3),
+            UtcMs = s.Number(),
             Shards = s._random.Next(40),
             History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },
@@ -231,13 +233,13 @@ internal sealed class Samples(int seed)
                 name => new Member(
                     name, $"10.0.0.{_random.Next(255)}:{_random.Next(65536)}", _random.Next(101), Number())
                 {
-                    Level = _random.Next(3),
+                    Levels = new(_random.Next(3), _random.Next(2)),
                 }),
             names.Take(_random.Next(1, names.Count + 1)),
             Coin() ? names.Skip(_random.Next(names.Count)) : null,
             Coin() ? names.Where(_ => Coin()) : null,
             names.Where(_ => _random.Next(8) == 0))
-            .At(_random.Next(3));
+            .At(new(_random.Next(3), _random.Next(2)));
     }
 
     private SnapshotHeader Header() =>
@@ -267,7 +269,7 @@ internal sealed class Samples(int seed)
             Sequence = Number(),
             Acknowledged = Number(),
             Payload = kind == EntryKind.Command ? Bytes() : default,
-            Configuration = kind is EntryKind.Configuration or EntryKind.Level ? Configuration() : null,
+            Configuration = kind is EntryKind.Configuration or >= EntryKind.Level ? Configuration() : null,
         };
     }
 

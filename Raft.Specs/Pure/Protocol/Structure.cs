@@ -27,6 +27,7 @@ internal static class Structure
         nameof(ClusterConfiguration.Demoted), nameof(AppendEntries.PauseMs),
         nameof(AppendEntries.LeaseMs), nameof(RequestVote.IsOrdered), nameof(RequestVote.AsksLogEnd),
         nameof(VoteReply.LogEndIndex), nameof(VoteReply.LogEndTerm), nameof(ChangeMembership.ExpectedConfiguration),
+        nameof(PeerEnvelope.LibraryLevel), nameof(PeerEnvelope.UtcMs),
         nameof(PeerEnvelope.Level), nameof(ClientCall.Version), nameof(ClientReturn.ReadsBatches),
         nameof(LedgerSnapshot.ChangesSince), nameof(ClientCall.FrameBytes), nameof(SnapshotHeader.LastChange),
         nameof(AppendEntries.Hashes), nameof(NodeStatus.Divergence), nameof(StateHash.State),

@@ -33,9 +33,9 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
 
     public void Begin() => _machine.Rehearsal!.Begin();
 
-    public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
+    public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader)
     {
-        var rehearsed = _machine.Rehearsal!.Rehearse(context, command, isInLog);
+        var rehearsed = _machine.Rehearsal!.Rehearse(context, command, isInLog, leader);
         if (rehearsed.Bug is not null)
             _bug ??= $"At {tested.Describe(command)}, {rehearsed.Failure}\n"
                 + "To reject a command on purpose, throw a CommandFailedException.";

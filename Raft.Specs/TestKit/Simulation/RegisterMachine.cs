@@ -72,7 +72,10 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
     public ulong StateHash => FieldHash.Empty.And(MemoryMarshal.AsBytes(_registers.AsSpan()))
         .And((user as IHashedState)?.StateHash ?? 0).Value;
 
-    IRehearsal? IStateMachine.Rehearsal => user?.Rehearsal is { } own ? new UserRehearsal(own) : null;
+    IRehearsal? IStateMachine.Rehearsal => user?.Rehearsal is { } own ? new UserRehearsal(own) : Stamps;
+
+    /// <summary>Null unless this is the newer of two versions, and has only the registers.</summary>
+    public RegisterStamps? Stamps { get; } = user is null && level > 0 ? new RegisterStamps() : null;
 
     public int Level => level ?? NewLevel;
 

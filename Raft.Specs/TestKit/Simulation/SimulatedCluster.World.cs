@@ -153,7 +153,7 @@ internal sealed partial class SimulatedCluster
         last = Now + delay > last ? Now + delay : last;
         var (received, disks) = (Received.Of(from.Envelope(to.Id, message), from), to.Disks);
         if (from.IsOld)
-            received = received with { Epoch = null, Level = null };
+            received = received with { Epoch = null, Level = null, LibraryLevel = 0 };
         if (from.RunsOldVersion == true || to.RunsOldVersion == true)
             received = received with { History = null };
         if (from.IsOld)
@@ -196,8 +196,8 @@ internal sealed partial class SimulatedCluster
     /// <summary>Whether the previous version cannot read a message, because it has a feature level.</summary>
     private static bool IsNewerThan(PeerMessage message) => message switch
     {
-        AppendEntries append => append.Entries.Any(entry => entry.Kind == EntryKind.Level),
-        InstallSnapshot install => install.Snapshot.Configuration.Level > 0,
+        AppendEntries append => append.Entries.Any(entry => entry.Kind >= EntryKind.Level),
+        InstallSnapshot install => install.Snapshot.Configuration.Levels != default,
         _ => false,
     };
 

@@ -278,15 +278,20 @@ internal sealed partial class SimulatedCluster
             ReportBrokenConnection(node);
     }
 
+    /// <summary>The true time of day.</summary>
+    internal DateTimeOffset UtcNow => new DateTimeOffset(2000, 1, 1, 0, 0, 0, TimeSpan.Zero) + Now;
+
     internal void Applied(SimulatedNode node, Step step, LogEntry entry, CommandAnswer answer)
     {
         if (!Agreement.Applied(node, entry, answer))
             return;
         AnswerChecker.Agreed(entry);
-        if (entry is { Kind: EntryKind.Level, Configuration: { } members }
+        if (entry is { Kind: EntryKind.Level or EntryKind.LibraryLevel, Configuration: { } members }
             && members.Members.Values.Where(member => members.IsVoter(member.Node) || member.Incarnation != 0)
                 .Any(member => _nodes.TryGetValue(member.Node, out var old) && old.IsOld))
             throw new CheckFailed($"{entry} raises the feature level, but a member has the previous version");
+        if (User is null && node.Machine.Stamps is not null)
+            RegisterStamps.Check(entry, Agreement.Configuration, UtcNow);
         if (step.Before is Leader)
             _invariants.CheckIsDurable(step, entry);
     }

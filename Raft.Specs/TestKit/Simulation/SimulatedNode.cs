@@ -72,6 +72,9 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
 
     public TimeSpan Now => Clock.At(cluster.Now);
 
+    /// <summary>The true time, but the first node's clock is a year ahead after every other crash.</summary>
+    public DateTimeOffset UtcNow => cluster.UtcNow.AddYears(ordinal == 0 && Crashes % 2 == 1 ? 1 : 0);
+
     /// <summary>The picture of the node after a turn, for observers.</summary>
     internal NodePicture Picture(Turn turn) => NodePicture.Of(_driver!, turn);
 

@@ -7,11 +7,11 @@ internal sealed class UserRehearsal(IRehearsal user) : IRehearsal
 {
     public void Begin() => user.Begin();
 
-    public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
+    public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader)
     {
         if (RegisterCommand.Read(command.Span) is not { Key: >= 0 } set)
             return new Rehearsed(command, default, null, null);
-        var own = user.Rehearse(context, command[RegisterCommand.Length..], isInLog);
+        var own = user.Rehearse(context, command[RegisterCommand.Length..], isInLog, leader);
         return new Rehearsed(set.ToBytes(own.Payload.Span), own.Result, null, null);
     }
 }

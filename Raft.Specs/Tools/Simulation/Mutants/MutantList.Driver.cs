@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Specs.Pure.Consensus;
 using Raft.Specs.Pure.Driver;
 
 namespace Raft.Specs.Simulation.Mutants;
@@ -197,8 +198,17 @@ internal static partial class MutantList
         new("appends a command that a member cannot apply", nameof(FeatureLevels),
             "if (behind.Count == 0)", "if (behind.Count < 99)") { Seed = 9 },
         new("never raises the feature level of the log", nameof(FeatureLevels),
-            "public bool MustRaise(int needed) => needed > OfLog;",
-            "public bool MustRaise(int needed) => needed > 99;") { Seed = 9 },
+            "=> !OfLog.Covers(needed);", "=> needed.Machine > 99;") { Seed = 9 },
+        new("raises the library's level above a member's", nameof(FeatureLevels),
+            "Covers(needed.Beyond(OfLog))", "Covers(needed.Beyond(OfLog) with { Library = 0 })"),
+        new("appends a time of day before the library's level", nameof(BatchRehearsal),
+            "if (level > node.Ledger.Configuration.LibraryLevel)", "if (level < 0)"),
+        new("lowers the library's level when it raises the machine's", nameof(Leader),
+            ".And(Replica.Levels.OfLog)", "") { IsForSpecs = true, Spec = nameof(FeatureLevelSpecs) },
+        new("sends entries to a version without the library's level", nameof(FeatureLevels),
+            "Math.Min(OfLog.Library, FeatureLevel.Stamps)", "0")
+        { IsForSpecs = true, Spec = nameof(FeatureLevelSpecs) },
+        new("believes its own time of day", nameof(WallClock), "own - now) ? 1 : 0)", "own - now) ? 1 : 1)"),
         new("trusts the levels from before its election", nameof(Candidate), "replica.Levels.Forget();", "")
         {
             IsForSpecs = true,
@@ -207,6 +217,6 @@ internal static partial class MutantList
             "if (isNewLeader && members", "if (needed < 0 && members")
         { IsForSpecs = true, Spec = nameof(ReadsDuringAWriteSpecs) },
         new("takes a silent member for a new one", nameof(FeatureLevels),
-            "out var member) ? member.Level", "out var member) ? 2") { Seed = 141 },
+            "out var member) ? member.Levels", "out var member) ? new(2, 1)") { Seed = 141 },
     ];
 }

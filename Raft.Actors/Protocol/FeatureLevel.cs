@@ -1,0 +1,30 @@
+namespace Raft.Actors.Protocol;
+
+/// <summary>
+/// What a node knows, or what a log or a command needs. A program and this library are released independently, so each
+/// has its own number.
+/// </summary>
+/// <param name="Machine">The level of the state machine: see <see cref="Machines.IStateMachine.Level"/>.</param>
+/// <param name="Library">The level of this library: one of the constants here, or 0 for version 0.3.0.</param>
+internal readonly record struct FeatureLevel(int Machine, int Library)
+{
+    /// <summary>The library's level from which a command can have the time of day and a seed for GUIDs.</summary>
+    public const int Stamps = 1;
+
+    /// <summary>The highest level of the library that this version knows.</summary>
+    public const int KnownLibrary = Stamps;
+
+    /// <summary>Whether neither number is below that of another level.</summary>
+    public bool Covers(FeatureLevel needed) => Machine >= needed.Machine && Library >= needed.Library;
+
+    /// <summary>The lowest level that covers both.</summary>
+    public FeatureLevel And(FeatureLevel other) =>
+        new(Math.Max(Machine, other.Machine), Math.Max(Library, other.Library));
+
+    /// <summary>The numbers that are above those of another level, and 0 in place of the others.</summary>
+    public FeatureLevel Beyond(FeatureLevel other) =>
+        new(Machine > other.Machine ? Machine : 0, Library > other.Library ? Library : 0);
+
+    public override string ToString() =>
+        Library == 0 ? $"{Machine}" : $"{Machine} for the state machine and {Library} for RaftAkka";
+}
