@@ -40,9 +40,9 @@ internal sealed class AgendaRunner(string group, NodeId node, RaftClient client,
 
     private long NowMs => _known.ClockMs + (long)client.Time.GetElapsedTime(_knownAt).TotalMilliseconds;
 
-    private long TickMs => _known.Agenda.Timers.Min is { } first
-        ? Math.Max(_tickFromMs, Math.Min(first.DueMs, _entryMs + KeepClockMs))
-        : long.MaxValue;
+    private long TickMs => Math.Max(_tickFromMs, Math.Min(
+        _known.Agenda.Timers.Min is { } first ? Math.Min(first.DueMs, _entryMs + KeepClockMs) : long.MaxValue,
+        _known.Agenda.UtcTimers.Min is { } utc ? DueMs(utc) : long.MaxValue));
 
     public static Props Props(string group, NodeId node, RaftClient client, Handlers handlers) =>
         Akka.Actor.Props.Create(() => new AgendaRunner(group, node, client, handlers));
@@ -73,8 +73,16 @@ internal sealed class AgendaRunner(string group, NodeId node, RaftClient client,
     private static bool IsPostponed(CommandAnswer outcome) => outcome is CommandAnswer.Failed failed
         && failed.Reason.StartsWith(MachineCore.NoRoom, StringComparison.Ordinal);
 
-    private void Learn(AgendaChanged now) =>
-        (_known, _knownAt, _entryMs) = (now, client.Time.GetTimestamp(), now.ClockMs);
+    private void Learn(AgendaChanged now)
+    {
+        _entryMs = now.Agenda.HasWorkOf(_known.Agenda) ? _entryMs : now.ClockMs;
+        (_known, _knownAt) = (now, client.Time.GetTimestamp());
+    }
+
+    /// <summary>The cluster's time at which a timer is due.</summary>
+    private long DueMs(PendingTimer timer) => !timer.IsUtc ? timer.DueMs
+        : timer.DueMs <= _known.Agenda.UtcMs ? 0
+        : timer.DueMs - _known.UtcAheadMs ?? long.MaxValue;
 
     private void Advance(long nowMs)
     {
@@ -82,18 +90,20 @@ internal sealed class AgendaRunner(string group, NodeId node, RaftClient client,
         if (TickMs <= nowMs)
         {
             _tickFromMs = long.MaxValue;
-            _ = Tick(Math.Max(1, agenda.Timers.Take(MaxTicks).TakeWhile(one => one.DueMs <= nowMs).Count()), self);
+            _ = Tick(Math.Max(1, Due(agenda.Timers).Concat(Due(agenda.UtcTimers)).Take(MaxTicks).Count()), self);
         }
 
         foreach (var attempt in _effects.Take(agenda, nowMs))
             _ = Run(attempt, self);
-        _metrics.Show(agenda.Timers.Count, agenda.Effects.Count, _effects.Failing);
+        _metrics.Show(agenda.TimerCount, agenda.Effects.Count, _effects.Failing);
         client.Link!.EffectProblem = _effects.Problem is { } one ? $"failing effects: {_effects.Failing}. {one}" : null;
         var nextMs = Math.Min(TickMs, _effects.DueMs);
         if (nextMs >= _wakeMs)
             return;
-        _wakeMs = nextMs;
-        Timers.StartSingleTimer(nameof(Wake), new Wake(), TimeSpan.FromMilliseconds(nextMs - nowMs));
+        _wakeMs = Math.Min(nextMs, nowMs + KeepClockMs);        // the scheduler cannot wait for centuries
+        Timers.StartSingleTimer(nameof(Wake), new Wake(), TimeSpan.FromMilliseconds(_wakeMs - nowMs));
+
+        IEnumerable<PendingTimer> Due(IEnumerable<PendingTimer> timers) => timers.TakeWhile(one => DueMs(one) <= nowMs);
     }
 
     private void End(Ticked ticked)

@@ -75,7 +75,7 @@ internal sealed partial class NodeDriver
         var lost = _repair.Forget(marked);
         var replica = new Replica(
             Settings.Node, Settings.Consensus, Ledger, _random, now, latest, _start.Receiving,
-            new FeatureLevel(Applier.MachineLevel, FeatureLevel.KnownLibrary))
+            new FeatureLevel(Applier.MachineLevel, Settings.LibraryLevel))
         {
             Image = latest is null ? null : _snapshots.Whole.Latest?.Snapshot,
             Rehearse = Machine.Rehearsal is { } own ? new BatchRehearsal(this, own, _observer, _random).Run : null,

@@ -30,6 +30,9 @@ public record NodeSettings
     /// <summary>The group's place if it is a shard, or null.</summary>
     internal ShardPlace? Shard { get; init; }
 
+    /// <summary>The feature level of the library. The simulation lowers it for a node of an earlier version.</summary>
+    internal int LibraryLevel { get; init; } = FeatureLevel.KnownLibrary;
+
     /// <summary>The settings of the consensus.</summary>
     public ConsensusSettings Consensus { get; init; } = new();
 

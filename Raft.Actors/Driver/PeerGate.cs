@@ -39,7 +39,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         {
             Epoch = Ledger.DataEpoch,
             Level = node.Applier.MachineLevel,
-            LibraryLevel = FeatureLevel.KnownLibrary,
+            LibraryLevel = node.Settings.LibraryLevel,
             UtcMs = node.WallClock.ReadingFor(message),
             History = Replica.History.ClaimFor(to),
             Shards = node.Settings.Shard?.Count ?? 0,

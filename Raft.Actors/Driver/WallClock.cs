@@ -20,6 +20,7 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
 
     // A peer's time of day minus this node's monotonic time. So a jump of this node's time of day shows at once.
     private readonly SortedDictionary<NodeId, (long OffsetMs, long? BehindSinceMs)> _peers = [];
+    private long? _doubtedAtMs;
     private long _warnAtMs = long.MinValue;
 
     private long NowMs => (long)node.Now.TotalMilliseconds;
@@ -44,12 +45,18 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
     }
 
     /// <summary>This node's time in Unix milliseconds; or null and a warning, if no majority agrees.</summary>
-    public long? Agreed()
+    /// <param name="isForCommand">If not, a short doubt harms nobody and gets no warning.</param>
+    public long? Agreed(bool isForCommand)
     {
         var (own, now) = (effects.UtcNow.ToUnixTimeMilliseconds(), NowMs);
         if (own > 0 && Quorum.Reached(node.Ledger.Configuration, voter => Agrees(voter, own - now) ? 1 : 0) == 1)
+        {
+            _doubtedAtMs = null;
             return own;
-        if (now >= _warnAtMs)
+        }
+
+        _doubtedAtMs ??= now;
+        if (now >= _warnAtMs && (isForCommand || now - _doubtedAtMs > ToleranceMs))
         {
             _warnAtMs = now + WarningIntervalMs;
             observer.Warns(Warning(own - now), null);

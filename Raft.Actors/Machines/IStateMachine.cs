@@ -127,9 +127,9 @@ public readonly record struct LevelRequest(int Level, bool IsRequired = false);
 /// <param name="Index">The command's position in the log. It increases by at least one from command to command.</param>
 /// <param name="Term">The term of the leader that appended it.</param>
 /// <param name="ClockMs">
-/// The cluster's time in milliseconds. It is the same on all nodes and never decreases. It is the only time that a
-/// state machine may use. It starts at 0 with the cluster, and runs only while there is a leader, at the speed of the
-/// leader's clock. After a stop of all nodes it continues from the last entry.
+/// The cluster's time in milliseconds. It is the same on all nodes and never decreases. It starts at 0 with the
+/// cluster, and runs only while there is a leader, at the speed of the leader's clock. After a stop of all nodes it
+/// continues from the last entry.
 /// </param>
 public readonly record struct CommandContext(long Index, long Term, long ClockMs = 0)
 {
@@ -146,6 +146,32 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
     /// <see cref="Index"/> includes it already.
     /// </summary>
     public int Epoch => (int)(Index >> 40);
+
+    /// <summary>
+    /// For a command of a <c>RaftMachine</c>: the leader's time of day, in whole milliseconds. It is the same on all
+    /// nodes and for the whole command, and never decreases. It stands still while no majority of the voters has a
+    /// clock within 5 s of the leader's.
+    /// </summary>
+    /// <exception cref="CommandFailedException">
+    /// The caller is not this command's handler, or no majority has ever confirmed a time.
+    /// </exception>
+    [System.Text.Json.Serialization.JsonIgnore]
+    [System.Runtime.Serialization.IgnoreDataMember]
+    public DateTimeOffset UtcNow => CommandInputs.Of(this).UtcNow();
+
+    /// <summary>
+    /// For a command of a <c>RaftMachine</c>: a new random GUID, which is the same on all nodes. It does not repeat in
+    /// other groups or after a restore. Whoever reads the log can compute it.
+    /// </summary>
+    /// <exception cref="CommandFailedException">The caller is not this command's handler.</exception>
+    public Guid NewGuid() => CommandInputs.Of(this).NewGuid();
+
+    // The compiler's version would read UtcNow.
+    private bool PrintMembers(System.Text.StringBuilder text)
+    {
+        text.Append(null, $"Index = {Index}, Term = {Term}, ClockMs = {ClockMs}, Level = {Level}, Epoch = {Epoch}");
+        return true;
+    }
 }
 
 /// <summary>The captured state of a state machine. It must be immutable.</summary>

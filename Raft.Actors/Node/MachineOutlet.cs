@@ -9,7 +9,8 @@ namespace Raft.Actors.Node;
 /// <summary>The timers and effects that a leader has applied.</summary>
 /// <param name="Agenda">The timers and effects.</param>
 /// <param name="ClockMs">The cluster's time now.</param>
-internal sealed record AgendaChanged(Agenda Agenda, long ClockMs)
+/// <param name="UtcAheadMs">The time of day minus the cluster's time; null if it stands still or has no timer.</param>
+internal sealed record AgendaChanged(Agenda Agenda, long ClockMs, long? UtcAheadMs = null)
     : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
 
 /// <summary>
@@ -18,9 +19,12 @@ internal sealed record AgendaChanged(Agenda Agenda, long ClockMs)
 /// </summary>
 internal sealed class MachineOutlet(INodeState node, MachineCore machine, NodeLink link, IActorContext actor)
 {
+    /// <summary>How far the two clocks may move apart before the actor hears of it.</summary>
+    private const long DriftMs = 10;
+
     private int? _restores;                     // null while the feed has no state
     private (IActorRef Actor, Role Leader)? _runner;
-    private Agenda? _told;
+    private AgendaChanged? _told;
 
     private bool HasState => !node.Applier.IsRestoring && node.Comparison.Divergence is not { StopsServing: true };
 
@@ -48,10 +52,15 @@ internal sealed class MachineOutlet(INodeState node, MachineCore machine, NodeLi
             : null;
         if (_runner?.Leader != leader)
             StopRunner();
-        if (leader is null || ReferenceEquals(machine.Last.Agenda, _told ?? Agenda.Empty) || link.Runner is null)
+        if (leader is null || link.Runner is null)
+            return;
+        var (agenda, clockMs) = (machine.Last.Agenda, leader.ClockMs(node.Now));
+        var aheadMs = agenda.UtcTimers.IsEmpty ? null : node.WallClock.Agreed(isForCommand: false) - clockMs;
+        if (agenda.HasWorkOf(_told?.Agenda ?? Agenda.Empty)
+            && (aheadMs == _told?.UtcAheadMs || aheadMs - _told?.UtcAheadMs is > -DriftMs and < DriftMs))
             return;
         _runner ??= (actor.ActorOf(link.Runner(machine.Handlers)), leader);
-        _runner.Value.Actor.Tell(new AgendaChanged(_told = machine.Last.Agenda, leader.ClockMs(node.Now)));
+        _runner.Value.Actor.Tell(_told = new AgendaChanged(agenda, clockMs, aheadMs));
     }
 
     public void StopRunner()

@@ -41,7 +41,7 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
         return (entries, 0);
     }
 
-    long? ILeaderInputs.UtcMs() => HasLevel(FeatureLevel.Stamps) ? node.WallClock.Agreed() : null;
+    long? ILeaderInputs.UtcMs() => HasLevel(FeatureLevel.Stamps) ? node.WallClock.Agreed(isForCommand: true) : null;
 
     byte[] ILeaderInputs.NewSeed()
     {

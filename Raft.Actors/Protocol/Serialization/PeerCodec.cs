@@ -253,8 +253,12 @@ internal static class PeerCodec
         to.Number(3, install.Round);
         to.Fixed32(4, install.Checksum);
         // Version 0.3.0 would skip the library's level, and install the snapshot. It refuses one without field 5.
-        LogCodec.Write(to, install.Snapshot.Configuration.LibraryLevel == 0 ? 5 : 7, install.Snapshot);
+        var isNewer = install.Snapshot.Configuration.LibraryLevel > 0;
+        if (!isNewer)
+            LogCodec.Write(to, 5, install.Snapshot);
         to.Bytes(6, install.Data);
+        if (isNewer)
+            LogCodec.Write(to, 7, install.Snapshot);
     }
 
     private static InstallSnapshot ReadInstallSnapshot(WireReader from)

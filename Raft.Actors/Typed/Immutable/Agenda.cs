@@ -3,8 +3,8 @@ using System.Text;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>A timer that has not fired.</summary>
-internal sealed record PendingTimer(string Name, long DueMs, ReadOnlyMemory<byte> Command);
+/// <summary>A timer that has not fired. It is due by the cluster's clock, or in Unix milliseconds.</summary>
+internal sealed record PendingTimer(string Name, long DueMs, ReadOnlyMemory<byte> Command, bool IsUtc = false);
 
 /// <summary>The position of the command that has emitted an effect, and the effect's number in that command.</summary>
 internal readonly record struct EffectId(long Index, long Number);
@@ -17,8 +17,8 @@ internal sealed record PendingEffect(EffectId Id, ReadOnlyMemory<byte> Effect)
 }
 
 /// <summary>
-/// The timers and effects of a machine: an immutable part of its replicated state. Each change takes logarithmic time.
-/// All nodes must have the same limits, so they are not settings.
+/// The timers, effects and time of day of a machine: an immutable part of its replicated state. Each change takes
+/// logarithmic time. All nodes must have the same limits, so they are not settings.
 /// </summary>
 internal sealed record Agenda
 {
@@ -31,19 +31,28 @@ internal sealed record Agenda
     private const int MaxNameLength = 256;
     private const byte ImageVersion = 1;
 
+    /// <summary>The version of an image that ends with the time of day and its timers.</summary>
+    private const byte UtcVersion = 2;
+
     private static readonly UTF8Encoding StrictText = new(false, throwOnInvalidBytes: true);
 
-    /// <summary>The timers, the earliest first.</summary>
-    public ImmutableSortedSet<PendingTimer> Timers { get; private init; } = ImmutableSortedSet.Create<PendingTimer>(
-        Comparer<PendingTimer>.Create((one, other) =>
-            one.DueMs == other.DueMs ? string.CompareOrdinal(one.Name, other.Name) : one.DueMs.CompareTo(other.DueMs)));
+    /// <summary>The timers of the cluster's clock, the earliest first.</summary>
+    public ImmutableSortedSet<PendingTimer> Timers { get; private init; } = NoTimers();
+
+    /// <summary>The timers for a UTC time, the earliest first.</summary>
+    public ImmutableSortedSet<PendingTimer> UtcTimers { get; private init; } = NoTimers();
+
+    /// <summary>The latest time of day that an entry had, in Unix milliseconds, or 0.</summary>
+    public long UtcMs { get; private init; }
+
+    public int TimerCount => ByName.Count;
 
     /// <summary>The effects, the oldest first.</summary>
     public ImmutableSortedSet<PendingEffect> Effects { get; private init; } = ImmutableSortedSet.Create<PendingEffect>(
         Comparer<PendingEffect>.Create((one, other) =>
             (one.Id.Index, one.Id.Number).CompareTo((other.Id.Index, other.Id.Number))));
 
-    public bool IsEmpty => Timers.IsEmpty && Effects.IsEmpty;
+    public bool IsEmpty => ByName.IsEmpty && Effects.IsEmpty && UtcMs == 0;
 
     private ImmutableDictionary<string, PendingTimer> ByName { get; init; } = [];
 
@@ -55,17 +64,41 @@ internal sealed record Agenda
         var (agenda, version) = (Empty, image.ReadByte());
         if (version < 0)
             return agenda;
-        if (version != ImageVersion)
+        if (version is not (ImageVersion or UtcVersion))
             throw new InvalidDataException($"its timers have the format {version}. Start a newer version");
         using var from = new BinaryReader(image, StrictText, leaveOpen: true);
-        for (var left = from.ReadInt32(); left > 0; left--)
-            agenda = agenda.With(new PendingTimer(from.ReadString(), from.ReadInt64(), Blob()));
+        ReadTimers(isUtc: false);
         for (var left = from.ReadInt32(); left > 0; left--)
             agenda = agenda.With(new PendingEffect(new(from.ReadInt64(), from.ReadInt64()), Blob()));
-        return agenda;
+        if (version == ImageVersion)
+            return agenda;
+        ReadTimers(isUtc: true);
+        return agenda.At(from.ReadInt64());
 
         byte[] Blob() => from.ReadBytes(from.ReadInt32());
+
+        void ReadTimers(bool isUtc)
+        {
+            for (var left = from.ReadInt32(); left > 0; left--)
+                agenda = agenda.With(new PendingTimer(from.ReadString(), from.ReadInt64(), Blob(), isUtc));
+        }
     }
+
+    /// <summary>The time of day for a leader's next entry, or 0 if there has never been one.</summary>
+    public long UtcMsOf(ILeaderInputs? leader) => Math.Max(UtcMs, leader?.UtcMs() ?? 0);
+
+    /// <summary>The agenda after an entry with a time of day, or with 0.</summary>
+    public Agenda At(long utcMs) => utcMs > UtcMs ? this with { UtcMs = utcMs } : this;
+
+    /// <summary>The timer that has been due for the longest time, or null.</summary>
+    public PendingTimer? FirstDue(long clockMs, long utcMs)
+    {
+        var (late, utcLate) = (clockMs - Timers.Min?.DueMs ?? -1, utcMs - UtcTimers.Min?.DueMs ?? -1);
+        return Math.Max(late, utcLate) < 0 ? null : late >= utcLate ? Timers.Min : UtcTimers.Min;
+    }
+
+    /// <summary>Whether at most the time of day has changed since another agenda.</summary>
+    public bool HasWorkOf(Agenda other) => ByName == other.ByName && Effects == other.Effects;
 
     public PendingTimer? TimerOf(string name) => ByName.GetValueOrDefault(name);
 
@@ -86,8 +119,9 @@ internal sealed record Agenda
         var rest = WithoutTimer(timer.Name);
         return rest with
         {
-            Bytes = rest.BytesWith(SizeOf(timer), rest.Timers.Count, MaxTimers, "timers"),
-            Timers = rest.Timers.Add(timer),
+            Bytes = rest.BytesWith(SizeOf(timer), rest.TimerCount, MaxTimers, "timers"),
+            Timers = timer.IsUtc ? rest.Timers : rest.Timers.Add(timer),
+            UtcTimers = timer.IsUtc ? rest.UtcTimers.Add(timer) : rest.UtcTimers,
             ByName = rest.ByName.Add(timer.Name, timer),
         };
     }
@@ -98,9 +132,13 @@ internal sealed record Agenda
         Effects = Effects.Add(effect),
     };
 
-    public Agenda WithoutTimer(string name) => TimerOf(name) is { } timer
-        ? this with { Bytes = Bytes - SizeOf(timer), Timers = Timers.Remove(timer), ByName = ByName.Remove(name) }
-        : this;
+    public Agenda WithoutTimer(string name) => TimerOf(name) is not { } timer ? this : this with
+    {
+        Bytes = Bytes - SizeOf(timer),
+        Timers = Timers.Remove(timer),
+        UtcTimers = UtcTimers.Remove(timer),
+        ByName = ByName.Remove(name),
+    };
 
     public Agenda WithoutEffect(EffectId id) => Effects.TryGetValue(new(id, default), out var effect)
         ? this with { Bytes = Bytes - effect.Effect.Length, Effects = Effects.Remove(effect) }
@@ -112,16 +150,8 @@ internal sealed record Agenda
         if (IsEmpty)
             return;
         using var to = new BinaryWriter(new BufferedStream(image), StrictText, leaveOpen: true);
-        to.Write(ImageVersion);
-        to.Write(Timers.Count);
-        foreach (var (name, dueMs, command) in Timers)
-        {
-            to.Write(name);
-            to.Write(dueMs);
-            to.Write(command.Length);
-            to.Write(command.Span);
-        }
-
+        to.Write(UtcMs == 0 ? ImageVersion : UtcVersion);
+        Write(to, Timers);
         to.Write(Effects.Count);
         foreach (var (id, effect) in Effects)
         {
@@ -130,7 +160,28 @@ internal sealed record Agenda
             to.Write(effect.Length);
             to.Write(effect.Span);
         }
+
+        if (UtcMs == 0)
+            return;
+        Write(to, UtcTimers);
+        to.Write(UtcMs);
     }
+
+    private static void Write(BinaryWriter to, ImmutableSortedSet<PendingTimer> timers)
+    {
+        to.Write(timers.Count);
+        foreach (var (name, dueMs, command, _) in timers)
+        {
+            to.Write(name);
+            to.Write(dueMs);
+            to.Write(command.Length);
+            to.Write(command.Span);
+        }
+    }
+
+    private static ImmutableSortedSet<PendingTimer> NoTimers() => ImmutableSortedSet.Create<PendingTimer>(
+        Comparer<PendingTimer>.Create((one, other) =>
+            one.DueMs == other.DueMs ? string.CompareOrdinal(one.Name, other.Name) : one.DueMs.CompareTo(other.DueMs)));
 
     // It throws for half of a surrogate pair, which would come back as another name.
     private static int SizeOf(PendingTimer timer) => StrictText.GetByteCount(timer.Name) + timer.Command.Length;

@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Globalization;
+using System.Security.Cryptography;
 
 namespace Raft.Actors.Machines;
 
@@ -6,21 +8,19 @@ namespace Raft.Actors.Machines;
 /// What a running handler sees and changes. It belongs to the handler's thread, so no other code reaches the state, and
 /// a handler that throws leaves nothing behind.
 /// </summary>
-internal sealed class HandlerScope : IDisposable
+internal sealed class HandlerScope : CommandInputs, IDisposable
 {
-    [ThreadStatic]
-    private static HandlerScope? _current;
-
-    private readonly HandlerScope? _outer = _current;
+    private readonly CommandInputs? _outer = Current;
     private readonly CultureInfo _culture = CultureInfo.CurrentCulture;
     private readonly MachineCore _machine;
     private readonly CommandContext? _context;
     private int _effects;
+    private int _guids;
 
     /// <summary>Begins a handler. Without a context it can only read.</summary>
     public HandlerScope(MachineCore machine, object state, Agenda agenda, CommandContext? context)
     {
-        (_machine, State, Agenda, _context, _current) = (machine, state, agenda, context, this);
+        (_machine, State, Agenda, _context, Current) = (machine, state, agenda, context, this);
         Use(CultureInfo.InvariantCulture);
     }
 
@@ -30,7 +30,16 @@ internal sealed class HandlerScope : IDisposable
 
     public CommandContext Context => _context!.Value;
 
-    public static HandlerScope ToRead(MachineCore machine) => _current is { } scope && scope._machine == machine
+    /// <summary>What the entry has from its leader, or null.</summary>
+    public Stamp? Stamp { get; set; }
+
+    /// <summary>Completes the stamp if the entry is not in the log yet; otherwise null.</summary>
+    public ILeaderInputs? Leader { get; init; }
+
+    /// <summary>Why the handler did not get a time or a GUID. It must not succeed by catching this.</summary>
+    public Exception? Missing { get; private set; }
+
+    public static HandlerScope ToRead(MachineCore machine) => Current is HandlerScope scope && scope._machine == machine
         ? scope
         : throw new InvalidOperationException(
             "Only the handler of a command or a query can use the state. Put what an effect needs into its record");
@@ -42,11 +51,44 @@ internal sealed class HandlerScope : IDisposable
 
     public EffectId NextEffect() => new(Context.Index, ++_effects);
 
+    public override DateTimeOffset UtcNow()
+    {
+        if (Stamp is not { UtcMs: > 0 })
+            Stamp = new Stamp(Agenda.UtcMsOf(Leader ?? throw NotInTheEntry("time of day")), Stamp?.Seed ?? default);
+        return Stamp.UtcMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(Stamp.UtcMs) : throw NoTime();
+    }
+
+    public override Guid NewGuid()
+    {
+        if (Stamp is not { Seed.Length: ILeaderInputs.SeedBytes })
+            Stamp = new Stamp(Stamp?.UtcMs ?? 0, (Leader ?? throw NotInTheEntry("GUIDs")).NewSeed());
+        // Logs depend on these bytes, so they never change.
+        Span<byte> bytes = stackalloc byte[SHA256.HashSizeInBytes], hash = stackalloc byte[SHA256.HashSizeInBytes];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, Context.Index);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[8..], ++_guids);
+        Stamp.Seed.Span.CopyTo(bytes[16..]);
+        SHA256.HashData(bytes, hash);
+        (hash[6], hash[8]) = ((byte)((hash[6] & 0x0F) | 0x40), (byte)((hash[8] & 0x3F) | 0x80));    // version 4
+        return new Guid(hash[..16], bigEndian: true);
+    }
+
     public void Dispose()
     {
-        _current = _outer;
+        Current = _outer;
         Use(_culture);
     }
+
+    protected override bool Runs(CommandContext context) => _context == context;
+
+    private Exception NotInTheEntry(string what) => Missing = new InvalidDataException(
+        $"the entry has no {what}, because the handler asked for none on its leader. The data is not damaged: keep "
+        + "the old handler, and use Context.UtcNow, Context.NewGuid() and StartTimerAt in a new Version of the command");
+
+    private Exception NoTime() => Missing = new CommandFailedException(
+        "there is no time of day yet, because no majority confirms the leader's clock. Correct the nodes' clocks")
+    {
+        IsTemporary = true,
+    };
 
     private static void Use(CultureInfo culture)
     {

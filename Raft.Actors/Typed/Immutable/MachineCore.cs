@@ -14,6 +14,9 @@ internal sealed record MachineStep(object State, Agenda Agenda)
 
     /// <summary>The reason if the command has failed, or null.</summary>
     public string? Failure { get; init; }
+
+    /// <summary>The time of day and the seed that the command has used, or null.</summary>
+    public Stamp? Stamp { get; init; }
 }
 
 /// <summary>
@@ -51,19 +54,23 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     {
         var (before, entry) = (_ahead ?? Last, MachineEntry.Read(command));
         if (!isInLog)
-            entry = Decide(entry, before.Agenda, context.ClockMs);
-        var step = Next(before, context, entry, isInLog, out var thrown);
+            entry = Decide(entry with { Stamp = null }, before.Agenda, context.ClockMs, leader);
+        var step = Next(before, context, entry, isInLog, out var thrown, isInLog ? null : leader);
         if (entry.Cause != EntryCause.Client && IsTemporary(thrown))
         {
             // No caller would send this command again.
             var cause = entry.Cause == EntryCause.Timer ? EntryCause.Postponed : EntryCause.Client;
-            entry = new MachineEntry(cause, TypedBytes.Failure(NoRoom + step.Failure), entry.Timer);
+            entry = new MachineEntry(cause, TypedBytes.Failure(NoRoom + step.Failure), entry.Timer)
+            {
+                Stamp = entry.Stamp,
+            };
             step = Next(before, context, entry, isInLog, out _);
         }
         else if (!isInLog && step.Failure is { } reason)
             entry = entry with { Command = TypedBytes.Failure(reason) };
         else if (!isInLog && entry.Cause == EntryCause.Client)
             entry = entry with { Command = TypedBytes.Succeeded(entry.Command) };
+        entry = entry with { Stamp = step.Stamp ?? entry.Stamp };
         _rehearsed.Enqueue((context, _ahead = step));
         var bug = thrown is CommandFailedException ? null : thrown;
         return new Rehearsed(entry.Write(), step.ReplyBytes, step.Failure, bug);
@@ -125,14 +132,15 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// Only the leader compares times, and the log names the timer. So a version with other delays replays the same
     /// commands. The second result of an effect becomes an entry that does nothing.
     /// </summary>
-    private static MachineEntry Decide(MachineEntry proposed, Agenda agenda, long clockMs) => proposed.Cause switch
+    private static MachineEntry Decide(MachineEntry proposed, Agenda agenda, long clockMs, ILeaderInputs? leader)
     {
-        EntryCause.Client => proposed,
-        EntryCause.Effect when agenda.Has(proposed.Effect) => proposed,
-        EntryCause.Tick when agenda.Timers.Min is { } first && first.DueMs <= clockMs =>
-            new MachineEntry(EntryCause.Timer, Timer: first.Name),
-        _ => new MachineEntry(EntryCause.Tick),
-    };
+        if (proposed.Cause == EntryCause.Client || (proposed.Cause == EntryCause.Effect && agenda.Has(proposed.Effect)))
+            return proposed;
+        var utcMs = agenda.UtcTimers.IsEmpty ? 0 : agenda.UtcMsOf(leader);
+        return proposed.Cause == EntryCause.Tick && agenda.FirstDue(clockMs, utcMs) is { } first
+            ? new MachineEntry(EntryCause.Timer, Timer: first.Name) { Stamp = first.IsUtc ? new(utcMs, default) : null }
+            : new MachineEntry(EntryCause.Tick);
+    }
 
     private static bool IsTemporary(Exception? thrown) =>
         thrown?.GetBaseException() is OutOfMemoryException or CommandFailedException { IsTemporary: true };
@@ -142,7 +150,8 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
 
     /// <summary>A timer and an effect end with their entry, also if its command fails.</summary>
     private MachineStep Next(
-        MachineStep before, CommandContext context, MachineEntry entry, bool isInLog, out Exception? thrown)
+        MachineStep before, CommandContext context, MachineEntry entry, bool isInLog, out Exception? thrown,
+        ILeaderInputs? leader = null)
     {
         thrown = null;
         var (agenda, command) = entry.Cause switch
@@ -151,18 +160,19 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             EntryCause.Timer when before.Agenda.TimerOf(entry.Timer) is { } timer =>
                 (before.Agenda.WithoutTimer(timer.Name), entry.Command.IsEmpty ? timer.Command : entry.Command),
             EntryCause.Postponed when before.Agenda.TimerOf(entry.Timer) is { } timer =>
-                (before.Agenda.With(timer with { DueMs = context.ClockMs + PostponeMs }), entry.Command),
+                (before.Agenda.With(timer with { DueMs = context.ClockMs + PostponeMs, IsUtc = false }), entry.Command),
             EntryCause.Timer => throw new InvalidDataException(
                 $"the timer '{entry.Timer}' has fired, but this version of the state machine has not started it. A "
                 + "stored command must start the same timers in all versions"),
             EntryCause.Effect => (before.Agenda.WithoutEffect(entry.Effect), entry.Command),
             _ => (before.Agenda, default),
         };
+        agenda = agenda.At(entry.Stamp?.UtcMs ?? 0);
         var failure = TypedBytes.ReasonIn(command);
         try
         {
             if (failure is null && (entry.Cause == EntryCause.Client || !command.IsEmpty))
-                return Run(before.State, agenda, context, command, isInLog);
+                return Run(before.State, agenda, context, entry with { Command = command }, isInLog, leader);
         }
         catch (CommandFailedException rejected) when (!isInLog)
         {
@@ -186,17 +196,21 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     }
 
     private MachineStep Run(
-        object state, Agenda agenda, CommandContext context, ReadOnlyMemory<byte> command, bool isInLog)
+        object state, Agenda agenda, CommandContext context, MachineEntry entry, bool isInLog, ILeaderInputs? leader)
     {
-        using var scope = new HandlerScope(this, state, agenda, context);
+        using var scope = new HandlerScope(this, state, agenda, context) { Stamp = entry.Stamp, Leader = leader };
+        var command = entry.Command;
         var (handler, read) = handlers.ReadCommand(command);
         if (read.Value is not IAnyRaftCommand known)
             return !isInLog ? throw new CommandFailedException($"the leader cannot read the command: {read.Problem}")
                 : read.IsUnknown ? throw read.UnreadableCommand()
                 : new MachineStep(state, agenda) { ReplyBytes = TypedBytes.Refusal(read.Problem) };
         var reply = handler!.Run(known);
-        return new MachineStep(scope.State, scope.Agenda)
+        if (scope.Missing is { } caught)
+            throw caught;
+        return new MachineStep(scope.State, scope.Agenda.At(scope.Stamp?.UtcMs ?? 0))
         {
+            Stamp = scope.Stamp,
             Command = known,
             CommandBytes = command,
             Reply = reply,

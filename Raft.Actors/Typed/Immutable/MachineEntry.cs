@@ -19,6 +19,11 @@ internal enum EntryCause : byte
     Postponed = 7,
 }
 
+/// <summary>What a leader has read for a command, so that the other nodes and later replays get the same.</summary>
+/// <param name="UtcMs">The time of day in Unix milliseconds, or 0.</param>
+/// <param name="Seed">The random bytes from which its GUIDs follow, or none.</param>
+internal sealed record Stamp(long UtcMs, ReadOnlyMemory<byte> Seed);
+
 /// <summary>The payload of an entry in the log of a <see cref="RaftMachine{TState}"/>.</summary>
 /// <param name="Cause">Why there is an entry.</param>
 /// <param name="Command">
@@ -29,7 +34,25 @@ internal enum EntryCause : byte
 internal readonly record struct MachineEntry(
     EntryCause Cause, ReadOnlyMemory<byte> Command = default, string Timer = "", EffectId Effect = default)
 {
+    /// <summary>The first byte of a payload that has a stamp, and then one of the other forms.</summary>
+    private const byte Stamped = 8;
+
+    /// <summary>The stamp, or null. It needs <see cref="Protocol.FeatureLevel.Stamps"/>.</summary>
+    public Stamp? Stamp { get; init; }
+
     public static MachineEntry Read(ReadOnlyMemory<byte> payload)
+    {
+        if (payload.Span is not [Stamped, ..])
+            return ReadPlain(payload);
+        var from = new CompactReader(payload[1..]);
+        var (stamp, rest) = (new Stamp(from.Number(), from.Blob()), from.Blob());
+        return from.Complete ? ReadPlain(rest) with { Stamp = stamp } : new MachineEntry(EntryCause.Client, payload);
+    }
+
+    public ReadOnlyMemory<byte> Write() => Stamp is null ? WritePlain() : new CompactWriter(Command.Length + 64)
+        .Byte(Stamped).Number(Stamp.UtcMs).Blob(Stamp.Seed.Span).Blob(WritePlain().Span).Written;
+
+    private static MachineEntry ReadPlain(ReadOnlyMemory<byte> payload)
     {
         var from = new CompactReader(payload);
         return (EntryCause)from.Byte() is >= EntryCause.Tick and <= EntryCause.Postponed and var cause
@@ -39,6 +62,6 @@ internal readonly record struct MachineEntry(
                 : new MachineEntry(EntryCause.Client, payload);
     }
 
-    public ReadOnlyMemory<byte> Write() => Cause == EntryCause.Client ? Command : new CompactWriter()
+    private ReadOnlyMemory<byte> WritePlain() => Cause == EntryCause.Client ? Command : new CompactWriter()
         .Byte((byte)Cause).Blob(Command.Span).Text(Timer).Number(Effect.Index).Number(Effect.Number).Written;
 }

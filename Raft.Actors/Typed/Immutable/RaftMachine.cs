@@ -51,7 +51,7 @@ public abstract class RaftMachine : IObjectMachine
 
     internal MachineCore Core { get; }
 
-    /// <summary>The present command's position in the log, and the cluster's time.</summary>
+    /// <summary>The present command's position in the log, its time, and its GUIDs.</summary>
     protected CommandContext Context => HandlerScope.ToChange(Core).Context;
 
     /// <summary>
@@ -134,6 +134,23 @@ public abstract class RaftMachine : IObjectMachine
             throw new ArgumentOutOfRangeException(nameof(delay), "A timer must end. Use CancelTimer for none");
         var dueMs = scope.Context.ClockMs + (long)Math.Ceiling(Math.Max(0, delay.TotalMilliseconds));
         scope.Agenda = scope.Agenda.With(new PendingTimer(name, dueMs, Core.Handlers.WriteCommand(command)));
+    }
+
+    /// <summary>
+    /// Applies a command once, when <see cref="CommandContext.UtcNow"/> has reached a time. Restarts and elections
+    /// before then do not delay it. It replaces a timer with the same name.
+    /// </summary>
+    /// <param name="name">The timer's name, with at most 256 characters.</param>
+    /// <param name="due">The time. If it has passed, the timer fires at once.</param>
+    /// <param name="command">The command.</param>
+    /// <exception cref="CommandFailedException">There are 1,000,000 timers already, or 256 MiB.</exception>
+    protected void StartTimerAt(string name, DateTimeOffset due, IAnyRaftCommand command)
+    {
+        var scope = HandlerScope.ToChange(Core);
+        scope.UtcNow();                         // an entry with a time has the feature level that the timer needs
+        var dueMs = due.ToUnixTimeMilliseconds() + (due.UtcTicks % TimeSpan.TicksPerMillisecond == 0 ? 0 : 1);
+        var timer = new PendingTimer(name, dueMs, Core.Handlers.WriteCommand(command), IsUtc: true);
+        scope.Agenda = scope.Agenda.With(timer);
     }
 
     /// <summary>Cancels a timer, if it exists. Its command is then never applied.</summary>

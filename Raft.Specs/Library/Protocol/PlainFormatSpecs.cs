@@ -147,7 +147,8 @@ public sealed class PlainFormatSpecs
     [Fact]
     public async Task A_backup_is_a_line_a_record_without_log_and_the_image()
     {
-        var snapshot = new Samples(1).Draw<LedgerSnapshot>();
+        var snapshot = Enumerable.Range(1, 100).Select(seed => new Samples(seed).Draw<LedgerSnapshot>())
+            .First(drawn => drawn.Tail.Count > 0);
         using var backup = new Backup(snapshot, new MemoryStream("image"u8.ToArray()));
         using var file = new MemoryStream();
 
@@ -161,7 +162,6 @@ public sealed class PlainFormatSpecs
         var record = Wire.LedgerSnapshot.Parser.ParseFrom(bytes[(start + headerBytes)..end]);
         Assert.Equal("raft backup 2\n", Encoding.ASCII.GetString(bytes, 0, line));
         Assert.Equal(snapshot.Snapshot.Index, record.Snapshot.Index);
-        Assert.NotEmpty(snapshot.Tail);
         Assert.Empty(record.Tail);
         Assert.Equal("image", Encoding.ASCII.GetString(bytes, end, bytes.Length - end));
     }

@@ -27,7 +27,7 @@ public sealed class RaftTestCluster : IDisposable
     /// The program of a process: it starts the groups and your actors. It runs at each start of each process.
     /// </param>
     /// <param name="nodes">The number of processes, 1 to 9. All are voters.</param>
-    /// <param name="seed">Decides the election timeouts, and the order of actors that run at the same time.</param>
+    /// <param name="seed">Decides election timeouts, GUIDs, and the order of actors that run at the same time.</param>
     /// <param name="hocon">More settings for each actor system: <c>raft.snapshot.every-entries = 10</c>.</param>
     /// <exception cref="RaftConfigException"><paramref name="hocon"/> has an unknown key below <c>raft</c>.</exception>
     public RaftTestCluster(Action<TestNode> start, int nodes = 3, int seed = 1, string hocon = "")
@@ -69,6 +69,9 @@ public sealed class RaftTestCluster : IDisposable
     /// <summary>The virtual time since the start.</summary>
     public TimeSpan Now => World.Now;
 
+    /// <summary>The time of day. It begins on 1 January 2000, and moves with <see cref="Now"/>.</summary>
+    public DateTimeOffset UtcNow => World.Clock.Epoch + Now;
+
     /// <summary>The warnings and errors that the actor systems have logged, each with its time in seconds.</summary>
     public IReadOnlyList<string> Log => World.Log;
 
@@ -82,6 +85,17 @@ public sealed class RaftTestCluster : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         Run(() => World.Run(time));
+    }
+
+    /// <summary>
+    /// Sets the time of day of all processes, so a test need not run through a month. Unless the cluster has not run
+    /// yet, the clocks jump to five seconds earlier and advance from there, so that the leader hears of the jump.
+    /// </summary>
+    public void SetUtcNow(DateTimeOffset time)
+    {
+        var settle = Now == TimeSpan.Zero ? TimeSpan.Zero : TimeSpan.FromSeconds(5);
+        World.Clock.Epoch = time.ToUniversalTime() - settle - Now;
+        Advance(settle);
     }
 
     /// <summary>Advances the time until a condition holds.</summary>

@@ -20,6 +20,7 @@ public sealed class TestNode
     private readonly List<string> _groups = [];
     private Action<TestNode> _start;
     private ActorSystem? _system;
+    private TimeSpan _clockOffset;
     private int _lives;
 
     internal TestNode(RaftTestCluster cluster, string name, Config config, Action<TestNode> start) =>
@@ -37,6 +38,21 @@ public sealed class TestNode
 
     /// <summary>The virtual time, for <c>Task.Delay</c> and <c>PeriodicTimer</c>. A crash ends its timers.</summary>
     public TimeProvider Time => SystemTime.Of(System);
+
+    /// <summary>
+    /// How far this process's time of day is ahead of <see cref="RaftTestCluster.UtcNow"/>, also after restarts. Its
+    /// timers keep their pace.
+    /// </summary>
+    public TimeSpan ClockOffset
+    {
+        get => _clockOffset;
+        set
+        {
+            _clockOffset = value;
+            if (IsUp)
+                ((VirtualTime.VirtualTimers)Time).Offset = value;
+        }
+    }
 
     /// <summary>Starts a group. <c>RaftGroups.Get(node.System).Start</c> does the same.</summary>
     /// <param name="group">The group's name.</param>
@@ -80,6 +96,7 @@ public sealed class TestNode
         (_start, _lives) = (start ?? _start, _lives + 1);
         _groups.Clear();
         _system = _cluster.World.StartSystem(Name, _config, new NodeSurroundings(Surround));
+        ClockOffset = _clockOffset;
         _cluster.World.Network.Register(Name, _system, null);
         if (_config.HasPath("akka.persistence.query"))
         {

@@ -8,9 +8,6 @@ namespace Raft.Testing.VirtualTime;
 /// </summary>
 internal sealed class VirtualClock
 {
-    /// <summary>The time of day at virtual time zero.</summary>
-    public static readonly DateTimeOffset Epoch = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
     private readonly PriorityQueue<Item, (long Due, long Order)> _items = new();
     private readonly RunQueue _queue;
     private long _now;
@@ -21,6 +18,9 @@ internal sealed class VirtualClock
 
     /// <summary>The virtual time since the start.</summary>
     public TimeSpan Now => TimeSpan.FromTicks(_now);
+
+    /// <summary>The time of day at virtual time zero.</summary>
+    public DateTimeOffset Epoch { get; set; } = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>The number of items that have fired.</summary>
     public long Fired { get; private set; }

@@ -28,7 +28,7 @@ internal sealed class VirtualScheduler : SchedulerBase, IVirtualScheduler
     public override TimeSpan HighResMonotonicClock => _clock.Now;
 
     /// <inheritdoc />
-    protected override DateTimeOffset TimeNow => VirtualClock.Epoch + _clock.Now;
+    protected override DateTimeOffset TimeNow => Timers.GetUtcNow();
 
     /// <inheritdoc />
     protected override void InternalScheduleTellOnce(

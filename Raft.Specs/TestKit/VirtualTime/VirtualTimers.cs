@@ -12,12 +12,15 @@ internal sealed class VirtualTimers(VirtualWorld world) : ManualTime
 
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
+    /// <summary>How far the time of day of this process is ahead.</summary>
+    public TimeSpan Offset { get; set; }
+
     /// <summary>The process has crashed, so its timers do not fire any more.</summary>
     public void End() => _hasEnded = true;
 
     public override long GetTimestamp() => world.Now.Ticks;
 
-    public override DateTimeOffset GetUtcNow() => VirtualClock.Epoch + world.Now;
+    public override DateTimeOffset GetUtcNow() => world.Clock.Epoch + world.Now + Offset;
 
     public override void Post(Action work) => world.Queue.Post(new ActionRunnable(work));
 

@@ -15,10 +15,18 @@ internal static class TypedMutants
             "MachineEntry.Read(command), isInLog: true", "MachineEntry.Read(command), isInLog: false"),
         new("adopts the rehearsal of a replaced entry", nameof(MachineCore),
             "known.Context == context", "known.Context.Index == context.Index"),
-        new("fires a timer early", nameof(MachineCore), "first.DueMs <= clockMs", "first.DueMs <= clockMs + 1"),
+        new("fires a timer early", nameof(MachineCore), "FirstDue(clockMs,", "FirstDue(clockMs + 1,"),
         new("applies each result of an effect", nameof(MachineCore), "agenda.Has(proposed.Effect)", "clockMs >= 0"),
         new("a snapshot has no timers", nameof(MachineCore), "Agenda.ReadFrom(image)", "Agenda.Empty"),
         new("continues the clock of an earlier leader", nameof(IdleClock),
             "term == _latest.Term", "term >= _latest.Term"),
-    }.Select(mutant => mutant with { Spec = nameof(MachineCoreSpecs) });
+    }.Select(mutant => mutant with { Spec = nameof(MachineCoreSpecs) }).Concat(OfStamps);
+
+    private static IEnumerable<Mutant> OfStamps => new Mutant[]
+    {
+        new("lets the time of day go back", nameof(Agenda), "Math.Max(UtcMs, leader", "Math.Max(1, leader"),
+        new("a snapshot has no time of day", nameof(Agenda), "agenda.At(from.ReadInt64())", "agenda"),
+        new("takes the time of day from a client", nameof(MachineCore), "entry with { Stamp = null }", "entry"),
+        new("fires a timer for a UTC time early", nameof(MachineCore), "(clockMs, utcMs)", "(clockMs, utcMs + 1)"),
+    }.Select(mutant => mutant with { Spec = nameof(StampSpecs) });
 }
