@@ -82,6 +82,24 @@ public sealed class MemorySpecs : IDisposable
     }
 
     [Fact]
+    public void A_full_collection_takes_an_overwrite_that_does_not_grow_it()
+    {
+        var containers = new ReplicatedContainers(_cluster.WaitForLeader("containers").Group("containers").Client);
+        var (value, list) = (containers.Value<string>("value"), containers.List<string>("list"));
+        _cluster.Wait(value.Set("old"));
+        _cluster.Wait(list.Append("old"));
+        FillDictionary(TimeSpan.FromDays(1));
+
+        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(Dictionary.Set(0, new string('y', 10_000))).Outcome);
+        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(value.Set("new")).Outcome);
+        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(list.Set(0, "new")).Outcome);
+        Assert.IsType<CommandAnswer.StateFull>(_cluster.Wait(Dictionary.Set(0, new string('y', 10_001))).Outcome);
+        Assert.IsType<CommandAnswer.StateFull>(_cluster.Wait(Dictionary.Set(-1, "")).Outcome);
+        Assert.IsType<CommandAnswer.StateFull>(_cluster.Wait(value.Set("newer")).Outcome);
+        Assert.IsType<CommandAnswer.StateFull>(_cluster.Wait(list.Set(0, "newer")).Outcome);
+    }
+
+    [Fact]
     public void A_follower_with_less_room_stops_growth_until_it_is_gone()
     {
         var leader = _cluster.WaitForLeader("containers");
@@ -89,12 +107,12 @@ public sealed class MemorySpecs : IDisposable
         PlanOf(follower).Join(hasDisk: false)[MemoryShare.State] = MemoryShare.State.Of(Amount) / 2;
 
         Assert.InRange(FillDictionary(TimeSpan.FromDays(1)), 20, 30);
-        var refusal = Assert.IsType<CommandAnswer.StateFull>(_cluster.Wait(Dictionary.Set(0, "again")).Outcome);
+        var refusal = Assert.IsType<CommandAnswer.StateFull>(_cluster.Wait(Dictionary.Set(-1, "new")).Outcome);
         Assert.StartsWith($"{follower.Name} has used up", refusal.Reason);
 
         _cluster.Crash(follower);
         _cluster.Advance(TimeSpan.FromSeconds(3));
-        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(Dictionary.Set(0, "again")).Outcome);
+        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(Dictionary.Set(-1, "new")).Outcome);
     }
 
     [Fact]

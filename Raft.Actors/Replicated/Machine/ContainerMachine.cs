@@ -32,7 +32,8 @@ public sealed partial class ContainerMachine : IStateMachine, IHashedState, IMea
 
     long IStateMachine.StateBytes => _bytes;
 
-    bool IStateMachine.MayGrow(ReadOnlyMemory<byte> command) => ContainerFrame.AddsData(command);
+    bool IStateMachine.MayGrow(ReadOnlyMemory<byte> command) => ContainerFrame.AddsData(command)
+        && !(ContainerFrame.Read(command, out _) is { } frame && OnlyOverwrites(frame));
 
     MachineMemory IMeasuredMachine.Measure(long movableBytes) => new(_bytes);
 
@@ -105,6 +106,18 @@ public sealed partial class ContainerMachine : IStateMachine, IHashedState, IMea
             ? ContainerFrame.Refused(wrong)
             : answer(frame)).ToBytes();
     }
+
+    /// <summary>Whether each value of a command replaces one that is at least as large.</summary>
+    private bool OnlyOverwrites(ContainerFrame frame) => (ContainerCommand.Of(frame), Find(frame.Text)) switch
+    {
+        (SetValue set, ValueContainer old) => set.Value.Length <= old.Value.Length,
+        (SetValueIf set, ValueContainer old) => set.Value.Length <= old.Value.Length,
+        (SetKeys set, DictionaryContainer old) => set.Pairs.Chunk(2)
+            .All(pair => pair[1].Length <= old.ByKey.GetValueOrDefault(pair[0])?.Value.Length),
+        (Replace replace, ListContainer old) =>
+            replace.At.In(old.Items.Count) is { } place && replace.Item.Length <= old.Items[place].Length,
+        _ => false,
+    };
 
     private ContainerFrame Apply(ContainerCommand command, long index) => command switch
     {
