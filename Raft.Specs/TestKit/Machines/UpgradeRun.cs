@@ -59,8 +59,9 @@ internal sealed record MachineVersion(
 }
 
 /// <summary>
-/// Upgrades three nodes one by one, while clients write through all of them, and nodes crash and take snapshots. All
-/// versions must give each command the same answer, and no node may stop.
+/// Upgrades three nodes one by one, while clients write through all of them, and nodes crash and take snapshots. While
+/// that is possible, each node also goes back once. All versions must give each command the same answer, and no node
+/// may stop.
 /// </summary>
 internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int seed)
 {
@@ -82,9 +83,12 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
         foreach (var node in cluster.Nodes.OrderBy(_ => _random.Next()).ToList())
         {
             cluster.Restart(node, one => Start(one, next));
-            if (_versions.ContainsValue(old))
+            var isMixed = _versions.ContainsValue(old);
+            if (isMixed)
                 LeadWith(cluster, node);
             Work(cluster);
+            if (isMixed)
+                RollBack(cluster, node);
         }
 
         _calls.Clear();
@@ -103,6 +107,20 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     // Only a new leader appends what old nodes may not read.
     private static void LeadWith(RaftTestCluster cluster, TestNode node) => cluster.Wait(cluster.WaitForLeader().Group()
         .Client.TransferLeadership(node.Group().Settings.Node, TimeSpan.FromSeconds(5)));
+
+    /// <summary>Starts the old version on a snapshot of the new one, and then upgrades the node again.</summary>
+    private void RollBack(RaftTestCluster cluster, TestNode node)
+    {
+        LeadWith(cluster, node);                // its last entry is then not covered by a snapshot of an old leader
+        cluster.Advance(TimeSpan.FromSeconds(1));
+        cluster.Wait(node.Group().Client.TakeSnapshot(TimeSpan.FromSeconds(5)));
+        foreach (var version in (MachineVersion[])[old, next])
+        {
+            Check(cluster);
+            cluster.Restart(node, one => Start(one, version));
+            cluster.Advance(TimeSpan.FromSeconds(1));
+        }
+    }
 
     private void Work(RaftTestCluster cluster)
     {
