@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Timing;
@@ -98,6 +100,9 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
     where TQuery : notnull
     where TAnswer : notnull
 {
+    // Clients can be short-lived, and a warning must not repeat with each.
+    private static readonly ConditionalWeakTable<ActorSystem, TypeChecks> Checks = [];
+
     private TypedBytes? _bytes;
 
     /// <summary>Creates the client of a group that has a node in this process.</summary>
@@ -123,7 +128,7 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
         var (bytes, begun) = (_bytes ?? await Prepare(cancel).ConfigureAwait(false), client.Time.GetTimestamp());
         for (var asJson = bytes.HasJson; ; asJson = false)
         {
-            if (bytes.TryWriteCommand(command, typeof(TCommand), asJson, out var problem) is not { } written)
+            if (Write(bytes, command, asJson, out var problem) is not { } written)
                 return new TypedAnswer<TAnswer>(new CommandAnswer.Refused(problem), default);
             var answer = TypedAnswer<TAnswer>.Of(
                 await client.Submit(new ClientCommand(written), Left(timeout, begun), cancel).ConfigureAwait(false),
@@ -179,6 +184,22 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
                 || !TypeNames.MovesFromAkka(typeof(TCommand)))
                 return TypedReadAnswer<TAnswer>.Of(outcome, bytes);
         }
+    }
+
+    /// <summary>A machine can handle a null that its types do not declare, so the operator can allow one.</summary>
+    private ReadOnlyMemory<byte>? Write(TypedBytes bytes, TCommand command, bool asJson, out string problem)
+    {
+        if (bytes.TryWriteCommand(command, typeof(TCommand), asJson, out problem) is { } written)
+            return written;
+        if (bytes.TryWrite(command, typeof(TCommand), asJson, out _) is not { } withNull)
+            return null;
+        var checks = Checks.GetOrCreateValue(system);
+        var log = system.Log;
+        checks.LogTo(warning => log.Warning("{0}", warning));
+        if (checks.Refusal(problem) is not { } reason)
+            return withNull;
+        problem = reason;
+        return null;
     }
 
     private async Task<TypedBytes> Prepare(CancellationToken cancel)

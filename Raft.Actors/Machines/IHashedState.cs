@@ -17,3 +17,10 @@ public interface IHashedState
     /// <summary>Whether the machine belongs to this library, so that a difference is certainly a fault.</summary>
     internal bool IsBuiltIn => false;
 }
+
+/// <summary>A state that never changes in place, so that another thread can hash it as a whole.</summary>
+internal interface IImmutableState
+{
+    /// <summary>Returns a slow function with the hash of the present state, and the bytes that it covers.</summary>
+    Func<(ulong Hash, long Bytes)> CaptureHash();
+}

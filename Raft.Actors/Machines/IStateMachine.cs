@@ -7,6 +7,12 @@ namespace Raft.Actors.Machines;
 /// </summary>
 public interface IStateMachine
 {
+    /// <summary>The causes and remedies if a node cannot repeat what a command has done on its leader.</summary>
+    internal const string WhyNotRepeatable = "Either this or an earlier handler is nondeterministic, because it uses "
+        + "a clock, Guid.NewGuid, random numbers or other data outside the state: correct it, and continue from a "
+        + "snapshot of a node that still runs. Or the leader had another version: start that one, and give a changed "
+        + "command a new Version";
+
     /// <summary>Applies a committed command.</summary>
     /// <param name="context">The command's position in the log, and the cluster's time.</param>
     /// <param name="command">
@@ -73,6 +79,9 @@ public interface IStateMachine
 
     /// <summary>Gives the hash of the state, or null.</summary>
     internal IHashedState? Hashed => this as IHashedState;
+
+    /// <summary>Gives the hash of a state that has no <see cref="Hashed"/>, or null.</summary>
+    internal IImmutableState? Immutable => null;
 
     /// <summary>
     /// The approximate size of the state in bytes, or 0 if the state machine does not measure it. It counts against

@@ -123,18 +123,8 @@ internal sealed class JsonCollections : JsonConverterFactory
 
         public object Read(JsonStream json)
         {
-            var head = json.Take('{') ? json.ReadName() : null;
-            if (head is not null)
-                json.Expect(':');
-            json.Expect('[');
             var items = new List<TItem>();
-            do
-                items.Add(ReadItem(json));
-            while (json.Take(','));
-            json.Expect(']');
-            if (head is not null)
-                json.Expect('}');
-            return Create(head ?? "", items);
+            return Create(json.ReadItems(() => items.Add(ReadItem(json))), items);
         }
 
         public override void Write(Utf8JsonWriter writer, TAll value, JsonSerializerOptions options)

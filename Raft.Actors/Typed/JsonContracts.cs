@@ -15,7 +15,7 @@ internal static class JsonContracts
     /// <summary>Changes the contract of a type.</summary>
     public static void Complete(JsonTypeInfo contract)
     {
-        if (contract.Kind != JsonTypeInfoKind.Object)
+        if (!HasMembers(contract))
             return;
         NameSubclasses(contract);
         if (contract.Type.IsAbstract)
@@ -39,6 +39,10 @@ internal static class JsonContracts
 
         CheckTypeOnWrite(contract);
     }
+
+    /// <summary>Whether it is an object's contract. A nullable struct has that kind too, but only delegates.</summary>
+    public static bool HasMembers(JsonTypeInfo contract) =>
+        contract.Kind == JsonTypeInfoKind.Object && Nullable.GetUnderlyingType(contract.Type) is null;
 
     /// <summary>The version that has added a member.</summary>
     public static int VersionOf(JsonPropertyInfo member) =>

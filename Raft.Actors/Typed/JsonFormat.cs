@@ -11,7 +11,8 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// Writes and reads the types of a machine with System.Text.Json, so that nothing is lost or invented: an unknown
-/// member is an error, and so is a missing one without a declared default.
+/// member is an error, and so is a missing one without a declared default. Only a reply may have unknown members,
+/// because clients are upgraded last, and nothing stores what they read.
 /// </summary>
 internal sealed class JsonFormat
 {
@@ -19,6 +20,9 @@ internal sealed class JsonFormat
     public const string IsNull = "it is null";
 
     private const int MaxDepth = 256;
+
+    /// <summary>Version 0.3.0 did not count the levels of collections below a state's deepest object.</summary>
+    private const int MaxStoredDepth = MaxDepth + 64;
 
     private static readonly JsonSerializerOptions None = new();
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonFormat> Open = [], Closed = [];
@@ -31,7 +35,10 @@ internal sealed class JsonFormat
     private static bool _refusesNull;
 
     private readonly JsonSerializerOptions _options;
-    private readonly ConcurrentDictionary<Type, int> _versions = new();
+    private readonly JsonSerializerOptions _ofReplies;
+    private readonly JsonWriterOptions _writing;
+    private readonly ConcurrentDictionary<(Type Type, bool IsReply), int> _versions = new();
+    private readonly ConcurrentDictionary<Type, string[]> _losses = new();
 
     private JsonFormat(JsonSerializerOptions given, bool isClosed)
     {
@@ -43,7 +50,7 @@ internal sealed class JsonFormat
             DefaultIgnoreCondition = JsonIgnoreCondition.Never,
             NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
             IncludeFields = true,
-            MaxDepth = MaxDepth,
+            MaxDepth = isClosed ? MaxStoredDepth : MaxDepth,
             TypeInfoResolver = isClosed
                 ? new DefaultJsonTypeInfoResolver { Modifiers = { FieldContracts.Complete } }
                 : new CompleteContracts(given.TypeInfoResolver),
@@ -59,12 +66,15 @@ internal sealed class JsonFormat
         _options.Converters.Add(new JsonValues());
         _options.Converters.Add(new JsonCollections());
         _options.MakeReadOnly();
+        _ofReplies = new(_options) { TypeInfoResolver = _options.TypeInfoResolver!.WithAddedModifier(SkipUnknown) };
+        _ofReplies.MakeReadOnly();
+        _writing = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = isClosed ? MaxDepth : 0 };
     }
 
     /// <summary>The options of the user, or null.</summary>
     public JsonSerializerOptions? Given { get; }
 
-    /// <summary>Whether it has only <see cref="StorableTypes"/>, which need not be read back as a check.</summary>
+    /// <summary>Whether it has only <see cref="StorableTypes"/>.</summary>
     public bool IsClosed { get; }
 
     /// <summary>Whether this thread writes a new request. Stored data can have a null anywhere.</summary>
@@ -83,15 +93,24 @@ internal sealed class JsonFormat
 
     /// <summary>Checks a type and all that it contains. Returns the highest version among them.</summary>
     /// <exception cref="InvalidOperationException">A type cannot be stored.</exception>
-    public int Check(Type type, string? place = null)
+    public int Check(Type type, string? place = null, bool isReply = false)
     {
-        if (_versions.TryGetValue(type, out var known))
+        if (_versions.TryGetValue((type, isReply), out var known))
             return known;
         place ??= TypeNames.Show(type);
         if (IsClosed)
-            new StorableTypes(Given).Check(type, place);
-        return _versions[type] = Check(type, place, []);
+            new StorableTypes(Given, isReply).Check(type, place);
+        return _versions[(type, isReply)] = Check(type, place, []);
     }
+
+    /// <summary>What would be lost of a type that has passed its check: see <see cref="StoredRecord"/>.</summary>
+    public string[] LossesOf(Type type) => _losses.GetOrAdd(type, one =>
+    {
+        var seen = new Dictionary<Type, string>();
+        Check(one, "", seen);
+        return [.. seen.Keys.Select(_options.GetTypeInfo).Where(JsonContracts.HasMembers)
+            .SelectMany(StoredRecord.LossesIn)];
+    });
 
     /// <summary>The problems of the <see cref="DoubtfulTypes"/> in some types, as sentences.</summary>
     public IEnumerable<string> DoubtsAbout(params Type[] types)
@@ -120,10 +139,13 @@ internal sealed class JsonFormat
         (_written, _refusesNull) = (TypeNames.Of(type)?.Version ?? 1, refusesNull);
         try
         {
-            using var writer = new Utf8JsonWriter(
-                target, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+            using var writer = new Utf8JsonWriter(target, _writing);
             JsonSerializer.Serialize(writer, value, _options.GetTypeInfo(type));
             return (name, _written);
+        }
+        catch (JsonException wrapped) when (wrapped.InnerException is InvalidOperationException reason)
+        {
+            throw new JsonException(reason.Message, wrapped);       // only this one names the limit of the depth
         }
         finally
         {
@@ -132,26 +154,45 @@ internal sealed class JsonFormat
     }
 
     /// <summary>Reads an object, or returns the reason why it cannot.</summary>
-    public (object? Value, string Problem) Read(string name, ReadOnlyMemory<byte> json, Type expected) =>
-        Read(name, expected, json, static (json, type, options) =>
+    public (object? Value, string Problem) Read(
+        string name, ReadOnlyMemory<byte> json, Type expected, bool isReply = false) =>
+        Read(name, expected, json, isReply ? _ofReplies : _options, static (json, type, options) =>
             JsonSerializer.Deserialize(json.Span, options.GetTypeInfo(type)));
 
     /// <summary>Reads an object of any size, or returns the reason why it cannot.</summary>
     public (object? Value, string Problem) Read(string name, Stream json, long length, Type expected) =>
-        Read(name, expected, json, (json, type, options) => new JsonStream(json, length, options).Read(type));
+        Read(name, expected, json, _options, (json, type, options) => new JsonStream(json, length, options).Read(type));
+
+    /// <summary>Compares the JSON of an immutable object with it. Returns the check, or why it cannot read.</summary>
+    public (ReadBackCheck? Check, string Problem) Compare(
+        string name, Stream json, long length, Type expected, object value) =>
+        Read(name, expected, json, _options, (json, type, options) =>
+        {
+            var check = new ReadBackCheck();
+            check.Compare(new JsonStream(json, length, options, check), type, value);
+            return check;
+        });
+
+    private static void SkipUnknown(JsonTypeInfo contract)
+    {
+        if (JsonContracts.HasMembers(contract))
+            contract.UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip;
+    }
 
     private static Type? Named(string name, Type expected) => name.Length == 0
         ? expected
         : TypeNames.Below(Nullable.GetUnderlyingType(expected) ?? expected).GetValueOrDefault(name);
 
-    private (object? Value, string Problem) Read<T>(
-        string name, Type expected, T json, Func<T, Type, JsonSerializerOptions, object?> read)
+    private static (TRead? Value, string Problem) Read<T, TRead>(
+        string name, Type expected, T json, JsonSerializerOptions options,
+        Func<T, Type, JsonSerializerOptions, TRead?> read)
+        where TRead : class
     {
         if (Named(name, expected) is not { } type)
             return (null, $"no {TypeNames.Show(expected)} has the [RaftType] '{name}'");
         try
         {
-            return (read(json, type, _options), IsNull);
+            return (read(json, type, options), IsNull);
         }
         catch (Exception broken) when (broken is not OutOfMemoryException && !(json is Stream && IsOfTheDisk(broken)))
         {

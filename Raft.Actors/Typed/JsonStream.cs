@@ -13,7 +13,8 @@ namespace Raft.Actors.Machines;
 /// <param name="source">The stream. This class reads no more than the JSON from it.</param>
 /// <param name="length">The length of the JSON.</param>
 /// <param name="options">The options of the format.</param>
-internal sealed class JsonStream(Stream source, long length, JsonSerializerOptions options)
+/// <param name="check">Takes the large collections of a value that is only read to be compared; or null.</param>
+internal sealed class JsonStream(Stream source, long length, JsonSerializerOptions options, ReadBackCheck? check = null)
 {
     private const int WindowBytes = 64 << 10;
 
@@ -31,7 +32,9 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
     public T Read<T>() => (T)Read(typeof(T))!;
 
     /// <summary>Reads the next value.</summary>
-    public object? Read(Type type)
+    /// <param name="type">Its declared type.</param>
+    /// <param name="written">For the check: what it was written from.</param>
+    public object? Read(Type type, object? written = null)
     {
         var outer = _parts;
         try
@@ -40,7 +43,7 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
             if (TakeSmall() is { } whole)
                 return JsonSerializer.Deserialize(whole.Span, options.GetTypeInfo(type));
             _parts = [];
-            using var pieces = new Pieces(Copy(type).GetEnumerator());
+            using var pieces = new Pieces(Copy(type, written).GetEnumerator());
             return JsonSerializer.Deserialize(pieces, options.GetTypeInfo(type));
         }
         finally
@@ -49,16 +52,21 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
         }
     }
 
-    /// <summary>Reads the name of a member.</summary>
-    public string ReadName() => TextOf(TakeSmall() ?? throw new JsonException("a name is missing"));
-
-    /// <summary>Takes a character of the syntax, if it is the next one.</summary>
-    public bool Take(char sign)
+    /// <summary>Reads a large collection of <see cref="JsonCollections"/>. Returns the name before its items.</summary>
+    /// <param name="readItem">Reads one item.</param>
+    public string ReadItems(Action readItem)
     {
-        if (Peek() != sign)
-            return false;
-        _unread = _unread[1..];
-        return true;
+        var head = Take('{') ? TextOf(TakeName()) : null;
+        if (head is not null)
+            Expect(':');
+        Expect('[');
+        do
+            readItem();
+        while (Take(','));
+        Expect(']');
+        if (head is not null)
+            Expect('}');
+        return head ?? "";
     }
 
     /// <summary>Takes a character of the syntax, which must be the next one.</summary>
@@ -69,6 +77,16 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
     }
 
     private static string TextOf(ReadOnlyMemory<byte> value) => JsonElement.Parse(value.Span).ToString();
+
+    private ReadOnlyMemory<byte> TakeName() => TakeSmall() ?? throw new JsonException("a name is missing");
+
+    private bool Take(char sign)
+    {
+        if (Peek() != sign)
+            return false;
+        _unread = _unread[1..];
+        return true;
+    }
 
     private char Peek()
     {
@@ -113,36 +131,47 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
     }
 
     /// <summary>The pieces of the next value. Its type is null if a user's converter reads it.</summary>
-    private IEnumerable<ReadOnlyMemory<byte>> Copy(Type? type)
+    private IEnumerable<ReadOnlyMemory<byte>> Copy(Type? type, object? written)
     {
         if (TakeSmall() is { } whole)
             return [whole];
         var contract = type is null ? null : options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
+        if (written is not null && StorableTypes.IsCollection(contract!.Type)
+            && (contract.Kind == JsonTypeInfoKind.Enumerable || contract.Converter is JsonCollections.IConverter))
+        {
+            check!.CompareItems(this, contract.Type, written);
+            return ["null"u8.ToArray()];
+        }
+
         if (contract?.Converter is not JsonCollections.IConverter collection)
-            return CopyContents(contract);
+            return CopyContents(contract, written);
         _parts!.Add(collection.Read(this));
         return [Encoding.UTF8.GetBytes((_parts.Count - 1).ToString(CultureInfo.InvariantCulture))];
     }
 
-    private IEnumerable<ReadOnlyMemory<byte>> CopyContents(JsonTypeInfo? contract)
+    private IEnumerable<ReadOnlyMemory<byte>> CopyContents(JsonTypeInfo? contract, object? written)
     {
         var isObject = Peek() == '{';
         do
         {
             yield return TakeSign();
             var type = contract?.Kind == JsonTypeInfoKind.Enumerable && !isObject ? contract.ElementType : null;
-            string? name = null;
+            var (name, part) = (default(string), default(object));
             if (isObject)
             {
-                var quoted = TakeSmall() ?? throw new JsonException("a name is missing");
+                var quoted = TakeName();
                 name = TextOf(quoted);
-                type = contract?.Properties.FirstOrDefault(one => one.Name == name && one.CustomConverter is null)
-                    ?.PropertyType;
+                var member = contract?.Properties
+                    .FirstOrDefault(one => one.Name == name && one.CustomConverter is null);
+                type = member?.PropertyType;
+                part = written is null || member is null || IsReadWhole(member, contract!)
+                    ? null
+                    : member.Get!(written);
                 yield return quoted;
                 yield return TakeSign();
             }
 
-            foreach (var piece in Copy(type))
+            foreach (var piece in Copy(type, part))
             {
                 if (contract?.PolymorphismOptions is { } family && name == family.TypeDiscriminatorPropertyName)
                     contract = family.DerivedTypes.Where(one => $"{one.TypeDiscriminator}" == TextOf(piece))
@@ -153,6 +182,12 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
         while (Peek() == ',');
         yield return TakeSign();
     }
+
+    // A callback expects its whole object, and only the serializer applies [JsonNumberHandling] to a list's numbers.
+    private bool IsReadWhole(JsonPropertyInfo member, JsonTypeInfo owner) => owner.OnDeserialized is not null
+        || ((member.NumberHandling ?? owner.NumberHandling) is not null
+            && options.GetTypeInfo(member.PropertyType) is { Kind: JsonTypeInfoKind.Enumerable, ElementType: { } item }
+            && StorableTypes.IsAtom(Nullable.GetUnderlyingType(item) ?? item));
 
     // The serializer checks that it is the right one.
     private Memory<byte> TakeSign()

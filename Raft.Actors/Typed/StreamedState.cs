@@ -34,6 +34,11 @@ internal sealed class StreamedState
         }
     }
 
+    /// <summary>A hash of its JSON, and the length.</summary>
+    public (ulong Hash, long Bytes) Digest => (
+        FieldHash.Empty.And(_measured.Name).And(_measured.Length).And((ulong)_measured.Checksum).Value,
+        _measured.Length);
+
     /// <summary>Reads a state of any format. After JSON the stream is at the end of the frame.</summary>
     public static Decoded Read(TypedBytes bytes, Stream image, Type expected)
     {
@@ -62,7 +67,20 @@ internal sealed class StreamedState
     }
 
     /// <summary>Returns the state that a node would read from these bytes.</summary>
-    public (object? Value, string Problem) ReadBack()
+    public (object? Value, string Problem) ReadBack() =>
+        ReadBack(source => _format.Read(_measured.Name, source, _measured.Length, _declared));
+
+    /// <summary>Reads an immutable state back item by item. Returns how it then differs, or null.</summary>
+    /// <exception cref="UnrestorableStateException">It cannot be read.</exception>
+    public string? DifferenceOnReading() =>
+        ReadBack(source => _format.Compare(_measured.Name, source, _measured.Length, _declared, _state)) switch
+        {
+            ({ Difference: { } found }, _) => $"the state does not read back as it was written: {found}",
+            ({ }, _) => null,
+            var (_, problem) => throw new UnrestorableStateException($"the state cannot be read back: {problem}"),
+        };
+
+    private T ReadBack<T>(Func<Stream, T> read)
     {
         var isSmall = _measured.Length < SmallBytes;
         var pipe = new Pipe(new PipeOptions(
@@ -73,7 +91,7 @@ internal sealed class StreamedState
         else
             new Thread(Fill) { IsBackground = true }.Start();
         using var source = pipe.Reader.AsStream();
-        return _format.Read(_measured.Name, source, _measured.Length, _declared);
+        return read(source);
 
         void Fill()
         {

@@ -130,7 +130,7 @@ internal sealed class TypedBytes
     /// <summary>Stops a node whose handler rejects a command that has succeeded.</summary>
     public static InvalidDataException LostWrite(ReadOnlyMemory<byte> command, CommandFailedException rejected) => new(
         $"this version rejects a command '{NameIn(command)}' that has succeeded on its leader: {rejected.Message}. "
-        + "Start the version of that leader, and give a changed command a new Version");
+        + IStateMachine.WhyNotRepeatable);
 
     /// <summary>The reason in a <see cref="Failure"/>, or null for other bytes.</summary>
     public static string? ReasonIn(ReadOnlyMemory<byte> written)
@@ -288,7 +288,7 @@ internal sealed class TypedBytes
         var (value, problem) = id switch
         {
             JsonId when _json is null => (null, $"'{manifest}' has a [RaftType], and this version has none"),
-            JsonId => _json.Read(manifest, inner.Blob(), expected),
+            JsonId => _json.Read(manifest, inner.Blob(), expected, isReply: purpose == Purpose.Answer),
             _ when _akka is null => (null, "Akka's serialization wrote it. To read it, pass the ActorSystem to the "
                 + "constructor of TypedMachine, and set FromAkka = true in the [RaftType] of each old command"),
             _ => _akka.Read(id, manifest, bytes, expected, purpose),

@@ -31,6 +31,8 @@ internal sealed class ValueComparer
     private Dictionary<object, object>? _copies;
     private bool _isExact;
     private bool _trustsEquals;
+    private bool _isLenient;
+    private IReadOnlyList<object>? _compared;
     private int _depth;
 
     private ValueComparer(bool hasPrivateFields) => _hasPrivateFields = hasPrivateFields;
@@ -45,6 +47,23 @@ internal sealed class ValueComparer
     public static string? OfMessage(object? written, object? read) =>
         new ValueComparer(true) { _trustsEquals = true }.Describe(written, read);
 
+    /// <summary>
+    /// The differences that are certainly a loss. As <see cref="OfMessage"/>, but neither comparers nor the private
+    /// fields of a collection count.
+    /// </summary>
+    public static string? OfData(object? written, object? read) =>
+        new ValueComparer(true) { _trustsEquals = true, _isLenient = true }.Describe(written, read);
+
+    /// <summary>
+    /// As <see cref="OfAllFields"/>, for <see cref="StorableTypes"/>. Only a type with a converter can have private
+    /// fields, and these do not count if its <c>Equals</c> sees no difference.
+    /// </summary>
+    /// <param name="written">The value.</param>
+    /// <param name="read">Its copy.</param>
+    /// <param name="compared">The collections in the value that are compared already, and that the copy lacks.</param>
+    public static string? OfImmutable(object? written, object? read, IReadOnlyList<object> compared) =>
+        new ValueComparer(true) { _compared = compared }.Describe(written, read);
+
     /// <summary>As <see cref="OfAllFields"/>. A mutable object with two references must also stay one object.</summary>
     public static string? OfGraph(object written, object read) =>
         new ValueComparer(true) { _copies = new(ReferenceEqualityComparer.Instance) }.Describe(written, read);
@@ -56,21 +75,21 @@ internal sealed class ValueComparer
     /// <summary>Whether an object has a setter, or is a collection that can grow.</summary>
     public static bool IsMutable(object value) => ShapeOf(value.GetType()).IsMutable;
 
-    /// <summary>What identifies the comparer of a collection; null if it compares as the default one does.</summary>
-    public static object? ComparerOf(object collection)
+    /// <summary>What identifies the comparer of a collection, and whether it sorts.</summary>
+    public static KeyComparer ComparerOf(object collection)
     {
         if (collection.GetType().Name is "ReadOnlyDictionary`2" or "ReadOnlySet`1" && IsOfDotNet(collection.GetType()))
             collection = JsonCollections.Unwrapped(collection);
         var property = ShapeOf(collection.GetType()).Comparer;
         var isOrder = property?.PropertyType.Name == "IComparer`1";
-        return property?.GetValue(collection) switch
+        return new(isOrder, property?.GetValue(collection) switch
         {
             null => null,
             StringComparer text => isOrder || !text.Equals(StringComparer.Ordinal) ? text : null,
             var other => other.Equals(other.GetType().BaseType?.GetProperty("Default")?.GetValue(null))
                 ? null
                 : other.GetType(),
-        };
+        });
     }
 
     /// <summary>The first difference in public fields and automatic properties, or null.</summary>
@@ -124,7 +143,8 @@ internal sealed class ValueComparer
                 if (!IsIgnored(field) && (property is null || !IsIgnored(property)))
                     yield return new Member(
                         field, property?.Name ?? field.Name,
-                        isTuple || field.IsPublic || property?.GetMethod?.IsPublic == true);
+                        isTuple || field.IsPublic || property?.GetMethod?.IsPublic == true,
+                        (property ?? (MemberInfo)field).IsDefined(typeof(JsonIncludeAttribute)));
             }
         }
     }
@@ -136,7 +156,7 @@ internal sealed class ValueComparer
 
     private string? Compare(object? one, object? other)
     {
-        if (ReferenceEquals(one, other))
+        if (ReferenceEquals(one, other) || IsCompared(one))
             return null;
         if (one is null || other is null)
             return one is null ? " was null" : " is lost";
@@ -160,7 +180,8 @@ internal sealed class ValueComparer
                 " is a set, and comes back as a list. Declare it as a set, or store a list",
             (IDictionary, not IDictionary) when _hasPrivateFields =>
                 " is a dictionary, and comes back as a list. Declare it as a dictionary, or store a list",
-            _ when _hasPrivateFields && !Equals(ComparerOf(one), ComparerOf(other)) => " has another comparer",
+            (IEnumerable, IEnumerable) when _hasPrivateFields && !_isLenient
+                && !ComparerOf(one).IsLike(ComparerOf(other)) => " has another comparer",
             (IEnumerable a, IEnumerable b) => CompareItems(a, b, shape)
                 ?? (one.GetType() == other.GetType() ? CompareMembers(one, other, shape, withPrivate: false) : null),
             _ when one.GetType() != other.GetType() => $" comes back as a {TypeNames.Show(other.GetType())}",
@@ -168,6 +189,10 @@ internal sealed class ValueComparer
             _ => CompareMembers(one, other, shape, _hasPrivateFields),
         };
     }
+
+    // An ImmutableArray is boxed anew each time, and equals only itself.
+    private bool IsCompared(object? value) => _compared is { Count: > 0 } && value is IEnumerable
+        && _compared.Any(one => one is ValueType ? one.Equals(value) : one == value);
 
     private static long DetailOf(object atom) => atom switch
     {
@@ -186,20 +211,18 @@ internal sealed class ValueComparer
             && !(_seen ??= new(ReferenceEqualityComparer.Instance)).Add(one)))
             return null;
         _depth++;
-        foreach (var (field, name, isPublic) in shape.Members)
+        foreach (var (field, name, isPublic, isIncluded) in shape.Members)
         {
-            if ((isPublic || withPrivate || (_hasPrivateFields && IsIncluded(field)))
+            if ((isPublic || withPrivate || (isIncluded && _hasPrivateFields && !_isLenient))
+                && (isPublic || _compared is null || !one.Equals(other))
                 && Compare(field.GetValue(one), field.GetValue(other)) is { } found)
-                return isPublic ? $".{name}{found}"
+                return isPublic || _compared is not null ? $".{name}{found}"
                     : one is IEnumerable ? $".{name} is not stored, because a collection has only its items"
                     : $".{name} is not stored. Mark it with [JsonInclude], or with [JsonIgnore] if it is a cache";
         }
 
         _depth--;
         return null;
-
-        static bool IsIncluded(FieldInfo field) =>
-            StorableTypes.MemberOf(field).IsDefined(typeof(JsonIncludeAttribute));
     }
 
     private string? CompareItems(IEnumerable one, IEnumerable other, Shape shape)
@@ -238,5 +261,17 @@ internal sealed class ValueComparer
         bool IsAtom, bool IsRecord, bool IsMutable, PropertyInfo? Comparer, bool IsSet, MethodInfo? ToArray,
         Member[] Members);
 
-    private readonly record struct Member(FieldInfo Field, string Name, bool IsPublic);
+    private readonly record struct Member(FieldInfo Field, string Name, bool IsPublic, bool IsIncluded);
+}
+
+/// <summary>How a collection compares its keys.</summary>
+/// <param name="IsOrder">Whether it sorts them.</param>
+/// <param name="Identity">What identifies its comparer; null if that compares as the default one does.</param>
+internal readonly record struct KeyComparer(bool IsOrder, object? Identity)
+{
+    /// <summary>Whether both do the same. The ordinal order tells the same keys apart as a hash table does.</summary>
+    public bool IsLike(KeyComparer other) =>
+        Equals(Identity, other.Identity) || (IsOrder != other.IsOrder && IsExact && other.IsExact);
+
+    private bool IsExact => Identity is null || Identity.Equals(StringComparer.Ordinal);
 }

@@ -10,18 +10,28 @@ internal sealed record EffectHandler(
     Type Type, Func<object, RaftEffectRun, Task<IAnyRaftCommand?>> Run, int Concurrency, TimeSpan Timeout);
 
 /// <summary>The handlers of a machine by their stored names. They do not change after its constructor.</summary>
-internal sealed class Handlers(TypedBytes bytes, Type state)
+internal sealed class Handlers
 {
     private const int MaxConcurrency = 1024;
 
     private readonly Dictionary<string, RequestHandler> _commands = [], _queries = [];
     private readonly Dictionary<string, EffectHandler> _effects = [];
-    private int _version = bytes.Format!.Check(state, "State");
+    private int _version;
     private bool _isClosed;
 
-    public TypedBytes Bytes => bytes;
+    /// <exception cref="InvalidOperationException">The state cannot be stored.</exception>
+    public Handlers(TypedBytes bytes, Type state)
+    {
+        (Bytes, State) = (bytes, state);
+        _version = Check(state, "State");
+    }
 
-    public Type State => state;
+    public TypedBytes Bytes { get; }
+
+    public Type State { get; }
+
+    /// <summary>Decides about a type or a snapshot that would lose something.</summary>
+    public TypeChecks Checks { get; } = new();
 
     /// <summary>The feature level of the highest version among the stored types.</summary>
     public int Level => TypedBytes.LevelBase + _version;
@@ -46,7 +56,12 @@ internal sealed class Handlers(TypedBytes bytes, Type state)
                 $"The handler of {command.Name} is async, but a command cannot wait. Emit an effect for this work");
     }
 
-    public void Close() => _isClosed = true;
+    /// <summary>The constructor has ended, and the machine has a node that logs its warnings.</summary>
+    public void Close(Action<string> warn)
+    {
+        _isClosed = true;
+        Checks.LogTo(warn);
+    }
 
     public void AddCommand(RequestHandler handler) =>
         _version = Math.Max(_version, Add(_commands, handler.Type, handler.Reply, handler));
@@ -67,9 +82,9 @@ internal sealed class Handlers(TypedBytes bytes, Type state)
     {
         var name = TypedBytes.NameIn(command);
         if (name is null || !command.Span.StartsWith(TypedBytes.JsonStart))
-            return (null, bytes.ReadStored(command, typeof(IAnyRaftCommand)));
+            return (null, Bytes.ReadStored(command, typeof(IAnyRaftCommand)));
         return _commands.TryGetValue(name, out var handler)
-            ? (handler, bytes.ReadStored(command, handler.Type))
+            ? (handler, Bytes.ReadStored(command, handler.Type))
             : (null, new Decoded(null, $"the state machine has no handler for the command '{name}'")
             {
                 IsUnknown = true,
@@ -98,7 +113,7 @@ internal sealed class Handlers(TypedBytes bytes, Type state)
                 ["ReadOnly", "Enumerable", "Comparer"], word => type.Name.Contains(word, StringComparison.Ordinal)));
 
     private ReadOnlyMemory<byte> Write(object message, Type? handled) => handled == message.GetType()
-        ? bytes.WriteJson(message, handled, Purpose.Command)
+        ? Bytes.WriteJson(message, handled, Purpose.Command)
         : throw new InvalidOperationException(
             $"{message.GetType().Name} has no handler. Register one in the constructor of the state machine");
 
@@ -114,7 +129,20 @@ internal sealed class Handlers(TypedBytes bytes, Type state)
         if (!all.TryAdd(name, handler))
             throw new InvalidOperationException(
                 $"The name '{name}' of {type.Name} has a handler already. Give each type its own name or Version");
-        bytes.Format!.Check(reply, $"{type.Name}'s reply");
-        return bytes.Format.Check(type);
+        Check(reply, $"{type.Name}'s reply", isReply: true);
+        return Check(type, TypeNames.Show(type));
+    }
+
+    /// <summary>Returns the highest version in a type.</summary>
+    private int Check(Type type, string place, bool isReply = false)
+    {
+        var version = Bytes.Format!.Check(type, place, isReply);
+        foreach (var loss in Bytes.Format.LossesOf(type))
+        {
+            if (Checks.Refusal($"{place} cannot be stored: {loss}") is { } reason)
+                throw new InvalidOperationException(reason);
+        }
+
+        return version;
     }
 }

@@ -162,8 +162,8 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             EntryCause.Postponed when before.Agenda.TimerOf(entry.Timer) is { } timer =>
                 (before.Agenda.With(timer with { DueMs = context.ClockMs + PostponeMs, IsUtc = false }), entry.Command),
             EntryCause.Timer => throw new InvalidDataException(
-                $"the timer '{entry.Timer}' has fired, but this version of the state machine has not started it. A "
-                + "stored command must start the same timers in all versions"),
+                $"the timer '{entry.Timer}' has fired, but this node has not started it. "
+                + IStateMachine.WhyNotRepeatable),
             EntryCause.Effect => (before.Agenda.WithoutEffect(entry.Effect), entry.Command),
             _ => (before.Agenda, default),
         };
@@ -222,7 +222,10 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     {
         public void WriteTo(Stream target)
         {
-            new StreamedState(handlers.Bytes.Format!, step.State, handlers.State).WriteTo(target);
+            var state = new StreamedState(handlers.Bytes.Format!, step.State, handlers.State);
+            if (handlers.Checks.Refusal(state.DifferenceOnReading()) is { } reason)
+                throw new UnrestorableStateException(reason);
+            state.WriteTo(target);
             step.Agenda.WriteTo(target);
         }
     }

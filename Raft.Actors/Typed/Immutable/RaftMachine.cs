@@ -64,6 +64,8 @@ public abstract class RaftMachine : IObjectMachine
 
     IHashedState? IStateMachine.Hashed => this is IHashedState own ? new ScopedHash(Core, own) : null;
 
+    IImmutableState? IStateMachine.Immutable => this is IHashedState ? null : new JsonHash(Core);
+
     TypedBytes IObjectMachine.Bytes => Core.Handlers.Bytes;
 
     object IObjectMachine.State => Core.Last.State;
@@ -76,7 +78,7 @@ public abstract class RaftMachine : IObjectMachine
 
     int IStateMachine.Level => Core.Handlers.Level;
 
-    bool IStateMachine.HasSecond => true;       // it needs none
+    bool IStateMachine.HasSecond => true;       // it checks its snapshots without one
 
     IRehearsal IStateMachine.Rehearsal => Core;
 
@@ -173,7 +175,7 @@ public abstract class RaftMachine : IObjectMachine
 
     void IObjectMachine.Start(Action<string> warn)
     {
-        Core.Handlers.Close();
+        Core.Handlers.Close(warn);
         Core.Warn = warn;
     }
 
@@ -201,6 +203,16 @@ public abstract class RaftMachine : IObjectMachine
     IMachineImage IStateMachine.Capture() => Core.Capture();
 
     void IStateMachine.Restore(Stream image) => Core.Restore(image);
+
+    /// <summary>Leaves out the timers, whose delays can differ between versions.</summary>
+    private sealed class JsonHash(MachineCore core) : IImmutableState
+    {
+        public Func<(ulong Hash, long Bytes)> CaptureHash()
+        {
+            var state = core.Last.State;
+            return () => new StreamedState(core.Handlers.Bytes.Format!, state, core.Handlers.State).Digest;
+        }
+    }
 
     private sealed class ScopedHash(MachineCore core, IHashedState machine) : IHashedState
     {

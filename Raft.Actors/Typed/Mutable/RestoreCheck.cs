@@ -9,14 +9,15 @@ internal static class RestoreCheck
     private const int MaxItems = 8;
 
     /// <summary>The comparers of the collections in the fields of a machine, by their paths.</summary>
-    public static Dictionary<string, object?> ComparersOf(object machine) =>
+    public static Dictionary<string, KeyComparer> ComparersOf(object machine) =>
         Parts(machine, machine.GetType().Name, withItems: false).Where(part => part.Value is IEnumerable)
             .DistinctBy(part => part.Path)
             .ToDictionary(part => part.Path, part => ValueComparer.ComparerOf(part.Value));
 
     /// <summary>The path of a collection that has lost its comparer since <see cref="ComparersOf"/>, or null.</summary>
-    public static string? LostComparer(Dictionary<string, object?> before, object machine) => ComparersOf(machine)
-        .FirstOrDefault(now => before.GetValueOrDefault(now.Key) is { } own && !own.Equals(now.Value)).Key;
+    public static string? LostComparer(Dictionary<string, KeyComparer> before, object machine) => ComparersOf(machine)
+        .FirstOrDefault(now =>
+            before.GetValueOrDefault(now.Key) is { Identity: not null } own && !own.IsLike(now.Value)).Key;
 
     /// <summary>The path of a mutable object that two captures share, or null. It looks at the first items.</summary>
     public static string? SharedPart(object one, object other)

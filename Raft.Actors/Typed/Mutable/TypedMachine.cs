@@ -23,6 +23,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 {
     private readonly TypedBytes _bytes;
     private readonly int _formatLevel;
+    private readonly TypeChecks _checks = new();
     private (ReadOnlyMemory<byte> Bytes, Decoded Command) _last;
     private (ReadOnlyMemory<byte> Bytes, Decoded Query) _asked;
     private bool _capturesJson;
@@ -149,6 +150,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     void IObjectMachine.Start(Action<string> warn)
     {
         _warn = warn;
+        _checks.LogTo(warn);
         foreach (var doubt in _bytes.Format?.DoubtsAbout(typeof(TState), typeof(TCommand), typeof(TAnswer)) ?? [])
             warn(doubt);
     }
@@ -240,8 +242,10 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                 return "CreateEmpty returns the running state machine. Return a new one, or null";
             var comparers = RestoreCheck.ComparersOf(second);
             second.Restore((TState)copy());
-            if (RestoreCheck.LostComparer(comparers, second) is { } path)
-                return $"{path} has another comparer after Restore. Pass the comparer to each copy of the collection";
+            if (RestoreCheck.LostComparer(comparers, second) is { } path && _checks.Refusal(
+                $"{path} has another comparer after Restore. Pass the comparer to each copy of the collection")
+                is { } lost)
+                return lost;
             var again = second.Capture();
             if (_warn is { } warn && RestoreCheck.SharedPart(again, second.Capture()) is { } shared)
             {
@@ -250,12 +254,10 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                     + "written, that command counts twice after a restart. Return a deep copy, or make it immutable");
             }
 
-            var difference = asJson
-                ? ValueComparer.OfAllFields(state, again)
-                : ValueComparer.OfPublicMembers(state, again);
-            return difference is null
-                ? null
-                : $"after Restore, a second state machine captures another state: {difference}";
+            const string problem = "after Restore, a second state machine captures another state";
+            return asJson ? Judge(problem, state, again, ValueComparer.OfAllFields(state, again))
+                : ValueComparer.OfPublicMembers(state, again) is { } difference ? $"{problem}: {difference}"
+                : null;
         }
         catch (Exception broken) when (broken is not OutOfMemoryException)
         {
@@ -263,6 +265,12 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                 + $"state: {broken.Message}";
         }
     }
+
+    /// <summary>Returns the reason to refuse a snapshot, or null. What Equals ignores can be a cache.</summary>
+    private string? Judge(string problem, TState state, object copy, string? difference) =>
+        difference is null ? null
+        : ValueComparer.OfData(state, copy) is { } loss ? $"{problem}: {loss}"
+        : _checks.Refusal($"{problem}: {difference}");
 
     private sealed class Image(TypedMachine<TCommand, TQuery, TAnswer, TState> machine, TState state, bool asJson)
         : IMachineImage
@@ -291,13 +299,15 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
             try
             {
                 var (copy, problem) = image.ReadBack();
-                var difference = copy is null ? problem
-                    : machine._bytes.Json?.ReferenceHandler is null ? ValueComparer.OfAllFields(state, copy)
-                    : ValueComparer.OfGraph(state, copy);
-                return difference is null
-                    ? machine.ProblemOfRestore(state, () => copy!, asJson)
-                    : $"{TypeNames.Show(state?.GetType() ?? typeof(TState))} does not read back as it was written: "
-                        + difference;
+                var name = TypeNames.Show(state?.GetType() ?? typeof(TState));
+                var changed = $"{name} does not read back as it was written";
+                if (copy is null)
+                    return $"{changed}: {problem}";
+                var difference = machine._bytes.Json?.ReferenceHandler is null
+                    ? ValueComparer.OfAllFields(state, copy)
+                    : ValueComparer.OfGraph(state!, copy);
+                return machine.Judge(changed, state!, copy, difference)
+                    ?? machine.ProblemOfRestore(state!, () => copy, asJson);
             }
             catch (OutOfMemoryException)
             {

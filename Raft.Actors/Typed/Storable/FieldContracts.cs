@@ -9,28 +9,33 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// The contracts of <see cref="StorableTypes"/>. They have the JSON of <see cref="JsonContracts"/>, but read and write
-/// the fields of a record directly. No constructor and no accessor runs, so none can change or refuse a stored value.
+/// the fields of a <see cref="StoredRecord"/> directly. No constructor and no accessor runs, so none can change or
+/// refuse a stored value. An attribute that shapes the JSON is honoured as far as that JSON can be read again.
 /// </summary>
 internal sealed class FieldContracts : JsonConverterFactory
 {
+    private const JsonNumberHandling Quoted =
+        JsonNumberHandling.WriteAsString | JsonNumberHandling.AllowReadingFromString;
+
     /// <summary>Changes the contract of a type.</summary>
     public static void Complete(JsonTypeInfo contract)
     {
-        if (contract.Kind != JsonTypeInfoKind.Object)
+        if (!JsonContracts.HasMembers(contract))
             return;
-        JsonContracts.NameSubclasses(contract);
+        NameSubclasses(contract);
+        contract.NumberHandling = Readable(contract.NumberHandling);
         var defaults = new List<(FieldInfo Field, object? Value)>();
         foreach (var member in contract.Properties.ToList())
         {
-            var field = member.AttributeProvider as FieldInfo
-                ?? ValueComparer.FieldOf((PropertyInfo)member.AttributeProvider!);
-            if (field is null || contract.Type.IsAbstract)
+            if (StoredRecord.Of(contract.Type).Find(member)?.Field is not { } field || contract.Type.IsAbstract)
             {
                 contract.Properties.Remove(member);
                 continue;
             }
 
             (member.Get, member.Set) = (field.GetValue, field.SetValue);
+            member.NumberHandling = Readable(member.NumberHandling);
+            member.ObjectCreationHandling = JsonObjectCreationHandling.Replace;     // all objects share a default
             var version = JsonContracts.VersionOf(member);
             member.IsRequired = !TryDefault(contract, member, version, out var unset);
             if (!member.IsRequired)
@@ -60,6 +65,33 @@ internal sealed class FieldContracts : JsonConverterFactory
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
         typeToConvert == typeof(char) ? new AnyChar() : (JsonConverter)Activator.CreateInstance(
             typeof(AnyArray<>).MakeGenericType(typeToConvert.GenericTypeArguments))!;
+
+    /// <summary>The names in <c>[JsonDerivedType]</c> are stored ones. Other subclasses get their own.</summary>
+    private static void NameSubclasses(JsonTypeInfo contract)
+    {
+        if (contract.PolymorphismOptions?.DerivedTypes is not { } listed)
+        {
+            JsonContracts.NameSubclasses(contract);
+            return;
+        }
+
+        foreach (var (name, type) in TypeNames.Below(contract.Type).Where(named => named.Value != contract.Type))
+        {
+            // Earlier versions read a subclass without a name as its concrete base, and cannot read it with one.
+            if (contract.Type.IsAbstract)
+                listed.Remove(new JsonDerivedType(type));
+            if (!listed.Any(one => one.DerivedType == type || name.Equals(one.TypeDiscriminator)))
+                listed.Add(new JsonDerivedType(type, name));
+        }
+    }
+
+    /// <summary>Writes a number as a string only if all versions read that, and always reads it.</summary>
+    private static JsonNumberHandling? Readable(JsonNumberHandling? wanted) =>
+        JsonNumberHandling.AllowNamedFloatingPointLiterals | (wanted & Quoted) switch
+        {
+            JsonNumberHandling.WriteAsString => JsonNumberHandling.AllowReadingFromString,
+            var other => other,
+        };
 
     private static bool TryDefault(JsonTypeInfo contract, JsonPropertyInfo member, int version, out object? unset)
     {

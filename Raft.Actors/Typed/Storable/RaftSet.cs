@@ -57,4 +57,7 @@ public static class RaftCollections
 
     /// <summary>Creates a set.</summary>
     public static RaftSet<T> CreateSet<T>(ReadOnlySpan<T> items) => new(items.ToArray());
+
+    /// <summary>Creates bytes.</summary>
+    public static RaftBytes CreateBytes(ReadOnlySpan<byte> items) => new(items);
 }

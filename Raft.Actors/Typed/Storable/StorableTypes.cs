@@ -10,10 +10,11 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// The closed list of types that a <see cref="RaftMachine{TState}"/> stores. Their values never change, and are nothing
-/// but their public data. So they come back as they were written, and no snapshot needs a second state as a check.
+/// but their public data, which <see cref="StoredRecord"/> describes.
 /// </summary>
 /// <param name="given">The options with the user's converters, or null.</param>
-internal sealed class StorableTypes(JsonSerializerOptions? given)
+/// <param name="isReply">Whether the value is written at once and not kept, so that its lists may be mutable.</param>
+internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
 {
     private const BindingFlags Own =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
@@ -23,7 +24,7 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
         typeof(bool), typeof(char), typeof(string), typeof(byte), typeof(sbyte), typeof(short), typeof(ushort),
         typeof(int), typeof(uint), typeof(long), typeof(ulong), typeof(Int128), typeof(UInt128), typeof(BigInteger),
         typeof(float), typeof(double), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset),
-        typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
+        typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan), typeof(RaftBytes),
     ];
 
     private static readonly Type[] Keyed = [typeof(RaftMap<,>), typeof(RaftSet<>)];
@@ -38,6 +39,10 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
 
     /// <summary>Whether a type has single values, which have an order.</summary>
     public static bool IsAtom(Type type) => type.IsEnum || Atoms.Contains(type);
+
+    /// <summary>Whether a type is an immutable collection. Its type arguments are the types of its items.</summary>
+    public static bool IsCollection(Type type) => type.IsGenericType
+        && (Keyed.Contains(type.GetGenericTypeDefinition()) || Lists.Contains(type.GetGenericTypeDefinition()));
 
     /// <summary>Whether a type is a tuple, a record or a struct of the user.</summary>
     public static bool IsRecord(Type type) => !type.IsAssignableTo(typeof(IEnumerable)) && (type.IsValueType
@@ -65,8 +70,10 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
         var (kind, items) = (type.IsGenericType ? type.GetGenericTypeDefinition() : type, type.GenericTypeArguments);
         if (Keyed.Contains(kind) && !KeyOrder.Exists(items[0]))
             throw Refusal(path, $"{TypeNames.Show(items[0])} cannot be a key. {KeyOrder.Rule}");
-        if (Keyed.Contains(kind) || Lists.Contains(kind))
+        if (IsCollection(type) || (isReply && kind == typeof(IReadOnlyList<>)))
             Array.ForEach(items, item => Check(item, $"{path}[]"));
+        else if (isReply && type.IsSZArray)
+            Check(type.GetElementType()!, $"{path}[]");
         else if (IsRecord(type) || (type.IsInterface && !ValueComparer.IsOfDotNet(type)))
             CheckHierarchy(type, path);
         else
@@ -103,6 +110,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
 
     private static string RemedyFor(Type type)
     {
+        if (type == typeof(byte[]) || type == typeof(Memory<byte>) || type == typeof(ReadOnlyMemory<byte>))
+            return "can have bytes that change. Use RaftBytes";
         if (!type.IsAssignableTo(typeof(IEnumerable)))
             return "is no record. Use an immutable record, or give an immutable type a JsonConverter";
         var problem = Has("Sorted") ? "can have an order that depends on the culture"
@@ -131,21 +140,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given)
             Check(subclass, $"{path}({subclass.Name})");
         }
 
-        var names = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var field in FieldsOf(type))
+        foreach (var (field, member, problem) in StoredRecord.Of(type).Members)
         {
-            var member = MemberOf(field);
-            var problem = member switch
-            {
-                FieldInfo { IsPublic: false } or PropertyInfo { GetMethod.IsPublic: false } =>
-                    "it is not public. Make it a public property, or compute it without a field",
-                _ when !field.IsInitOnly && !type.IsValueType => "it can change. Use init instead of set, or readonly",
-                _ when member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition is JsonIgnoreCondition.Always
-                    or JsonIgnoreCondition.WhenReading or JsonIgnoreCondition.WhenWriting =>
-                    "[JsonIgnore] would lose its value. Remove the attribute, or compute the value without a field",
-                _ when !names.Add(member.Name) => "it hides a member of its base type. Make that one abstract",
-                _ => null,
-            };
             if (problem is not null)
                 throw Refusal($"{path}.{member.Name}", problem);
             if (!member.IsDefined(typeof(JsonConverterAttribute)))

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
+using static Raft.Specs.Embedding.Machines.Keeper;
 
 namespace Raft.Specs.Embedding.Machines;
 
@@ -32,7 +32,8 @@ public sealed class StorableSpecs
     [InlineData(typeof(ImmutableDictionary<string, int>), "between processes", "Use RaftMap")]
     [InlineData(typeof(ImmutableSortedSet<string>), "culture", "Use RaftSet")]
     [InlineData(typeof(IReadOnlyList<int>), "changes", "Use RaftList")]
-    [InlineData(typeof(byte[]), "changes", "Use RaftList")]
+    [InlineData(typeof(int[]), "changes", "Use RaftList")]
+    [InlineData(typeof(byte[]), "change", "Use RaftBytes")]
     [InlineData(typeof(RaftMap<int, Settable>), "State.Value[].Count", "Use init")]
     [InlineData(typeof(RaftSet<RaftSet<int>>), "cannot be a key", "a tuple")]
     [InlineData(typeof(Hidden), "State.Value.Count", "public")]
@@ -73,6 +74,17 @@ public sealed class StorableSpecs
         Assert.True(new Box<RaftList<int>>([2, 1, 2]) == RoundTrip(new Box<RaftList<int>>([2, 1, 2])));
 
     [Fact]
+    public void Bytes_are_keys_and_read_what_a_TypedMachine_has_stored_as_an_array()
+    {
+        var image = TypedBytes.ForJson(null).WriteJson(new byte[][] { [2], [1, 9], [] }, typeof(byte[][]), default);
+        IObjectMachine machine = new Keeper<RaftSet<RaftBytes>>([]);
+
+        machine.Restore(new MemoryStream(image.ToArray()));
+
+        Assert.Equal(["", "0109", "02"], ((RaftSet<RaftBytes>)machine.State).Select(one => $"{one}"));
+    }
+
+    [Fact]
     public void A_renamed_enum_value_keeps_its_place() =>
         Assert.Equal([Plan.Standard, Plan.Gold], ((RaftSet<Plan>)[Plan.Gold, Plan.Standard]).ToList());
 
@@ -95,12 +107,12 @@ public sealed class StorableSpecs
     [Fact]
     public void A_new_collection_is_empty_in_an_old_snapshot()
     {
-        IObjectMachine next = new Holder<Grown>(new(0));
+        IObjectMachine next = new Keeper<Grown>(new(0));
 
-        next.Restore(ImageOf(new Holder<Box<int>>(new(7))));
+        next.Restore(ImageOf(new Keeper<Box<int>>(new(7))));
 
         Assert.Equal(new Grown(7), next.State);
-        Assert.Equal(ImageOf(new Holder<Box<int>>(new(7))).ToArray(), ImageOf(next).ToArray());
+        Assert.Equal(ImageOf(new Keeper<Box<int>>(new(7))).ToArray(), ImageOf(next).ToArray());
     }
 
     [Fact]
@@ -110,7 +122,7 @@ public sealed class StorableSpecs
         var image = TypedBytes.ForJson(null).WriteJson(old, old.GetType(), Purpose.Other).ToArray();
 
         var refused = Assert.Throws<InvalidDataException>(
-            () => new Holder<RaftMap<string, int>>([]).Core.Restore(new MemoryStream(image)));
+            () => new Keeper<RaftMap<string, int>>([]).Core.Restore(new MemoryStream(image)));
 
         Assert.Contains("OrdinalIgnoreCase", refused.Message);
     }
@@ -121,26 +133,6 @@ public sealed class StorableSpecs
         Assert.Contains("Move it into the state", Assert.Throws<InvalidOperationException>(() => new Beside()).Message);
         Assert.Contains("Emit an effect", Assert.Throws<InvalidOperationException>(() => new Waiting()).Message);
     }
-
-    private static MemoryStream ImageOf(IStateMachine machine)
-    {
-        var image = new MemoryStream();
-        machine.Capture().WriteTo(image);
-        image.Position = 0;
-        return image;
-    }
-
-    private static T RoundTrip<T>(T value, JsonSerializerOptions? json = null)
-        where T : class
-    {
-        IObjectMachine machine = new Holder<T>(value, json);
-        machine.Restore(ImageOf(machine));
-        Assert.NotSame(value, machine.State);
-        return (T)machine.State;
-    }
-
-    private sealed class Holder<T>(T state, JsonSerializerOptions? json = null) : RaftMachine<T>(state, json)
-        where T : notnull;
 
     private sealed class Beside() : RaftMachine<int>(0) { public IList<int> Seen { get; } = []; }
 
