@@ -1,3 +1,4 @@
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -20,8 +21,8 @@ internal static class ApplyFailure
             _ when Has(broken, IsOfTheDisk) => $"{problem}. Check this node's disk, and start it again",
             InvalidDataException when applier.LevelOf(entry.Payload) > applier.MachineLevel => problem,
             InvalidDataException when applier.IsRehearsed => problem,
-            _ when applier.IsRehearsed => $"{problem}. The command has succeeded on its leader. Start this node with "
-                + "the version of that leader, and check that the handler uses only the state and the command",
+            _ when applier.IsRehearsed =>
+                $"{problem}. The command has succeeded on its leader. {IStateMachine.WhyNotRepeatable}",
             _ => $"{problem}. Fix the state machine. Only if no node can apply the entry, you can instead stop all "
                 + $"nodes and skip it on each: raft recover --skip {entry.Index}",
         };

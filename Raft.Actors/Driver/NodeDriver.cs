@@ -347,6 +347,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         foreach (var (entry, ticket) in committed)
         {
             _observer.Applies(entry, ticket);
+            Comparison.Before(entry);
             if (Applier.TryApply(entry, out var answer) is { } broken)
             {
                 if (DamagedFileException.In(broken) is { } damage)

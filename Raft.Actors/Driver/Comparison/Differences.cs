@@ -38,16 +38,18 @@ internal sealed class Differences
         member.Report = report;
         if (before.OutvotedAt > 0 && standing.OutvotedAt == 0)
             _outvoted.Remove(report.Node);
-        foreach (var checkpoint in report.Checkpoints)
+        foreach (var reported in report.Checkpoints)
         {
-            var countsNow = standing.IsWitness && !before.IsWitness && checkpoint == report.Checkpoints[^1];
-            if (member.Checkpoints.TryGetValue(checkpoint.Index, out var known) && known == checkpoint && !countsNow)
+            var countsNow = standing.IsWitness && !before.IsWitness && reported == report.Checkpoints[^1];
+            var isKnown = member.Checkpoints.TryGetValue(reported.Index, out var known);
+            var checkpoint = reported with { State = reported.State ?? known.State };
+            if (isKnown && known == checkpoint && !countsNow)
                 continue;
             member.Checkpoints[checkpoint.Index] = checkpoint;
             Compare(checkpoint.Index, report.Level, inState: true, configuration);
             Compare(checkpoint.Index, report.Level, inState: false, configuration);
             if (member.Checkpoints.Count > CheckpointsKept)
-                member.Checkpoints.RemoveAt(0);
+                member.ForgetOldest();
         }
 
         return isNew;
@@ -76,14 +78,17 @@ internal sealed class Differences
     }
 
     /// <summary>The standing that follows for a member from the one that it has reported, and all hashes.</summary>
-    public Standing Judge(NodeId node, ClusterConfiguration configuration)
+    /// <param name="node">The member.</param>
+    /// <param name="configuration">The members.</param>
+    /// <param name="byStates">Whether it has hashes of its state at some checkpoints. Only these then clear it.</param>
+    public Standing Judge(NodeId node, ClusterConfiguration configuration, bool byStates = false)
     {
         var standing = StandingOf(node);
         if (standing.OutvotedAt > 0)
-            return IsAcquitted(node, configuration) ? default : standing;
+            return IsAcquitted(node, configuration, byStates) ? default : standing;
         if (Stopped.Contains(node))
             return standing with { OutvotedAt = OutvotedAt(node) };
-        return standing.IsCopy && IsConfirmed(node, configuration) ? default : standing;
+        return standing.IsCopy && IsConfirmed(node, configuration, byStates) ? default : standing;
     }
 
     private Standing StandingOf(NodeId node) => Standing.Of(_members[node].Report);
@@ -92,22 +97,26 @@ internal sealed class Differences
         StandingOf(node).OutvotedAt is > 0 and var stored ? stored : _outvoted.GetValueOrDefault(node);
 
     /// <summary>Whether an outvoted member is a majority together with witnesses. Alone it never is.</summary>
-    private bool IsAcquitted(NodeId node, ClusterConfiguration configuration) => Agreements(node).Any(equal =>
-        equal.Exists(other => configuration.IsVoter(other) && StandingOf(other).IsWitness)
-        && IsMajority(
-            equal.FindAll(one => one == node ? !StandingOf(one).IsCopy : StandingOf(one).IsWitness), configuration));
+    private bool IsAcquitted(NodeId node, ClusterConfiguration configuration, bool byStates) =>
+        Agreements(node, byStates).Any(equal =>
+            equal.Exists(other => configuration.IsVoter(other) && StandingOf(other).IsWitness)
+            && IsMajority(
+                equal.FindAll(one => one == node ? !StandingOf(one).IsCopy : StandingOf(one).IsWitness),
+                configuration));
 
     /// <summary>Whether a majority of witnesses agrees with a copy, or no voter is left that could object.</summary>
-    private bool IsConfirmed(NodeId node, ClusterConfiguration configuration) => Agreements(node).Any(equal =>
-        IsMajority(equal.FindAll(one => StandingOf(one).IsWitness), configuration)
-        || configuration.Voters.Union(configuration.Outgoing).All(one => equal.Contains(one) && OutvotedAt(one) == 0));
+    private bool IsConfirmed(NodeId node, ClusterConfiguration configuration, bool byStates) =>
+        Agreements(node, byStates).Any(equal =>
+            IsMajority(equal.FindAll(one => StandingOf(one).IsWitness), configuration)
+            || configuration.Voters.Union(configuration.Outgoing)
+                .All(one => equal.Contains(one) && OutvotedAt(one) == 0));
 
     private static bool IsMajority(List<NodeId> nodes, ClusterConfiguration configuration) =>
         Quorum.Count(configuration, voter => nodes.Contains(voter)) == VoteResult.Won;
 
     /// <summary>For each checkpoint of a member, from its verdict on: the members that have its hash.</summary>
-    private IEnumerable<List<NodeId>> Agreements(NodeId node) => _members[node].Checkpoints.Values
-        .Where(own => own.Index >= OutvotedAt(node))
+    private IEnumerable<List<NodeId>> Agreements(NodeId node, bool byStates) => _members[node].Checkpoints.Values
+        .Where(own => own.Index >= OutvotedAt(node) && (own.State is not null || !byStates))
         .Select(own => HashesAt(own.Index, _members[node].Report.Level, inState: own.State is not null)
             .Where(other => other.Hash == (own.State ?? own.Results) && !Differ(node, other.Node))
             .Select(other => other.Node).ToList());
@@ -188,5 +197,9 @@ internal sealed class Differences
         public HashReport Report { get; set; } = report;
 
         public SortedList<long, Checkpoint> Checkpoints { get; } = [];
+
+        /// <summary>Keeps the latest hash of the state, which is rare and late if the state is large.</summary>
+        public void ForgetOldest() => Checkpoints.RemoveAt(Checkpoints.Values[0].State is not null
+            && Checkpoints.Values.Skip(1).All(one => one.State is null) ? 1 : 0);
     }
 }

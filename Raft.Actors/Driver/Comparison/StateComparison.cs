@@ -12,6 +12,7 @@ namespace Raft.Actors.Driver;
 internal sealed class StateComparison(INodeState node, INodeThread thread, TurnObserver observer)
 {
     private readonly Differences _differences = new();
+    private readonly StateSampler? _sampler = node.Machine.Immutable is { } state ? new(node, thread, state) : null;
     private readonly Dictionary<NodeId, TimeSpan> _sentAt = [];
     private readonly Dictionary<NodeId, (HashReport Report, TimeSpan At)> _heard = [];
     private (int Restores, long Number)? _life;
@@ -75,6 +76,13 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             null);
     }
 
+    /// <summary>The node is about to apply an entry.</summary>
+    public void Before(LogEntry next)
+    {
+        if (_sampler is not null && IsPossible)
+            _sampler.Before(next);
+    }
+
     /// <summary>Adds the reports to a message if they are due.</summary>
     public PeerMessage WithReports(NodeId to, PeerMessage message)
     {
@@ -122,11 +130,12 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             Adopt(node.Applier.AppliedIndex >= Standing.OutvotedAt ? Standing.Copy : Standing with { IsCopy = true });
         }
 
+        _sampler?.TurnEnded();
         if (!_hasNews)
             return null;
         _hasNews = false;
         _differences.KeepOnly(Members, Self);
-        if (_differences.Judge(Self, Members) is var judged && judged != Standing)
+        if (_differences.Judge(Self, Members, byStates: _sampler is not null) is var judged && judged != Standing)
             Adopt(judged);
         var found = _differences.SeenBy(Self);
         return found == Divergence && _differences.Stopped.SequenceEqual(_stopped)
@@ -206,7 +215,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     {
         try
         {
-            return hashes.Latest();
+            return _sampler?.AddTo(hashes.Latest()) ?? hashes.Latest();
         }
         catch (Exception broken)
         {

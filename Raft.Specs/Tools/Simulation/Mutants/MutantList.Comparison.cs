@@ -20,7 +20,8 @@ internal static partial class MutantList
         new("an outvoted leader sends its snapshot", nameof(SnapshotSender),
             "replica.OutvotedAt > 0", "replica.OutvotedAt < 0") { IsForOperator = true },
         new("a verdict ends with its witnesses", nameof(Differences),
-            "IsAcquitted(node, configuration) ?", "IsAcquitted(node, configuration) || !_outvoted.ContainsKey(node) ?")
+            "IsAcquitted(node, configuration, byStates) ?",
+            "IsAcquitted(node, configuration, byStates) || !_outvoted.ContainsKey(node) ?")
         { IsForOperator = true },
         new("a snapshot destroys an outvoted state", nameof(StateRepair),
             "return KeepsOutvotedState(received);", "return false;") { Spec = nameof(VerdictSpecs) },
