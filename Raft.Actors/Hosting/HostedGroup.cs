@@ -107,7 +107,7 @@ internal sealed class HostedGroup(
             hasMembers || options.Section is not null ? system.Settings.Config : groups.Config);
         var settings = RaftSettings.Create(config.GetConfig("raft"), (hasMembers ? own : config).GetConfig("raft"));
         if (options.DataFolder is { } folder)
-            Directory.CreateDirectory(folder);
+            DurableFile.MakeFolder(folder, isPrivate: false);
         settings = settings with
         {
             JournalPluginId = PluginFor(settings.JournalPluginId, config, system),

@@ -103,7 +103,8 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     public void Background(Action work, Action<Exception?> done)
     {
         _pendingEffects++;
-        _setup.Background(() => Finished.After(work, done), Self);
+        var held = _lock?.Holding(work) ?? work;
+        _setup.Background(() => Finished.After(held, done), Self);
     }
 
     public void Share(HighWaterMark mark, TimeSpan within, Action<Exception?> done)

@@ -26,6 +26,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly NodeAnswers _answers;
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
     private JournalReplay? _replay;                   // null after recovery
+    private NodeLock? _lock;
     private int _pendingEffects;                      // effects whose results will still arrive
     private bool _isResuming;
     private bool _isExpiryTimed;
@@ -76,6 +77,18 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         return isHandled;
     }
 
+    public override void AroundPreStart()
+    {
+        if (TakeLock())
+            base.AroundPreStart();
+    }
+
+    public override void AroundPostRestart(Exception reason, object message)
+    {
+        if (TakeLock())
+            base.AroundPostRestart(reason, message);
+    }
+
     protected override void PostStop()
     {
         _answers.SendShared();
@@ -86,6 +99,16 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _telemetry.End();
         _driver.Memory.Account.Leave();
         _driver.Applier.Disk.Dispose();
+        Interlocked.Exchange(ref _lock, null)?.Dispose();
+    }
+
+    /// <summary>Stops the node if it gets no lock. Even its recovery can write, to repair a file.</summary>
+    private bool TakeLock()
+    {
+        _lock = NodeLock.TryTake(Context.System, _setup.Settings, PersistenceId, out var refusal);
+        if (refusal is not null)
+            OnRecoveryFailure(refusal);
+        return refusal is null;
     }
 
     protected override void OnRecover(object message)

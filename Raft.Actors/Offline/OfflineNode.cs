@@ -167,8 +167,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         var snapshot = RecoveryEvents.Restore(
             backup, settings.ClusterId, settings.Node, Random.Shared.NextInt64(1, long.MaxValue), members,
             time?.ToUniversalTime() ?? DateTimeOffset.UtcNow, isShared: time is not null);
-        if (_images.StateFolder is { } state && Directory.Exists(state))
-            Directory.Delete(state, recursive: true);       // of a node whose other files were deleted
+        if (_images.StateFolder is { } state)
+            DurableFile.DeleteFolder(state);    // of a node whose other files were deleted
         // The snapshot has the identity of the disk, so it is the only record. Half of a restore would be a node that
         // starts without the data.
         return await Change(_ => [], RestoredImage.Write(_images, snapshot, write)).ConfigureAwait(false);
@@ -237,6 +237,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     private async Task<JournalReport> Run(
         Action<JournalRecord> each, Func<Ledger, IReadOnlyList<RaftEvent>> write, LedgerSnapshot? snapshot)
     {
+        using var held = NodeLock.TryTake(system, settings, RaftNode.NameOnDisk(group, settings.Node), out var refusal);
+        if (refusal is not null)
+            return new JournalReport(new Ledger(), 0, refusal.Message);
         var done = new TaskCompletionSource<JournalReport>(TaskCreationOptions.RunContinuationsAsynchronously);
         var job = new JournalJob(group, settings, each, write, snapshot, done);
         var actor = system.ActorOf(JournalEditor.Props(job));

@@ -92,8 +92,9 @@ public sealed class RaftPersistence
     {
         var options = new RaftGroupOptions();
         SettingsSection.Read(settings, options);
-        Directory.CreateDirectory(options.DataFolder
-            ?? throw new RaftConfigException("dataFolder", "(not set)", "it must be the folder of the node"));
+        var folder = options.DataFolder
+            ?? throw new RaftConfigException("dataFolder", "(not set)", "it must be the folder of the node");
+        Actors.Storage.DurableFile.MakeFolder(folder, isPrivate: false);
         var name = new NodeName(options.DataFolder, group);
         options.Node = name.Choose(options.Node) ?? NodeName.First;
         var config = options.ToConfig().WithFallback(RaftSettings.DefaultConfig());

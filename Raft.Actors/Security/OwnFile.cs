@@ -2,7 +2,7 @@ namespace Raft.Actors.Security;
 
 /// <summary>
 /// Files and folders with data that other users of the machine must not read. On Windows they have the rights of their
-/// parent folder.
+/// parent folder. They may not survive a power failure: <c>DurableFile</c> writes those that must.
 /// </summary>
 internal static class OwnFile
 {

@@ -1,48 +1,247 @@
-using System.Runtime.InteropServices;
 using Raft.Actors.Security;
 
 namespace Raft.Actors.Storage;
 
-/// <summary>Changes of files and their names that survive a power failure.</summary>
+/// <summary>A file for <see cref="DurableFile.WriteAll"/>.</summary>
+/// <param name="Path">Its path. Missing folders are created.</param>
+/// <param name="Bytes">Its content.</param>
+/// <param name="IsPrivate">Whether only the owner can read a new file.</param>
+/// <param name="Replaces">Whether it may exist.</param>
+internal sealed record FileContent(string Path, byte[] Bytes, bool IsPrivate, bool Replaces);
+
+/// <summary>
+/// The only way to change a file or a folder that must survive a power failure. When a method returns, the content and
+/// the name are on the disk. Each throws an <see cref="IOException"/> if the disk does not confirm that.
+/// </summary>
 internal static class DurableFile
 {
     /// <summary>The ending of a file that is not complete yet.</summary>
     public const string Unfinished = ".part";
 
-    /// <summary>Replaces a file atomically.</summary>
+    /// <summary>Creates or replaces a file atomically. Only its owner can read a new one.</summary>
     public static void Write(string path, ReadOnlySpan<byte> bytes)
     {
-        using (var file = OwnFile.Open(path + Unfinished, FileMode.Create))
-        {
-            file.Write(bytes);
-            file.Flush(flushToDisk: true);
-        }
+        using var file = new UnfinishedFile(path, replaces: true);
+        file.Stream.Write(bytes);
+        file.Publish();
+    }
 
-        File.Move(path + Unfinished, path, overwrite: true);
+    /// <summary>
+    /// Writes several files, or after a failure none. A power failure can leave only some of them, but each is whole.
+    /// </summary>
+    public static void WriteAll(IReadOnlyCollection<FileContent> files)
+    {
+        List<UnfinishedFile> parts = [];
+        Stack<Action> undo = [];
+        try
+        {
+            foreach (var folder in files.Select(file => FolderOf(file.Path)).Distinct())
+                MakeFolder(folder, isPrivate: false, made => undo.Push(() => Directory.Delete(made)));
+            foreach (var file in files)
+            {
+                parts.Add(new UnfinishedFile(file.Path, file.Replaces, file.IsPrivate));
+                parts[^1].Stream.Write(file.Bytes);
+                parts[^1].Close();
+            }
+
+            foreach (var (file, part) in files.Zip(parts))
+            {
+                var before = File.Exists(file.Path) ? File.ReadAllBytes(file.Path) : null;
+                if (file.Replaces && before is not null)
+                    undo.Push(() => Write(file.Path, before));
+                part.Publish();
+                if (before is null)
+                    undo.Push(() => Delete(file.Path));
+            }
+        }
+        catch
+        {
+            parts.ForEach(part => part.Dispose());
+            while (undo.TryPop(out var step))
+                Attempt(step);
+            throw;
+        }
+    }
+
+    /// <summary>Creates an empty file for its owner only. One that exists must be writable, and is kept.</summary>
+    public static void Create(string path)
+    {
+        using var file = OwnFile.Open(path, FileMode.OpenOrCreate, FileShare.ReadWrite);
+        if (file.Length == 0)
+            Complete(file);
+    }
+
+    /// <summary>Makes a file durable that was written under its final name, and that nothing refers to yet.</summary>
+    public static void Complete(FileStream file)
+    {
+        NativeFiles.Sync(file);
+        SyncFolderOf(file.Name);
+    }
+
+    /// <summary>Puts a closed file, whose content is durable, in the place of another one in its folder.</summary>
+    public static void Replace(string path, string next)
+    {
+        NativeFiles.Rename(next, path, replaces: true);
         SyncFolderOf(path);
     }
 
-    /// <summary>Makes the name of a file durable, or its removal. .NET has no method for that.</summary>
-    public static void SyncFolderOf(string file)
+    /// <summary>Copies a file in the place of another one. Only its owner can read a new copy.</summary>
+    public static void Copy(string from, string to)
     {
-        if (OperatingSystem.IsWindows())
-            return;
-        var path = Path.GetDirectoryName(Path.GetFullPath(file));
-        var folder = OpenFile(System.Text.Encoding.UTF8.GetBytes(path + '\0'), 0);
-        var isSynced = folder >= 0 && SyncFile(folder) == 0;
-        var problem = Marshal.GetLastPInvokeErrorMessage();
-        if (folder >= 0)
-            _ = CloseFile(folder);
-        if (!isSynced)
-            throw new IOException($"{path} cannot be synced: {problem}");
+        using var source = new FileStream(from, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var copy = new UnfinishedFile(to, replaces: true);
+        source.CopyTo(copy.Stream);
+        copy.Publish();
     }
 
-    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
-    private static extern int OpenFile(byte[] path, int flags);
+    /// <summary>Deletes a file, if there is one.</summary>
+    public static void Delete(string path)
+    {
+        if (!File.Exists(path))
+            return;
+        File.Delete(path);
+        SyncFolderOf(path);
+    }
 
-    [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static extern int SyncFile(int file);
+    /// <summary>Creates a folder and its missing parents. The rights of an existing one do not change.</summary>
+    /// <param name="path">The folder.</param>
+    /// <param name="isPrivate">Whether only its owner can use it. Parents get the usual rights.</param>
+    public static void MakeFolder(string path, bool isPrivate = true) => MakeFolder(path, isPrivate, _ => { });
 
-    [DllImport("libc", EntryPoint = "close")]
-    private static extern int CloseFile(int file);
+    /// <summary>Moves a folder. To another file system it copies all files before it deletes any.</summary>
+    public static void MoveFolder(string from, string to)
+    {
+        try
+        {
+            Directory.Move(from, to);
+        }
+        catch (IOException)
+        {
+            CopyFolder(from, to);
+            Directory.Delete(from, recursive: true);
+        }
+
+        SyncFolderOf(to);
+        SyncFolderOf(from);
+    }
+
+    /// <summary>Deletes a folder with its content, if there is one.</summary>
+    public static void DeleteFolder(string path)
+    {
+        if (!Directory.Exists(path))
+            return;
+        Directory.Delete(path, recursive: true);
+        SyncFolderOf(path);
+    }
+
+    private static void MakeFolder(string path, bool isPrivate, Action<string> made)
+    {
+        if (Directory.Exists(path))
+        {
+            // A process may have been killed between the creation and its sync. Usually the folder is old, and its
+            // parent may be on a read-only disk.
+            Attempt(() => SyncFolderOf(path));
+            return;
+        }
+
+        if (FolderOf(path) is var parent && parent != Path.GetFullPath(path))
+            MakeFolder(parent, isPrivate: false, made);
+        if (isPrivate)
+            OwnFile.MakeFolder(path);
+        else
+            Directory.CreateDirectory(path);
+        made(path);
+        SyncFolderOf(path);
+    }
+
+    private static void CopyFolder(string from, string to)
+    {
+        MakeFolder(to);
+        foreach (var inner in Directory.GetDirectories(from))
+            CopyFolder(inner, Path.Combine(to, Path.GetFileName(inner)));
+        foreach (var file in Directory.GetFiles(from))
+            Copy(file, Path.Combine(to, Path.GetFileName(file)));
+    }
+
+    private static void SyncFolderOf(string path) => NativeFiles.SyncFolder(FolderOf(path));
+
+    /// <summary>The folder of a path. That of a root is the root.</summary>
+    private static string FolderOf(string path) =>
+        Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) ?? Path.GetFullPath(path);
+
+    /// <summary>Cleans up after a failure, which a second one must not hide.</summary>
+    private static void Attempt(Action step)
+    {
+        try
+        {
+            step();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The caller reports the first one.
+        }
+    }
+
+    /// <summary>A file that gets its name when it is whole. Without <see cref="Publish"/> it leaves no trace.</summary>
+    internal sealed class UnfinishedFile : IDisposable
+    {
+        private readonly string _path;
+        private readonly bool _isNew;
+        private bool _isClosed;
+
+        /// <param name="path">The final name.</param>
+        /// <param name="replaces">Whether it may exist. The rights of that file stay, and so does a link to it.</param>
+        /// <param name="isPrivate">Whether only the owner can read a new file.</param>
+        public UnfinishedFile(string path, bool replaces, bool isPrivate = true)
+        {
+            _isNew = !File.Exists(path);
+            if (!_isNew && !replaces)
+                throw new IOException($"{path} already exists");
+            _path = _isNew ? path : new FileInfo(path).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? path;
+            File.Delete(Part);                  // an earlier run, or another user, may have left a file or a link
+            Stream = isPrivate || !_isNew
+                ? OwnFile.Open(Part, FileMode.CreateNew)
+                : new FileStream(Part, FileMode.CreateNew);
+        }
+
+        /// <summary>The content. It can be written and read, and can seek.</summary>
+        public FileStream Stream { get; }
+
+        private string Part => _path + Unfinished;
+
+        /// <summary>Syncs the content and closes the file, because Windows does not rename an open one.</summary>
+        public void Close()
+        {
+            if (_isClosed)
+                return;
+            if (!_isNew)
+                NativeFiles.CopyRights(_path, Stream);
+            NativeFiles.Sync(Stream);
+            Stream.Dispose();
+            _isClosed = true;
+        }
+
+        /// <summary>Gives the file its name. After a failure a new file does not exist.</summary>
+        public void Publish()
+        {
+            Close();
+            NativeFiles.Rename(Part, _path, replaces: !_isNew);
+            try
+            {
+                SyncFolderOf(_path);
+            }
+            catch (IOException) when (_isNew)
+            {
+                Attempt(() => Delete(_path));
+                throw;
+            }
+        }
+
+        public void Dispose()
+        {
+            Attempt(Stream.Dispose);            // on a full disk it fails to write its buffer
+            if (File.Exists(Part))
+                Attempt(() => File.Delete(Part));
+        }
+    }
 }

@@ -14,7 +14,7 @@ namespace Raft.Actors.Storage;
 /// </summary>
 internal sealed class EventTable : IDisposable
 {
-    private const string Section = "raft.journal";
+    private const string Section = SqliteJournal.Section;
 
     // The journal runs its checkpoints between writes. SQLite's own would delay the answer of a write, so it comes only
     // after much larger transactions.

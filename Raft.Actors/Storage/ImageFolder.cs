@@ -36,8 +36,8 @@ internal sealed class ImageFolder(
     {
         get
         {
-            OwnFile.MakeFolder(_place);
-            OwnFile.MakeFolder(_folder);
+            DurableFile.MakeFolder(_place);
+            DurableFile.MakeFolder(_folder);
             return _folder;
         }
     }
@@ -57,10 +57,12 @@ internal sealed class ImageFolder(
         return file;
     }
 
-    public override void Complete(long image, Stream written)
+    public override void Complete(long image, Stream written) => DurableFile.Complete((FileStream)written);
+
+    public override bool DeleteState()
     {
-        ((FileStream)written).Flush(flushToDisk: true);
-        DurableFile.SyncFolderOf(Path.Combine(_folder, NameOf(image)));
+        DurableFile.DeleteFolder(StateFolder);
+        return true;
     }
 
     public override Stream Read(long image) => image < FirstNumber
@@ -112,12 +114,12 @@ internal sealed class ImageFolder(
         var place = isReset ? $"{database}-reset" : SnapshotCopies.DamagedFolderOf(database);
         var aside = Path.Combine(place, _owner);
         var file = Path.Combine(aside, Path.GetFileName(database));
-        OwnFile.MakeFolder(place);
-        OwnFile.MakeFolder(aside);
+        DurableFile.MakeFolder(place);
+        DurableFile.MakeFolder(aside);
         if (Ask(new SqliteSnapshotStore.SaveApart(file, _owner, record)) is Status.Failure failed)
             throw new IOException($"{file} was not written: {failed.Cause.Message}", failed.Cause);
         // The record has the log. But the commands know a data folder by its journal, and an empty file is one.
-        OwnFile.Open(Path.Combine(aside, "journal.db"), FileMode.Create).Dispose();
+        DurableFile.Write(Path.Combine(aside, "journal.db"), []);
         Replace($"{file}-images", _folder, isNeeded: record.ImageNumber != 0);
         Replace($"{file}-state", StateFolder, isNeeded: record.ChangesSince is not null);
         return aside;
@@ -141,33 +143,12 @@ internal sealed class ImageFolder(
     {
         var target = Path.Combine(place, _owner);
         var hasFiles = Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any();
-        if (Directory.Exists(target) && (hasFiles || !isNeeded))
-            Directory.Delete(target, recursive: true);
+        if (hasFiles || !isNeeded)
+            DurableFile.DeleteFolder(target);
         if (!hasFiles)
             return;
-        OwnFile.MakeFolder(place);
-        try
-        {
-            Directory.Move(folder, target);
-        }
-        catch (IOException)
-        {
-            Move(folder, target);
-        }
-
-        DurableFile.SyncFolderOf(target);
-        DurableFile.SyncFolderOf(folder);
-    }
-
-    /// <summary>Moves the files one by one, for a folder on another file system.</summary>
-    private static void Move(string folder, string target)
-    {
-        OwnFile.MakeFolder(target);
-        foreach (var inner in Directory.GetDirectories(folder))
-            Move(inner, Path.Combine(target, Path.GetFileName(inner)));
-        foreach (var file in Directory.GetFiles(folder))
-            File.Move(file, Path.Combine(target, Path.GetFileName(file)));
-        Directory.Delete(folder);
+        DurableFile.MakeFolder(place);
+        DurableFile.MoveFolder(folder, target);
     }
 
     private static string NameOf(long image) => $"{Prefix}{image - IImageStore.FirstFile}";

@@ -102,6 +102,8 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
         return null;
     }
 
+    public virtual bool DeleteState() => false;
+
     public virtual string? SetAside(LedgerSnapshot record, bool isReset) => null;
 
     public (LedgerSnapshot? Snapshot, IReadOnlyList<RaftEvent> Events) ReadBetween(long position, long last) =>

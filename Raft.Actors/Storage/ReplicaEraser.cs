@@ -34,10 +34,7 @@ internal static class ReplicaEraser
     private static void EraseFiles(string database, string owner)
     {
         new SnapshotCopies(database).Erase(owner);
-        foreach (var folder in Places.Select(one => Path.Combine($"{database}-{one}", owner)).Where(Directory.Exists))
-        {
-            Directory.Delete(folder, recursive: true);
-            DurableFile.SyncFolderOf(folder);
-        }
+        foreach (var place in Places)
+            DurableFile.DeleteFolder(Path.Combine($"{database}-{place}", owner));
     }
 }

@@ -1,6 +1,5 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Actors.Security;
 
 namespace Raft.Actors.Storage;
 
@@ -36,10 +35,9 @@ internal sealed class SnapshotCopies(string database)
             if (value == AreComplete)
                 return;
             if (value)
-                OwnFile.Open(Marker, FileMode.Create).Dispose();
+                DurableFile.Create(Marker);
             else
-                File.Delete(Marker);
-            DurableFile.SyncFolderOf(Marker);
+                DurableFile.Delete(Marker);
         }
     }
 
@@ -79,7 +77,7 @@ internal sealed class SnapshotCopies(string database)
         var file = new FileInfo(PathOf(row.Owner));
         if (file.Exists && file.Length == bytes.Length && bytes.SequenceEqual(File.ReadAllBytes(file.FullName)))
             return;
-        OwnFile.MakeFolder(_folder);
+        DurableFile.MakeFolder(_folder);
         DurableFile.Write(file.FullName, bytes);
     }
 
@@ -87,18 +85,15 @@ internal sealed class SnapshotCopies(string database)
     public void Delete(string owner)
     {
         if (Owners.Contains(owner))
-            File.Delete(PathOf(owner));
+            DurableFile.Delete(PathOf(owner));
     }
 
     /// <summary>Deletes all files of an owner.</summary>
     public void Erase(string owner)
     {
         string[] files = [PathOf(owner), VerdictOf(owner)];
-        foreach (var file in files.Concat(files.Select(one => one + DurableFile.Unfinished)).Where(File.Exists))
-        {
-            File.Delete(file);
-            DurableFile.SyncFolderOf(file);
-        }
+        foreach (var file in files.Concat(files.Select(one => one + DurableFile.Unfinished)))
+            DurableFile.Delete(file);
     }
 
     /// <summary>Copies the high-water mark of an outvoted node, or deletes that copy if it has no verdict.</summary>
@@ -106,12 +101,12 @@ internal sealed class SnapshotCopies(string database)
     {
         if (mark.DivergedAt > 0)
         {
-            OwnFile.MakeFolder(_folder);
+            DurableFile.MakeFolder(_folder);
             // Without its position it says nothing about the journal, which goes on.
             DurableFile.Write(VerdictOf(owner), RaftCodec.Encode(mark with { Position = 0 }));
         }
-        else if (File.Exists(VerdictOf(owner)))
-            File.Delete(VerdictOf(owner));
+        else
+            DurableFile.Delete(VerdictOf(owner));
     }
 
     /// <summary>Returns that copy, or null if there is none.</summary>

@@ -9,20 +9,40 @@ namespace Raft.Actors.Storage;
 /// </summary>
 internal static class SqliteFile
 {
-    // WAL: a commit is one append and one fsync. FULL: the commit waits for this fsync, also if the library has another
-    // default for WAL. fullfsync: macOS writes the cache of its disk only with this setting; other systems ignore it.
-    // The checkpoint writes what the log has into the database and syncs it: if an fsync failed before, the system may
-    // show data that is not on the disk, and a second fsync of the same file would not write it.
-    private const string Settings =
-        "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; "
-        + "PRAGMA wal_checkpoint(TRUNCATE);";
+    /// <summary>The endings of the files that SQLite keeps beside a database.</summary>
+    public static readonly string[] Companions = ["-wal", "-shm", "-journal"];
 
+    private const int PageBytes = 4096;
     private const int LogPages = 1000, LogBytesOfPage = 4400;
 
-    private const int CannotOpen = 14;          // SQLITE_CANTOPEN
+    private const int NotOpened = 14;           // SQLITE_CANTOPEN
     private const int NoSuchColumn = 1, ReadOnly = 8, Damaged = 11, NoDatabase = 26;
     private const int LeastPages = 512;         // 2 MiB
     private const int PagesPerStep = 2048;
+
+    /// <summary>The first statements on every database that we write: journals, snapshots and states.</summary>
+    /// <remarks>
+    /// FULL: a commit waits for its fsync, also the one that creates the file. fullfsync: only then does macOS write
+    /// the cache of its disk. The checkpoint comes before any write: after a failed fsync the system shows a log that
+    /// is not on the disk, and only a copy makes it durable. The rest is the format of a new file. INCREMENTAL lets it
+    /// return single pages. WAL makes a commit one append, and lets readers see the last commit meanwhile.
+    /// </remarks>
+    /// <param name="pageBytes">The size of a page in a new file.</param>
+    public static string Setup(int pageBytes) =>
+        "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA wal_checkpoint(TRUNCATE); "
+        + $"PRAGMA page_size = {pageBytes}; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;";
+
+    /// <summary>Deletes a database. Its log goes last, because without it the file has an older content.</summary>
+    public static void Delete(string file)
+    {
+        foreach (var ending in Companions.Prepend(""))
+            DurableFile.Delete(file + ending);
+    }
+
+    /// <summary>The advice for a file that cannot be opened.</summary>
+    public static string CannotOpen(string section, string file) =>
+        $"{section}.connection-string: {file} cannot be opened. Its folder must exist, and this process must be able "
+        + "to write there";
 
     /// <summary>The connection string of a file. Its path may have any characters.</summary>
     public static string ConnectionTo(string file) =>
@@ -37,6 +57,36 @@ internal static class SqliteFile
         var settings = Read(config, section);
         var isInMemory = settings.Mode == SqliteOpenMode.Memory || settings.DataSource is "" or ":memory:";
         return isInMemory ? null : settings.DataSource;
+    }
+
+    /// <summary>As <see cref="PathOf"/>, resolved as the driver does: it also takes URIs and a base folder.</summary>
+    public static string? FullPathOf(Config config, string section)
+    {
+        const string Scheme = "file:", Macro = "|DataDirectory|";
+        if (PathOf(config, section) is not { } source)
+            return null;
+        if (source.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase))
+        {
+            var name = source.Split('?', '#')[0];
+            if (name[Scheme.Length..] is "" or ":memory:" || source.Contains("=memory", StringComparison.Ordinal)
+                || source.Contains("vfs=memdb", StringComparison.Ordinal))
+                return null;
+            return Path.GetFullPath(name.StartsWith("file://", StringComparison.OrdinalIgnoreCase)
+                ? new Uri(name.Replace("//localhost/", "///", StringComparison.Ordinal)).LocalPath
+                : Uri.UnescapeDataString(name[Scheme.Length..]));
+        }
+
+        return Path.GetFullPath(AppDomain.CurrentDomain.GetData("DataDirectory") is string { Length: > 0 } folder
+            ? Path.Combine(folder, source.Replace(Macro, "", StringComparison.OrdinalIgnoreCase))
+            : source);
+    }
+
+    /// <summary>Opens a damaged file without any check, to read what is left of it.</summary>
+    public static SqliteConnection OpenDamaged(string file)
+    {
+        var connection = new SqliteConnection($"{ConnectionTo(file)};Pooling=False");
+        connection.Open();
+        return connection;
     }
 
     /// <summary>Opens the file and creates missing tables.</summary>
@@ -61,22 +111,17 @@ internal static class SqliteFile
         try
         {
             connection.Open();
-            // Only a new file takes this setting at once. Then Shrink can return single pages.
-            connection.Run("PRAGMA auto_vacuum = INCREMENTAL");
-            connection.Run(Settings);
+            connection.Run(Setup(PageBytes));
             connection.LimitLog(logPages);
             connection.Verify();
             connection.Run(tables);
             connection.Rebuild();
             return connection;
         }
-        catch (SqliteException closed) when (closed.SqliteErrorCode == CannotOpen)
+        catch (SqliteException closed) when (closed.SqliteErrorCode == NotOpened)
         {
             connection.Dispose();
-            throw new ConfigurationException(
-                $"{section}.connection-string: {settings.DataSource} cannot be opened. Its folder must exist, and this "
-                + "process must be able to write there",
-                closed);
+            throw new ConfigurationException(CannotOpen(section, settings.DataSource), closed);
         }
         catch
         {

@@ -20,7 +20,7 @@ namespace Raft.Actors.Storage;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteJournal : ActorBase
 {
-    private const string Section = "raft.journal";
+    internal const string Section = "raft.journal";
 
     /// <summary>
     /// The time for which the events of one actor are read. Then the journal writes, and continues with the next actor.
@@ -31,7 +31,7 @@ public sealed class SqliteJournal : ActorBase
     private readonly Config _config;
     private readonly List<WriteMessages> _waiting = [];
     private readonly Queue<ReplayMessages> _replays = new();
-    private FileLock? _lock;
+    private NodeLock? _lock;
     private EventTable? _events;
     private bool _checkpointFails;
 
@@ -82,7 +82,7 @@ public sealed class SqliteJournal : ActorBase
     {
         if (_lock is null && SqliteFile.PathOf(_config, Section) is { } file)
         {
-            _lock = Lock(file);
+            _lock = NodeLock.Take(Context.System, _config);
             if (IsRemote(file))
                 Context.GetLogger().Warning(
                     "{0} is on a network file system. SQLite's log does not work reliably there, and the node can lose "
@@ -90,26 +90,6 @@ public sealed class SqliteJournal : ActorBase
         }
 
         return new EventTable(Context.System, _config);
-    }
-
-    /// <summary>
-    /// Locks the journal against other processes: two processes that run the same node would both lead. Several actor
-    /// systems of one process may use the same file.
-    /// </summary>
-    private static FileLock? Lock(string file)
-    {
-        try
-        {
-            return FileLock.Take(file + ".lock");
-        }
-        catch (FileLock.InUseException used) when (used.Process != Environment.ProcessId)
-        {
-            throw new ConfigurationException($"{Section}.connection-string: {file} cannot be used: {used.Message}");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;                        // SQLite reports the same problem when it opens the file
-        }
     }
 
     private static bool IsRemote(string file)

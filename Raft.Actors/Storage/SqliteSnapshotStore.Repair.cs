@@ -3,15 +3,12 @@ using Akka.Persistence;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
-using Raft.Actors.Security;
 
 namespace Raft.Actors.Storage;
 
 /// <summary>Keeps the <see cref="SnapshotCopies"/> up to date, and repairs the database with them.</summary>
 public sealed partial class SqliteSnapshotStore
 {
-    private static readonly string[] Endings = ["", "-wal", "-shm"];
-
     private SnapshotCopies? Copies =>
         field ??= SqliteFile.PathOf(_config, Section) is { } file ? new SnapshotCopies(file) : null;
 
@@ -98,12 +95,12 @@ public sealed partial class SqliteSnapshotStore
         {
             if (copies.Owners.Select(copies.Read).ToList() is not { Count: > 0 } rows || rows.Contains(null))
                 return false;
-            OwnFile.MakeFolder(SnapshotCopies.DamagedFolderOf(file));
-            foreach (var ending in Endings)
+            DurableFile.MakeFolder(SnapshotCopies.DamagedFolderOf(file));
+            foreach (var ending in SqliteFile.Companions.Prepend(""))
             {
-                File.Delete(aside + ending);
+                DurableFile.Delete(aside + ending);
                 if (File.Exists(file + ending))
-                    File.Copy(file + ending, aside + ending);
+                    DurableFile.Copy(file + ending, aside + ending);
             }
 
             Replace(file, [.. rows.OfType<SnapshotRow>(), .. ReadableMarks(file)]);
@@ -131,8 +128,8 @@ public sealed partial class SqliteSnapshotStore
     private void Replace(string file, List<SnapshotRow> rows)
     {
         var next = file + DurableFile.Unfinished;
-        Array.ForEach(Endings, ending => File.Delete(next + ending));
-        OwnFile.Open(next, FileMode.CreateNew).Dispose();
+        SqliteFile.Delete(next);
+        DurableFile.Create(next);
         using (var created = SqliteFile.Open(_config, Section, Names.In(Create), LogPages, next))
         {
             created.Run("BEGIN");
@@ -140,9 +137,8 @@ public sealed partial class SqliteSnapshotStore
             created.Run("COMMIT; PRAGMA wal_checkpoint(TRUNCATE)");
         }
 
-        Array.ForEach(Endings[1..], ending => File.Delete(file + ending));
-        File.Move(next, file, overwrite: true);
-        DurableFile.SyncFolderOf(file);
+        Array.ForEach(SqliteFile.Companions, ending => DurableFile.Delete(file + ending));
+        DurableFile.Replace(file, next);
     }
 
     /// <summary>The high-water marks that a damaged database still has. They change too often for a copy.</summary>
@@ -151,8 +147,7 @@ public sealed partial class SqliteSnapshotStore
         List<SnapshotRow> marks = [];
         try
         {
-            using var damaged = new SqliteConnection($"{SqliteFile.ConnectionTo(file)};Pooling=False");
-            damaged.Open();
+            using var damaged = SqliteFile.OpenDamaged(file);
             using var command = damaged.Prepare(Names.In($"{Select} NOT INDEXED"), 0);
             using var rows = command.ExecuteReader();
             while (rows.Read())

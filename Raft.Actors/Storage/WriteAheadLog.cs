@@ -17,7 +17,7 @@ internal static class WriteAheadLog
 {
     public const int FrameHeaderSize = 24;
 
-    private const int HeaderSize = 32;
+    private const int HeaderSize = 32, SectorSize = 512;
     private const uint Magic = 0x377f0682;
 
     /// <summary>Checks the log of a database that no process has open.</summary>
@@ -75,7 +75,10 @@ internal static class WriteAheadLog
             // From a wrong frame on, each frame is compared with the checksum that the frame before it has.
             if (damage is not null)
             {
-                hasCommit = BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(4)) != 0;
+                // A power failure can tear a header that lies in two sectors: the mark of a commit is then that of an
+                // earlier log, and the checksum is the one that the next frame continues.
+                var isOneWrite = continues || (at + 4) / SectorSize == (at + FrameHeaderSize - 1) / SectorSize;
+                hasCommit = isOneWrite && BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(4)) != 0;
                 sum.Set(frame.AsSpan(16, 8));
             }
         }

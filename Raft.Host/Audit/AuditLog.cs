@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Threading.Channels;
+using Raft.Actors.Security;
+using Raft.Actors.Storage;
 using Raft.Host.Security;
 
 namespace Raft.Host.Audit;
@@ -86,7 +88,7 @@ internal sealed class AuditLog : IAsyncDisposable
     private FileStream Open()
     {
         PrivateFile.MakeFolder(_settings.Folder);
-        var file = PrivateFile.Open(PathOf(0), FileMode.OpenOrCreate, FileShare.Read);
+        var file = OwnFile.Open(PathOf(0), FileMode.OpenOrCreate, FileShare.Read);
         if (file.Length == 0)
             return file;
         // A process that was killed, or a full disk, may have left half a line.
@@ -98,15 +100,16 @@ internal sealed class AuditLog : IAsyncDisposable
 
     private void Rotate()
     {
+        DurableFile.Complete(_file!);
         Close();
         for (var number = _settings.MaxFiles - 1; number >= 0; number--)
         {
             if (!File.Exists(PathOf(number)))
                 continue;
             if (number == _settings.MaxFiles - 1)
-                File.Delete(PathOf(number));
+                DurableFile.Delete(PathOf(number));
             else
-                File.Move(PathOf(number), PathOf(number + 1));
+                DurableFile.Replace(PathOf(number + 1), PathOf(number));
         }
     }
 

@@ -131,8 +131,7 @@ internal sealed class InitVerb : Verb
         var cluster = ClusterFolder.Open(folder);
         try
         {
-            var (node, files) = cluster.Add(added);
-            var changed = cluster.EndBootstrap();
+            var (node, files, changed) = cluster.Add(added);
             var output = line.InvocationConfiguration.Output;
             if (line.GetValue(_json))
             {

@@ -1,4 +1,5 @@
 using Raft.Host.Api;
+using Raft.Actors.Security;
 using Raft.Host.Configuration;
 using Raft.Host.Security;
 
@@ -24,7 +25,7 @@ internal sealed class DemoAddress(string data) : IDisposable
         PrivateFile.MakeFolder(data);
         try
         {
-            _lock = PrivateFile.Open(Path.Combine(data, "demo.lock"), FileMode.OpenOrCreate);
+            _lock = OwnFile.Open(Path.Combine(data, "demo.lock"), FileMode.OpenOrCreate);
         }
         catch (IOException broken)
         {
@@ -34,7 +35,7 @@ internal sealed class DemoAddress(string data) : IDisposable
         }
 
         System.IO.File.Delete(File);
-        using var file = new StreamWriter(PrivateFile.Open(File, FileMode.CreateNew));
+        using var file = new StreamWriter(OwnFile.Open(File, FileMode.CreateNew));
         file.Write($"{access.Control} {access.Token} {origin}");
     }
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using Raft.Actors.Storage;
 using Raft.Host.Configuration;
-using Raft.Host.Security;
 
 namespace Raft.Host.Init;
 
@@ -45,9 +45,11 @@ internal sealed class ClusterFiles(
     /// <param name="folder">The folder.</param>
     /// <param name="joining">The node. It waits until it is added.</param>
     /// <param name="authority">Signs its certificate; null for a cluster without certificates.</param>
+    /// <param name="changed">Files of other nodes that change with it.</param>
     /// <returns>Their names, in order.</returns>
     /// <exception cref="IOException">A file exists, or cannot be written.</exception>
-    public IReadOnlyCollection<string> WriteJoining(string folder, PlannedNode joining, PrivateAuthority? authority)
+    public IReadOnlyCollection<string> WriteJoining(
+        string folder, PlannedNode joining, PrivateAuthority? authority, IEnumerable<FileContent> changed)
     {
         Add($"{joining.Name}.conf", OfNode(joining) +
             $$"""
@@ -61,7 +63,7 @@ internal sealed class ClusterFiles(
         if (authority is not null)
             AddCertificate(authority, joining);
         AddMachine(joining, folder);
-        return WriteAll(folder, FileMode.CreateNew);
+        return WriteAll(folder, FileMode.CreateNew, changed);
     }
 
     /// <summary>Replaces the certificate and the key of a node.</summary>
@@ -114,17 +116,13 @@ internal sealed class ClusterFiles(
         }
     }
 
-    private SortedDictionary<string, string>.KeyCollection WriteAll(string folder, FileMode mode)
+    private SortedDictionary<string, string>.KeyCollection WriteAll(
+        string folder, FileMode mode, IEnumerable<FileContent>? others = null)
     {
-        foreach (var (name, text) in _files)
-        {
-            var path = Path.Combine(folder, name);
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            using var file = IsSecret(name)
-                ? PrivateFile.Open(path, mode)
-                : new FileStream(path, mode);
-            file.Write(Encoding.UTF8.GetBytes(text));
-        }
+        var own = _files.Select(file => new FileContent(
+            Path.Combine(folder, file.Key), Encoding.UTF8.GetBytes(file.Value), IsSecret(file.Key),
+            Replaces: mode == FileMode.Create));
+        DurableFile.WriteAll([.. others ?? [], .. own]);
         return _files.Keys;
     }
 

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Raft.Actors.Storage;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
 using Raft.Host.Users;
@@ -67,33 +69,26 @@ internal sealed class ClusterFolder
             : throw new UsageException($"--out {folder}: has no configuration of a node");
     }
 
-    /// <summary>Writes the files of one more node.</summary>
+    /// <summary>
+    /// Writes the files of one more node, and sets <c>raft.join</c> in those of the first nodes. In a cluster that has
+    /// grown, a minority of the nodes can be a majority of <c>raft.members</c>, and would elect a leader after the loss
+    /// of their data.
+    /// </summary>
     /// <param name="text">Its host, with an optional name in front.</param>
-    /// <returns>The node, and the names of its files.</returns>
+    /// <returns>The node, the names of its files, and those of the files that have changed.</returns>
     /// <exception cref="UsageException">The text is invalid, or the authority's key is missing.</exception>
-    public (PlannedNode Node, IReadOnlyCollection<string> Files) Add(string text)
+    public (PlannedNode Node, IReadOnlyCollection<string> Files, IReadOnlyList<string> Changed) Add(string text)
     {
         var node = PlannedNode.ReadAdded(text, _nodes);
-        if (!IsSecure)
-            return (node, Files().WriteJoining(_folder, node, null));
-        using var authority = Signing();
-        return (node, Files().WriteJoining(_folder, node, authority));
-    }
-
-    /// <summary>
-    /// Sets <c>raft.join</c> in the files of the first nodes. In a cluster that has grown, a minority of the nodes can
-    /// be a majority of <c>raft.members</c>, and would elect a leader after the loss of their data.
-    /// </summary>
-    /// <returns>The names of the files that have changed.</returns>
-    public IReadOnlyList<string> EndBootstrap()
-    {
-        var files = _bootstrapping
+        var changed = _bootstrapping
             .SelectMany(file => (string[])
                 [$"{ClusterFiles.Machines}/{Path.GetFileNameWithoutExtension(file)}/{file}", file])
             .Where(file => File.Exists(Path.Combine(_folder, file))).ToList();
-        foreach (var file in files)
-            File.AppendAllText(Path.Combine(_folder, file), Join.ReplaceLineEndings("\n"));
-        return files;
+        var join = Encoding.UTF8.GetBytes(Join.ReplaceLineEndings("\n"));
+        var joining = changed.Select(file => Path.Combine(_folder, file))
+            .Select(path => new FileContent(path, [.. File.ReadAllBytes(path), .. join], false, Replaces: true));
+        using var authority = IsSecure ? Signing() : null;
+        return (node, Files().WriteJoining(_folder, node, authority, joining), changed);
     }
 
     /// <summary>Replaces the certificate and the key of a node, or the authority's certificate.</summary>

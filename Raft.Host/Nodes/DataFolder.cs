@@ -87,7 +87,7 @@ public sealed class DataFolder : IDisposable
         {
             // SQLite gives its other files the permissions of the database.
             foreach (var file in new[] { folder.Journal, folder.Snapshots })
-                PrivateFile.Open(file, FileMode.OpenOrCreate, FileShare.ReadWrite).Dispose();
+                DurableFile.Create(file);
             return folder;
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
@@ -109,9 +109,7 @@ public sealed class DataFolder : IDisposable
         catch (FileLock.InUseException used)
         {
             throw new UsageException(
-                $"{path}: the data folder is in use by another node"
-                    + $"{(used.Process is { } process ? $" (process {process})" : "")}: stop it, or use another folder "
-                    + "(--data DIR)")
+                $"{path}: the data folder is {used.Message}: stop it, or use another folder (--data DIR)")
             {
                 CanPass = true,
             };

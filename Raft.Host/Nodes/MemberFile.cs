@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Actor;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Host.Nodes;
 
@@ -38,8 +39,7 @@ internal sealed class MemberFile(string file, NodeId self, IPeers inner) : IPeer
             string[] lines = [.. others, $"{Checksums} {string.Join(' ', others.Select(SumOf))}"];
             if (configuration.Members.IsEmpty || (File.Exists(file) && lines.SequenceEqual(File.ReadAllLines(file))))
                 return;
-            File.WriteAllLines(file + ".part", lines);
-            File.Move(file + ".part", file, overwrite: true);
+            DurableFile.Write(file, Encoding.UTF8.GetBytes(string.Join('\n', lines) + '\n'));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

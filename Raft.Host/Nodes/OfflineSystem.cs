@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Offline;
+using Raft.Actors.Storage;
 using Raft.Host.Configuration;
-using Raft.Host.Security;
 
 namespace Raft.Host.Nodes;
 
@@ -49,7 +49,7 @@ internal sealed class OfflineSystem : IAsyncDisposable
     public static OfflineSystem Make(NodePlan plan) => new(plan, DataFolder.Open(plan.Host.DataFolder));
 
     /// <summary>Makes the node ask clients for tokens from its start, before it has read its users.</summary>
-    public void RequireTokens() => PrivateFile.Open(_folder.NeedsTokens, FileMode.Create).Dispose();
+    public void RequireTokens() => DurableFile.Create(_folder.NeedsTokens);
 
     public async ValueTask DisposeAsync()
     {

@@ -1,4 +1,4 @@
-using Raft.Actors.Security;
+using Raft.Actors.Storage;
 
 namespace Raft.Host.Security;
 
@@ -11,16 +11,12 @@ internal static class PrivateFile
     private const UnixFileMode Others =
         UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Opens a file for writing; only its owner can read a new one.</summary>
-    public static FileStream Open(string path, FileMode mode, FileShare share = FileShare.None) =>
-        OwnFile.Open(path, mode, share);
-
     /// <summary>
     /// Creates a folder for its owner only. An existing folder keeps the rights of its owner and its group.
     /// </summary>
     public static void MakeFolder(string path)
     {
-        OwnFile.MakeFolder(path);
+        DurableFile.MakeFolder(path);
         if (OperatingSystem.IsWindows())
             return;
         try

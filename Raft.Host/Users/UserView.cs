@@ -1,3 +1,4 @@
+using Raft.Actors.Storage;
 using Raft.Host.Security;
 
 namespace Raft.Host.Users;
@@ -85,9 +86,9 @@ internal sealed class UserView(TimeProvider time, string? closed = null)
                 return;
             _wasClosed = !_wasClosed;
             if (_wasClosed)
-                PrivateFile.Open(closed, FileMode.Create, FileShare.None).Dispose();
+                DurableFile.Create(closed);
             else
-                File.Delete(closed);
+                DurableFile.Delete(closed);
         }
     }
 

@@ -143,7 +143,7 @@ public sealed class UnixTheoryAttribute : TheoryAttribute
     public UnixTheoryAttribute()
     {
         if (OperatingSystem.IsWindows())
-            Skip = "There are no signals on Windows.";
+            Skip = "Windows has neither signals nor the modes of Unix files.";
     }
 }
 
@@ -153,6 +153,6 @@ public sealed class UnixFactAttribute : FactAttribute
     public UnixFactAttribute()
     {
         if (OperatingSystem.IsWindows())
-            Skip = "There are no signals on Windows.";
+            Skip = "Windows has neither signals nor the modes of Unix files.";
     }
 }

@@ -31,6 +31,9 @@ internal interface IImageStore
     /// <param name="stopped">Ends the wait.</param>
     IDisposable? LockState(CancellationToken stopped) => null;
 
+    /// <summary>Deletes <see cref="StateFolder"/>. Returns false if this store cannot.</summary>
+    bool DeleteState() => false;
+
     /// <summary>Creates an empty image in the place of an old one. Open streams of the old one stay readable.</summary>
     /// <param name="image">The image's number.</param>
     /// <param name="header">

@@ -58,7 +58,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     /// <summary>Opens the state of a node without a snapshot. This method blocks.</summary>
     public void OpenEmpty()
     {
-        Open();
+        Open(isNeeded: false);
         node.Applier.Disk.CheckIsEmpty();
     }
 
@@ -83,10 +83,11 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     public void Prepare(KeptSnapshots kept, Func<StartingPoint> readRest, Action<StartingPoint> then)
     {
         var (latest, start, replaced) = (kept.Latest, default(StartingPoint), default(DamagedFileException));
+        DamagedFileException? deleted = null;
         effects.Background(
             () =>
             {
-                Open();
+                deleted = Open(isNeeded: latest?.ChangesSince > 0);
                 if (latest is not null)
                     replaced = ReadOrReplace(kept.Record!);
                 else
@@ -96,6 +97,8 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
             failure =>
             {
                 kept.IsDamaged = replaced is not null;
+                if (deleted is not null)
+                    thread.Warn($"{deleted.Message}. No snapshot needs that file, so the node has deleted it", null);
                 if (replaced is not null)
                     thread.Warn(
                         $"{replaced.Message}. The node has built that state again from its older snapshot and its "
@@ -130,7 +133,25 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     private static bool IsExplained(Exception failure) =>
         failure is TooOldException or StateMismatchException or { InnerException: DamagedFileException };
 
-    private void Open() => node.Applier.Disk.Open(images.StateFolder, node.Memory.MovableBytes, images.LockState);
+    /// <summary>Opens the state on the disk. A damaged one is deleted, unless the snapshot builds on it.</summary>
+    /// <returns>That damage, or null.</returns>
+    private DamagedFileException? Open(bool isNeeded)
+    {
+        try
+        {
+            OpenFiles();
+            return null;
+        }
+        catch (InvalidDataException broken) when (!isNeeded && DamagedFileException.In(broken) is { } damage)
+        {
+            if (!images.DeleteState())
+                throw;
+            OpenFiles();
+            return damage;
+        }
+
+        void OpenFiles() => node.Applier.Disk.Open(images.StateFolder, node.Memory.MovableBytes, images.LockState);
+    }
 
     private void CannotOpen(Exception failure) => thread.Stop(
         IsExplained(failure) ? failure.Message : $"the snapshot store cannot be read: {failure.Message}",

@@ -36,6 +36,7 @@ internal sealed class SnapshotManager
     private StorageDeadline _saveDeadline;
     private TimeSpan _retryAt = TimeSpan.MinValue;
     private Install? _install;                  // a leader's complete snapshot, until it is saved
+    private long _doubtfulImage;                // of a record that failed to be saved, or 0
     private bool _hasAppliedMembers;
 
     public SnapshotManager(
@@ -301,7 +302,11 @@ internal sealed class SnapshotManager
         if (failure is UnrestorableStateException)
             _observer.CannotRestore(header.Index, failure.Message);
         if (failure is IOException or UnauthorizedAccessException or UnrestorableStateException)
-            return NotSaved(snapshot, failure);
+        {
+            _numbers.Delete(snapshot.ImageNumber);
+            return NotSaved(header.Index, 0, failure);
+        }
+
         if (failure is not null)
         {
             if (DamagedFileException.In(failure) is { } damage)
@@ -326,7 +331,9 @@ internal sealed class SnapshotManager
         }
 
         snapshot = snapshot with { Snapshot = header with { SizeBytes = image.Length, Checksum = image.Checksum } };
-        Save(taken with { Snapshot = snapshot }, lost => lost is null ? Commit(snapshot) : NotSaved(snapshot, lost));
+        Save(
+            taken with { Snapshot = snapshot },
+            lost => lost is null ? Commit(snapshot) : NotSaved(header.Index, snapshot.ImageNumber, lost));
         return null;
     }
 
@@ -339,6 +346,7 @@ internal sealed class SnapshotManager
             {
                 _retryAt = TimeSpan.MinValue;
                 Kept.Add(record);
+                KeepInDoubt(0);
             }
 
             return next(failure);
@@ -366,19 +374,25 @@ internal sealed class SnapshotManager
         new(latest, _pace.RetainFrom(latest.Index, Whole.Kept)) { Image = Whole.Latest?.Snapshot };
 
     /// <summary>A failure is no reason to stop: the journal has everything, and the next try can succeed.</summary>
-    private Signal? NotSaved(LedgerSnapshot snapshot, Exception failure)
+    private Signal? NotSaved(long index, long doubtfulImage, Exception failure)
     {
         _changes.Discard();
         _callers.Report(failure);
         _space.Refuse(failure);
         if (failure is not UnrestorableStateException)
-            _warnings.Warn(
-                $"Snapshot up to entry {snapshot.Snapshot.Index} was not saved. The node tries again later", failure);
-        _numbers.Delete(snapshot.ImageNumber);
+            _warnings.Warn($"Snapshot up to entry {index} was not saved. The node tries again later", failure);
+        KeepInDoubt(doubtfulImage);
         if (_install is null)
             _retryAt = _node.Now + RetryDelay;
         Rest();
         return null;
+    }
+
+    /// <summary>A record whose fsync has failed can still be on the disk. Its image stays until the next try.</summary>
+    private void KeepInDoubt(long image)
+    {
+        _numbers.Delete(_doubtfulImage);
+        _doubtfulImage = image;
     }
 
     /// <summary>Saves a leader's snapshot, and restores the state machine from it. The log waits for both.</summary>

@@ -30,7 +30,7 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
             return;
         Change(() =>
         {
-            _folderLock = lockFolder?.Invoke(_stop.Token);
+            _folderLock ??= lockFolder?.Invoke(_stop.Token);
             _position = durable.Open(folder, memoryBytes);
             (_durable, _folder) = (durable, folder);
         });

@@ -40,9 +40,8 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
     /// <summary>Opens a file, and creates it if it does not exist.</summary>
     /// <param name="file">The path.</param>
     /// <param name="cacheBytes">The memory for pages that the node reads.</param>
-    /// <param name="isNew">Whether the file is empty.</param>
-    public static SqliteStore Open(string file, long cacheBytes, bool isNew = false) =>
-        StateFile.Open(file, Tables, isNew, opened => new SqliteStore(opened, cacheBytes));
+    public static SqliteStore Open(string file, long cacheBytes) =>
+        StateFile.Open(file, Tables, opened => new SqliteStore(opened, cacheBytes));
 
     public void Load(IEnumerable<StoredItem> items) => _file.Load(() => Write(items));
 

@@ -6,7 +6,7 @@ namespace Raft.Actors.Store.Disk;
 /// <param name="folder">The folder. It may not exist.</param>
 /// <param name="memoryBytes">The memory for the state. A part of it is for pages of the file.</param>
 internal sealed class StoreFolder(string folder, long memoryBytes) : StateFolder<IStoreDisk>(
-    folder, "store-", (path, isNew) => SqliteStore.Open(path, memoryBytes / CacheShare, isNew))
+    folder, "store-", path => SqliteStore.Open(path, memoryBytes / CacheShare))
 {
     private const int CacheShare = 4;
 }

@@ -23,13 +23,8 @@ internal interface IStateFile : IDisposable
 /// </summary>
 internal sealed class StateFile : IDisposable
 {
-    // WAL: a reader sees the last commit while the next one is written. FULL: a commit waits until it is on the disk.
-    // Commit empties the log itself. fullfsync: macOS writes the cache of its disk only with this setting.
-    private const string Settings = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA wal_autocheckpoint = 0;";
-
     // SQLite stores an item of more than a quarter of a page outside of its page, and uses a whole page for the rest.
-    private const string Format =
-        "PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;";
+    private const int PageBytes = 8192;
 
     private const string HeadTable =
         "CREATE TABLE IF NOT EXISTS state (id INTEGER PRIMARY KEY, head BLOB NOT NULL, checksum INTEGER NOT NULL);";
@@ -49,20 +44,15 @@ internal sealed class StateFile : IDisposable
     /// <summary>Opens a file, and creates it if it does not exist.</summary>
     /// <param name="path">The path.</param>
     /// <param name="tables">Creates the machine's tables and indexes if they do not exist.</param>
-    /// <param name="isNew">Whether the file is empty.</param>
     /// <param name="owner">Creates what owns the file. If it throws, the file is closed.</param>
-    public static T Open<T>(string path, string tables, bool isNew, Func<StateFile, T> owner)
+    public static T Open<T>(string path, string tables, Func<StateFile, T> owner)
     {
         var writer = new Database(path, WriterCacheBytes, new DatabaseChecksums());
         try
         {
-            // The node's thread waits for a new file, which has no state before its first commit.
-            if (isNew)
-                writer.Run("PRAGMA synchronous = OFF");
-            writer.Run(Format);
-            writer.Run(tables);
-            writer.Run(HeadTable);
-            writer.Run(Settings);
+            writer.Run(SqliteFile.Setup(PageBytes));
+            writer.Run("PRAGMA wal_autocheckpoint = 0");        // Commit empties the log itself
+            writer.Run($"BEGIN; {tables}; {HeadTable} COMMIT");
             writer.Checksums.Begin((int)writer.Number("PRAGMA page_size"));
             return owner(new StateFile(writer));
         }

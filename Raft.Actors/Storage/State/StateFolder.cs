@@ -1,5 +1,4 @@
 using System.Globalization;
-using Raft.Actors.Security;
 
 namespace Raft.Actors.Storage.State;
 
@@ -9,8 +8,8 @@ namespace Raft.Actors.Storage.State;
 /// </summary>
 /// <param name="folder">The folder. It may not exist.</param>
 /// <param name="prefix">The beginning of the names.</param>
-/// <param name="open">Opens a path. It gets true if the file is empty.</param>
-internal class StateFolder<TFile>(string folder, string prefix, Func<string, bool, TFile> open)
+/// <param name="open">Opens a path.</param>
+internal class StateFolder<TFile>(string folder, string prefix, Func<string, TFile> open)
     where TFile : class, IStateFile
 {
     private const string Ending = ".db";
@@ -25,7 +24,7 @@ internal class StateFolder<TFile>(string folder, string prefix, Func<string, boo
         foreach (var number in Numbers().OrderDescending())
         {
             _highest = Math.Max(_highest, number);
-            var found = open(PathOf(number), false);
+            var found = open(PathOf(number));
             try
             {
                 if (found.Position == 0)
@@ -51,10 +50,10 @@ internal class StateFolder<TFile>(string folder, string prefix, Func<string, boo
     public TFile Create()
     {
         Clear();
-        OwnFile.MakeFolder(folder);
+        DurableFile.MakeFolder(folder);
         Delete(_opened = ++_highest);
-        OwnFile.Open(PathOf(_opened), FileMode.CreateNew).Dispose();    // SQLite gives its other files the same mode
-        return open(PathOf(_opened), true);
+        DurableFile.Create(PathOf(_opened));    // SQLite gives its other files the same mode
+        return open(PathOf(_opened));
     }
 
     /// <summary>Deletes all files but the one that was opened or created last.</summary>
@@ -78,8 +77,7 @@ internal class StateFolder<TFile>(string folder, string prefix, Func<string, boo
     {
         try
         {
-            foreach (var part in new[] { "-wal", "-shm", "" })
-                File.Delete(PathOf(number) + part);
+            SqliteFile.Delete(PathOf(number));
         }
         catch (IOException)
         {

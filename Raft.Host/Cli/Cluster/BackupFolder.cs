@@ -1,6 +1,7 @@
 using System.Globalization;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Host.Cli;
 
@@ -17,7 +18,7 @@ internal sealed class BackupFolder(string path, int keep)
     /// <summary>The name of a backup that is made now.</summary>
     public string Next()
     {
-        Directory.CreateDirectory(path);
+        DurableFile.MakeFolder(path, isPrivate: false);
         var now = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
         return Path.Combine(path, $"raft-{now}.raft");
     }

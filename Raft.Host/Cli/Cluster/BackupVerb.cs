@@ -2,11 +2,11 @@ using System.CommandLine;
 using System.Text.Json;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
+using Raft.Actors.Storage;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
-using Raft.Host.Security;
 
 namespace Raft.Host.Cli;
 
@@ -97,44 +97,30 @@ internal sealed class BackupVerb : ClientVerb
     {
         if (File.Exists(file))
             throw new UsageException($"{file}: already exists; use another name");
-        // The file gets its name when it is complete.
-        var part = file + ".part";
         try
         {
-            // An earlier run, or another user, may have left a file or a link there: do not write into it.
-            File.Delete(part);
             using var cluster = Cluster(line);
-            var output = PrivateFile.Open(part, FileMode.CreateNew);
-            await using (output)
-            {
-                var answer = await new BackupClient(cluster, TimeoutOf(line)).Save(
-                    _consistency.Query(line), output, cancel);
-                if (!answer.Ok)
-                    return Refused(line, answer);
-                output.Flush(flushToDisk: true);
-                output.Position = 0;
-                // Check the backup before it gets its name: the transfer may have damaged it.
-                using var backup = Backup.Open(output);
-                var body = new BackupBody(file, backup.Index, backup.Term, answer.From!.Status?.Node);
-                File.Move(part, file);
-                if (answer.From.Status is { OtherHistories: not null } torn)
-                    WriteError(line, $"the backup may be of the wrong cluster. {torn.Node}: {torn.Alarm}");
-                line.InvocationConfiguration.Output.WriteLine(WantsJson(line)
-                    ? JsonSerializer.Serialize(body, ApiJson.Bodies.BackupBody)
-                    : $"{file} holds everything up to {body.Index}, from {body.Node}");
-            }
+            using var output = new DurableFile.UnfinishedFile(file, replaces: false);
+            var answer = await new BackupClient(cluster, TimeoutOf(line)).Save(
+                _consistency.Query(line), output.Stream, cancel);
+            if (!answer.Ok)
+                return Refused(line, answer);
+            output.Stream.Position = 0;
+            // Check the backup before it gets its name: the transfer may have damaged it.
+            using var backup = Backup.Open(output.Stream);
+            var body = new BackupBody(file, backup.Index, backup.Term, answer.From!.Status?.Node);
+            output.Publish();
+            if (answer.From.Status is { OtherHistories: not null } torn)
+                WriteError(line, $"the backup may be of the wrong cluster. {torn.Node}: {torn.Alarm}");
+            line.InvocationConfiguration.Output.WriteLine(WantsJson(line)
+                ? JsonSerializer.Serialize(body, ApiJson.Bodies.BackupBody)
+                : $"{file} holds everything up to {body.Index}, from {body.Node}");
             return ExitCode.Done;
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             WriteError(line, $"{file}: {broken.Message}");
             return ExitCode.Unavailable;
-        }
-        finally
-        {
-            // On a full disk, each try would leave another one.
-            if (File.Exists(part))
-                File.Delete(part);
         }
     }
 

@@ -101,7 +101,7 @@ internal sealed class DemoVerb : Verb
     {
         try
         {
-            Directory.CreateDirectory(data);
+            Actors.Storage.DurableFile.MakeFolder(data, isPrivate: false);
             return DemoFiles.Folder(data);
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)

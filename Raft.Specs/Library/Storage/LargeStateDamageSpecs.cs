@@ -104,6 +104,26 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
         await IsRefused(file);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_state_file_that_no_snapshot_needs_does_not_stop_the_start(bool hasSnapshot)
+    {
+        _node.Start();
+        await _node.Set("x", "1");
+        if (hasSnapshot)
+            await _node.Snapshot();
+        await _node.Stop();
+        var folder = Directory.CreateDirectory(Path.Combine(_node.Snapshots + "-state", DiskNode.PersistenceId));
+        var file = Path.Combine(folder.FullName, "store-1.db");
+        File.WriteAllBytes(file, new byte[8192]);       // its size has reached the disk, and its content has not
+
+        _node.Start();
+
+        Assert.Equal("1", await _node.Get("x"));
+        Assert.False(File.Exists(file));
+    }
+
     private string StateFile() =>
         Assert.Single(Directory.GetFiles(_node.Snapshots + "-state", "*.db", SearchOption.AllDirectories));
 

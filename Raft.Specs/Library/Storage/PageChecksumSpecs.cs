@@ -23,7 +23,7 @@ public sealed class PageChecksumSpecs : IDisposable
     [InlineData(true)]
     public void A_page_of_the_index_that_has_lost_a_key_is_damage_and_not_a_missing_key(bool isReopened)
     {
-        var store = SqliteStore.Open(Place, 0, isNew: true);
+        var store = SqliteStore.Open(Place, 0);
         OpenWithAnotherCopyOfTheLibrary();
         StoredItem[] items = [Item("a"), Item("b"), Item("c")];
         store.Commit(new StoreChanges(0, new StoreHead(1, 1, 0, 0, LeaseImage.Empty, KeyCounts.Of(items)), [], items));

@@ -13,8 +13,8 @@ public sealed class WriteAheadLogSpecs : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>Ten transactions, with an earlier log below them if there was a checkpoint.</summary>
-    private byte[] Log(bool hasEarlierLog, bool hasAborted = false)
+    /// <summary>Transactions, with an earlier log below them if there was a checkpoint.</summary>
+    private byte[] Log(bool hasEarlierLog, bool hasAborted = false, int transactions = 10)
     {
         var file = Path.Combine(_folder, $"{Guid.NewGuid()}.db");
         using var connection = new SqliteConnection($"Data Source={file};Pooling=False");
@@ -36,7 +36,7 @@ public sealed class WriteAheadLogSpecs : IDisposable
             Run("ROLLBACK");
         }
 
-        for (var i = 0; i < 10; i++)
+        for (var i = 0; i < transactions; i++)
             Run("INSERT INTO t VALUES (randomblob(600))");
         using var log = new FileStream(file + "-wal", FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         var bytes = new byte[log.Length];
@@ -95,6 +95,25 @@ public sealed class WriteAheadLogSpecs : IDisposable
         log.AsSpan(last - Frame, Frame).Clear();
 
         Assert.Null(Damage(log));
+    }
+
+    [Fact]
+    public void The_mark_of_a_commit_in_a_torn_header_is_not_believed()
+    {
+        var log = Log(hasEarlierLog: false, transactions: 30);
+        var torn = 0;
+        for (var at = Header; at + (2 * Frame) <= log.Length; at += Frame)
+        {
+            if (512 - (at % 512) is not (8 or 16))
+                continue;
+            // The frame is the last but one. Its first sector is that of an earlier log, where it ended a transaction.
+            var cut = log[..(at + (2 * Frame))];
+            cut.AsSpan(at, 8).Fill(7);
+            Assert.Null(Damage(cut));
+            torn++;
+        }
+
+        Assert.NotEqual(0, torn);
     }
 
     /// <summary>

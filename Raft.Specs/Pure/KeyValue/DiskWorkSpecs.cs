@@ -125,7 +125,7 @@ public sealed class DiskWorkSpecs : IDisposable
     {
         Apply(new KeyValueCommand.Compact(_onDisk.Revision - 6));
         _onDisk.Commit(_onDisk.BeginCommit(
-            _index, () => _disk = SqliteStore.Open(Path.Combine(_folder, "store.db"), 1 << 20, isNew: true)));
+            _index, () => _disk = SqliteStore.Open(Path.Combine(_folder, "store.db"), 1 << 20)));
         _onDisk.EndCommit(_index);
     }
 }

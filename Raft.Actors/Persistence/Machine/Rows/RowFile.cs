@@ -19,7 +19,7 @@ internal sealed class RowFile(StateFile file) : IStateFile
     public long Position => file.Position;
 
     public static StateFolder<RowFile> FolderAt(string folder) =>
-        new(folder, "events-", (path, isNew) => StateFile.Open(path, Tables, isNew, file => new RowFile(file)));
+        new(folder, "events-", path => StateFile.Open(path, Tables, file => new RowFile(file)));
 
     public static bool HasNames(RowTable table) => table >= RowTable.Entities;
 
