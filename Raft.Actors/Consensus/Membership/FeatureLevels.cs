@@ -90,8 +90,8 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         : level.Machine < FirstWritten ? EntryKind.Configuration : EntryKind.Level;
 
     /// <summary>
-    /// Whether a node gets entries and votes. A version without levels does not notice that it cannot apply the log, and
-    /// version 0.3.0 does not notice the library's. A later version gets them, and says itself why it stops.
+    /// Whether a node gets entries and votes. A version without levels does not notice that it cannot apply the log,
+    /// and 0.3.0 does not notice the library's. A later version gets them, and says itself why it stops.
     /// </summary>
     public bool CanRead(NodeId node) => OfLog == default
         || Of(node).Covers(new(Math.Min(OfLog.Machine, FirstWritten), Math.Min(OfLog.Library, FeatureLevel.Stamps)));

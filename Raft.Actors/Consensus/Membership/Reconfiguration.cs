@@ -117,7 +117,8 @@ internal static class Reconfiguration
 
         static ClusterConfiguration WithoutDisks(ClusterConfiguration configuration) =>
             With(
-                configuration, [.. configuration.Members.Values.Select(m => m with { Incarnation = 0, Levels = default })]);
+                configuration,
+                [.. configuration.Members.Values.Select(m => m with { Incarnation = 0, Levels = default })]);
     }
 
     /// <summary>

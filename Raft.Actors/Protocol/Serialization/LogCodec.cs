@@ -115,7 +115,8 @@ internal static class LogCodec
             }
         }
 
-        return ClusterConfiguration.Create(members, voters, outgoing, target, demoted).In(epoch).At(new(level, library));
+        return ClusterConfiguration.Create(members, voters, outgoing, target, demoted)
+            .In(epoch).At(new(level, library));
     }
 
     public static void Write(WireWriter to, int field, SnapshotHeader header)

@@ -82,7 +82,7 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
 
     private Exception NotInTheEntry(string what) => Missing = new InvalidDataException(
         $"the entry has no {what}, because the handler asked for none on its leader. The data is not damaged: keep "
-        + "the old handler, and use Context.UtcNow, Context.NewGuid() and StartTimerAt in a new Version of the command");
+        + "the old handler, and use UtcNow, NewGuid() and StartTimerAt in a new Version of the command");
 
     private Exception NoTime() => Missing = new CommandFailedException(
         "there is no time of day yet, because no majority confirms the leader's clock. Correct the nodes' clocks")

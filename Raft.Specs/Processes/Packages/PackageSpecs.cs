@@ -19,7 +19,9 @@ public sealed class PackageSpecs : IDisposable
         using var package = await Pack("Raft.Actors", "RaftAkka.Actors");
         var nuspec = TextOf(package, "RaftAkka.Actors.nuspec");
 
-        Assert.Equal(["lib/net10.0/Raft.Actors.dll"], NamesIn(package).Where(name => name.EndsWith(".dll")));
+        Assert.Equal(
+            ["analyzers/dotnet/cs/Raft.Analyzers.dll", "lib/net10.0/Raft.Actors.dll"],
+            NamesIn(package).Where(name => name.EndsWith(".dll")).Order());
         foreach (var name in new[] { "README.md", "icon.png", "lib/net10.0/Raft.Actors.xml" })
             Assert.Contains(name, NamesIn(package));
         Assert.DoesNotMatch(RelativeLink, TextOf(package, "README.md"));

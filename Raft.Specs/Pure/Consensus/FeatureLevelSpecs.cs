@@ -243,7 +243,8 @@ public sealed class FeatureLevelSpecs
     private static ClientAnswer? Propose(Leader leader, int level, TimeSpan? at = null, int wanted = 0, int library = 0)
     {
         var turn = leader.On(
-            new Propose(7, EntryKind.Command, new byte[] { 1 }, Level: level, WantedLevel: wanted, LibraryLevel: library),
+            new Propose(
+                7, EntryKind.Command, new byte[] { 1 }, Level: level, WantedLevel: wanted, LibraryLevel: library),
             at ?? Later);
         Done(turn);
         return turn.Answers.Count == 0 ? null : Assert.Single(turn.Answers).Outcome;

@@ -1,0 +1,112 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Raft.Analyzers;
+
+/// <summary>Tells which rule an operation would break if a handler ran it.</summary>
+internal static class Mistakes
+{
+    // A name stands for a member, or for all members of a type or a namespace. The longest one decides.
+    private static readonly Dictionary<string, DiagnosticDescriptor> Known = new (DiagnosticDescriptor Rule, string[])[]
+    {
+        (Rules.Clock, [
+            "System.DateTime.Now", "System.DateTime.UtcNow", "System.DateTime.Today", "System.DateTimeOffset.Now",
+            "System.DateTimeOffset.UtcNow", "System.TimeProvider", "System.Diagnostics.Stopwatch",
+            "System.Environment.TickCount", "System.Environment.TickCount64", "NodaTime.IClock", "NodaTime.SystemClock",
+        ]),
+        (Rules.Chance, [
+            "System.Random.Shared", "System.Security.Cryptography.RandomNumberGenerator", "System.HashCode",
+            "System.String.GetHashCode", "System.Object.GetHashCode", "System.Linq.Enumerable.Shuffle",
+            "System.IO.Path.GetRandomFileName",
+        ]),
+        (Rules.NewGuid, ["System.Guid.NewGuid", "System.Guid.CreateVersion7"]),
+        (Rules.Surroundings, [
+            "System.Environment", "System.AppContext", "System.OperatingSystem", "System.TimeZoneInfo.Local",
+            "System.DateTime.ToLocalTime", "System.DateTimeOffset.ToLocalTime", "System.DateTimeOffset.LocalDateTime",
+            "System.Runtime.InteropServices.RuntimeInformation", "Microsoft.Extensions.Configuration",
+            "Microsoft.Extensions.Options",
+        ]),
+        (Rules.InputOutput, [
+            "System.Console", "System.IO.File", "System.IO.FileInfo", "System.IO.FileStream", "System.IO.Directory",
+            "System.IO.DirectoryInfo", "System.IO.DriveInfo", "System.Net.Dns", "System.Net.Sockets",
+            "System.Net.Http.HttpClient", "System.Net.Http.Json", "System.Net.Mail.SmtpClient", "System.Data.Common",
+            "System.Diagnostics.Process", "Microsoft.Data", "Microsoft.EntityFrameworkCore", "Npgsql",
+            "Akka.Actor.ICanTell", "Akka.Actor.ActorRefImplicitSenderExtensions", "Raft.Actors.Client",
+        ]),
+        (Rules.Asynchrony, [
+            "System.Threading.Thread", "System.Threading.ThreadPool", "System.Threading.Timer",
+            "System.Threading.Tasks.Parallel", "System.Linq.ParallelEnumerable.AsParallel",
+        ]),
+    }.SelectMany(all => all.Item2.Select(name => (name, all.Rule))).ToDictionary(one => one.name, one => one.Rule);
+
+    private static readonly string[] Mutators =
+        ["Add", "TryAdd", "GetOrAdd", "Insert", "Remove", "TryRemove", "Clear", "Enqueue", "Dequeue", "Push", "Pop"];
+
+    /// <summary>The rule that a use of a member breaks, or null.</summary>
+    public static DiagnosticDescriptor? Of(IOperation use, ISymbol member)
+    {
+        for (var scope = member; scope is not (null or INamespaceSymbol { IsGlobalNamespace: true });)
+        {
+            if (Known.TryGetValue(NameOf(scope), out var rule))
+                return rule;
+            scope = scope.ContainingSymbol;
+        }
+
+        return IsChance(use, member) ? Rules.Chance
+            : use is IInvocationOperation && IsTask(use.Type) ? Rules.Asynchrony
+            : IsMutableStatic(use, member) ? Rules.StaticState
+            : IsDiscardedCopy(use) ? Rules.Discarded
+            : null;
+    }
+
+    /// <summary>The name with its namespace and types, without type arguments.</summary>
+    public static string NameOf(ISymbol? symbol) => symbol is null ? ""
+        : symbol.ContainingSymbol is null or INamespaceSymbol { IsGlobalNamespace: true } ? symbol.Name
+        : $"{NameOf(symbol.ContainingSymbol)}.{symbol.Name}";
+
+    public static bool IsTask(ITypeSymbol? type) =>
+        NameOf(type) is "System.Threading.Tasks.Task" or "System.Threading.Tasks.ValueTask";
+
+    /// <summary>A generator is deterministic only if the handler itself creates it, with a seed.</summary>
+    private static bool IsChance(IOperation use, ISymbol member) =>
+        NameOf(member.ContainingType) == "System.Random" && use switch
+        {
+            IObjectCreationOperation creation => creation.Arguments.IsEmpty,
+            IInvocationOperation call => call.Instance switch
+            {
+                ILocalReferenceOperation local => IsConstructor(local.Local.ContainingSymbol),
+                IParameterReferenceOperation parameter => IsConstructor(parameter.Parameter.ContainingSymbol),
+                IMemberReferenceOperation kept => NameOf(kept.Member) != "System.Random.Shared",
+                _ => false,
+            },
+            _ => false,
+        };
+
+    private static bool IsConstructor(ISymbol symbol) => symbol is IMethodSymbol { MethodKind: MethodKind.Constructor };
+
+    private static bool IsMutableStatic(IOperation use, ISymbol member) =>
+        member.IsStatic && !NameOf(member).StartsWith("System.", StringComparison.Ordinal) && member switch
+        {
+            IFieldSymbol { IsConst: false, IsReadOnly: false } or IPropertySymbol { SetMethod: not null } => true,
+            IFieldSymbol or IPropertySymbol => IsChanged(use),
+            _ => false,
+        };
+
+    /// <summary>Whether the code changes a readonly member's content. A lookup does no harm.</summary>
+    private static bool IsChanged(IOperation use) => use.Parent switch
+    {
+        IInvocationOperation call => !IsCopy(call)
+            && NameOf(use.Type).StartsWith("System.Collections.", StringComparison.Ordinal)
+            && Mutators.Any(verb => call.TargetMethod.Name.StartsWith(verb, StringComparison.Ordinal)),
+        IMemberReferenceOperation or IArrayElementReferenceOperation => use.Parent.Parent
+            is IIncrementOrDecrementOperation || (use.Parent.Parent as IAssignmentOperation)?.Target == use.Parent,
+        _ => false,
+    };
+
+    private static bool IsDiscardedCopy(IOperation use) =>
+        use is IInvocationOperation { Parent: IExpressionStatementOperation } call && IsCopy(call);
+
+    private static bool IsCopy(IInvocationOperation call) =>
+        call.Instance?.Type is { } type && SymbolEqualityComparer.Default.Equals(type, call.Type)
+        && (type.IsRecord || NameOf(type.ContainingNamespace) is "System.Collections.Immutable" or Roots.Namespace);
+}

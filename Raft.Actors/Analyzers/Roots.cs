@@ -1,0 +1,73 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Raft.Analyzers;
+
+/// <summary>Finds what every node runs: handlers, the initial state, and initializers of state types.</summary>
+internal static class Roots
+{
+    public const string Namespace = "Raft.Actors.Machines";
+    public const string Machine = Namespace + ".RaftMachine";
+
+    private const int MaxTypes = 10_000;
+
+    /// <summary>The lambda or the method that a call registers for a command or a query, or null.</summary>
+    public static (IMethodSymbol Method, IOperation At)? HandlerIn(IInvocationOperation call)
+    {
+        if (call.TargetMethod.Name is not ("Command" or "Query")
+            || Mistakes.NameOf(call.TargetMethod.ContainingType) != Machine)
+            return null;
+        var handler = call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == 0)?.Value;
+        return (handler as IDelegateCreationOperation)?.Target switch
+        {
+            IAnonymousFunctionOperation lambda => (lambda.Symbol, lambda),
+            IMethodReferenceOperation group => (group.Method, group),
+            _ => null,
+        };
+    }
+
+    /// <summary>Whether an operation is the argument with a machine's initial state.</summary>
+    public static bool IsInitialState(IOperation operation) =>
+        operation is IArgumentOperation { Parameter: { Ordinal: 0, ContainingSymbol: IMethodSymbol method } }
+        && method.MethodKind == MethodKind.Constructor && Mistakes.NameOf(method.ContainingType) == Machine;
+
+    /// <summary>The type of a machine's state, or null for any other type.</summary>
+    public static ITypeSymbol? StateOf(ITypeSymbol? type) => type switch
+    {
+        INamedTypeSymbol { Name: "RaftMachine", TypeArguments.Length: 1 } own when Mistakes.NameOf(own) == Machine =>
+            own.TypeArguments[0],
+        null => null,
+        _ => StateOf(type.BaseType),
+    };
+
+    /// <summary>The project's types that some states can contain, except messages, which clients create.</summary>
+    /// <param name="states">The types of the states.</param>
+    /// <param name="declared">All types of the project.</param>
+    public static IEnumerable<ISymbol> TypesIn(IEnumerable<ITypeSymbol> states, IEnumerable<INamedTypeSymbol> declared)
+    {
+        var subtypes = declared
+            .SelectMany(type => type.Interfaces.Append(type.BaseType).OfType<ISymbol>().Select(above => (above, type)))
+            .ToLookup(pair => pair.above.OriginalDefinition, pair => pair.type, SymbolEqualityComparer.Default);
+        var seen = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
+        var open = new Stack<ITypeSymbol>(states);
+        while (open.Count > 0 && seen.Count < MaxTypes)
+        {
+            if (open.Pop() is not INamedTypeSymbol type || !seen.Add(type))
+                continue;
+            var parts = type.TypeArguments.AsEnumerable();
+            if (!type.DeclaringSyntaxReferences.IsEmpty && !IsMessage(type))
+            {
+                yield return type.OriginalDefinition;
+                parts = parts.Concat(subtypes[type.OriginalDefinition]).Append(type.BaseType!).Concat(
+                    type.OriginalDefinition.GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic)
+                        .Select(field => field.Type));
+            }
+
+            foreach (var part in parts)
+                open.Push(part);
+        }
+    }
+
+    private static bool IsMessage(INamedTypeSymbol type) => type.AllInterfaces.Any(
+        contract => Mistakes.NameOf(contract) is Namespace + ".IRaftRequest" or Namespace + ".IRaftEffect");
+}

@@ -1,0 +1,49 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+
+namespace Raft.Analyzers;
+
+/// <summary>The warnings. RaftAkka.Actors.targets and docs/effects.md list them too.</summary>
+internal static class Rules
+{
+    public static readonly DiagnosticDescriptor Clock = Rule(
+        "RAFT001", "A state machine reads a clock",
+        "{0} differs from node to node. Use Context.UtcNow in a command's handler, or put the time into the message");
+
+    public static readonly DiagnosticDescriptor Chance = Rule(
+        "RAFT002", "A state machine uses random numbers",
+        "{0} differs from node to node. Derive the value from Context.NewGuid(), or put it into the command");
+
+    public static readonly DiagnosticDescriptor NewGuid = Rule(
+        "RAFT003", "A state machine creates a GUID",
+        "{0} differs from node to node. Use Context.NewGuid() in a command's handler, or put the id into the command");
+
+    public static readonly DiagnosticDescriptor Surroundings = Rule(
+        "RAFT004", "A state machine reads its environment",
+        "{0} depends on the node's environment. Send the value in a command, and keep it in State");
+
+    public static readonly DiagnosticDescriptor InputOutput = Rule(
+        "RAFT005", "A state machine does I/O",
+        "{0} would do I/O on every node, and again after each restart. Emit an effect for this work");
+
+    public static readonly DiagnosticDescriptor Asynchrony = Rule(
+        "RAFT006", "A state machine is asynchronous",
+        "{0} waits or continues on another thread, which a handler must not do. Emit an effect, or start a timer");
+
+    public static readonly DiagnosticDescriptor StaticState = Rule(
+        "RAFT007", "A state machine uses mutable static state",
+        "{0} is static and can change, but is not replicated. Move it into State, or make it readonly and immutable");
+
+    public static readonly DiagnosticDescriptor Discarded = Rule(
+        "RAFT008", "A state machine discards a changed copy",
+        "{0} returns a changed copy, which is discarded. Assign the result, as in State = State.SetItem(…)");
+
+    public static ImmutableArray<DiagnosticDescriptor> All { get; } =
+        [Clock, Chance, NewGuid, Surroundings, InputOutput, Asynchrony, StaticState, Discarded];
+
+    private static DiagnosticDescriptor Rule(string id, string title, string message) => new(
+        id, title, message, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,
+        "Every node runs a handler, and runs it again after a restart. If the cluster has stored commands already, "
+        + "make the correction in a new Version of the command.",
+        customTags: WellKnownDiagnosticTags.CompilationEnd);
+}

@@ -1,0 +1,183 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Raft.Analyzers;
+using Raft.Specs.Tidy;
+using Raft.Specs.Verbs;
+
+namespace Raft.Specs.Embedding.Machines;
+
+/// <summary>The compiler's warnings for a RaftMachine. Each line of a sample names the warnings that it gets.</summary>
+public sealed class AnalyzerSpecs
+{
+    private const string Types = """
+        global using System.Collections.Immutable;
+        global using Raft.Actors.Machines;
+        [RaftType("do")] public sealed record Do(int Number) : IRaftCommand;
+        [RaftType("ask")] public sealed record Ask : IRaftQuery<long>;
+        [RaftType("mail")] public sealed record Mail : IRaftEffect;
+        """;
+
+    [Fact]
+    public Task Each_kind_of_mistake_in_a_handler_gets_its_warning() => Check("""
+        public sealed class Desk : RaftMachine<RaftMap<int, string>>
+        {
+            private static readonly List<int> Seen = [];
+            private static readonly Dictionary<int, int> Counts = [];
+            private static int _calls;
+            private readonly Random _dice = new(4);
+
+            public Desk(TimeProvider time, System.Net.Http.HttpClient http, Random given) : base([])
+            {
+                Command((Do _) => Keep(DateTime.UtcNow));                           // RAFT001
+                Command((Do _) => Keep(time.GetUtcNow()));                          // RAFT001
+                Query((Ask _) => Environment.TickCount64);                          // RAFT001
+                Command((Do _) => Keep(Random.Shared.Next()));                      // RAFT002
+                Command((Do _) => Keep(new Random().Next()));                       // RAFT002
+                Command((Do _) => Keep(_dice.Next() + given.Next()));               // RAFT002 RAFT002
+                Command((Do _) => Keep("a".GetHashCode()));                         // RAFT002
+                Command((Do _) => Keep(Guid.NewGuid()));                            // RAFT003
+                Command((Do _) => Keep(Environment.MachineName));                   // RAFT004
+                Command((Do _) => Keep(Context.UtcNow.ToLocalTime()));              // RAFT004
+                Command((Do _) => Keep(File.ReadAllText("a")));                     // RAFT005
+                Command((Do _) => http.GetAsync("a"));                              // RAFT005
+                Command(async (Do _) => Keep(1));                                   // RAFT006
+                Command((Do _) => Later());                                         // RAFT006
+                Command((Do _) => Thread.Sleep(1));                                 // RAFT006
+                Command((Do _) => Keep(++_calls));                                  // RAFT007
+                Command((Do next) => Seen.Add(next.Number));                        // RAFT007
+                Command((Do next) => Counts[next.Number] = 1);                      // RAFT007
+                Command((Do next) => State.SetItem(next.Number, "a"));              // RAFT008
+                Command((Do next) => { ImmutableList.Create(1).Add(2); });          // RAFT008
+            }
+
+            private static Task Later() => Task.CompletedTask;
+
+            private void Keep(object value) => State = State.SetItem(0, $"{value}");
+        }
+        """);
+
+    [Fact]
+    public Task A_mistake_is_found_in_all_code_that_a_handler_reaches() => Check("""
+        public sealed class Desk : RaftMachine<long>
+        {
+            private readonly long _started = DateTime.Now.Ticks;                    // RAFT001
+
+            public Desk() : base(DateTime.Now.Ticks)                                // RAFT001
+            {
+                Command<Do>(Handle);
+                Query((Ask _) => Local() + Today + _started + Helpers.Loop<int>(3));
+
+                long Local() => new[] { 1 }.Sum(_ => DateTime.Now.Ticks);           // RAFT001
+            }
+
+            private static long Today => DateTime.Today.Ticks;                      // RAFT001
+
+            private void Handle(Do next)
+            {
+                Rule rule = new Daily();
+                State = rule.Due();
+                StartTimer("a", TimeSpan.Zero, new Stamped());
+            }
+        }
+
+        public abstract record Rule { public abstract long Due(); }
+        public sealed record Daily : Rule { public override long Due() => DateTime.Now.Ticks; }     // RAFT001
+        public sealed record Stamped : IRaftCommand { public Guid Id { get; } = Guid.NewGuid(); }   // RAFT003
+
+        public static class Helpers
+        {
+            public static long Loop<T>(int left) => left > 0 ? Loop<T>(left - 1) : DateTime.Now.Ticks;  // RAFT001
+        }
+        """);
+
+    [Fact]
+    public Task The_initializers_of_all_types_of_a_state_are_checked() => Check("""
+        public sealed record Shop(RaftMap<int, (int, Order?)> Orders);
+        public sealed record Order(Payment Payment) { public DateTime At { get; init; } = DateTime.UtcNow; } // RAFT001
+        public abstract record Payment;
+        public sealed record Card : Payment { public readonly Guid Id = Guid.NewGuid(); }       // RAFT003
+        public sealed class Desk() : RaftMachine<Shop>(new([]));
+
+        public sealed record Ticket { public DateTime Created { get; init; } = DateTime.UtcNow; }   // RAFT001
+        public sealed class Box<T>() : RaftMachine<RaftList<T>>([]);
+        public static class Start { public static RaftMachine Machine() => new Box<Ticket>(); }
+        """);
+
+    [Fact]
+    public Task Effects_clients_and_the_remedies_get_no_warning() => Check("""
+        [RaftType("open")]
+        public sealed record Open : IRaftCommand { public Guid Id { get; init; } = Guid.NewGuid(); }
+        public sealed record Entry(Open Last, DateTime At) { public Entry(Open last) : this(last, DateTime.Now) { } }
+
+        public sealed class Desk : RaftMachine<RaftMap<Guid, Entry>>
+        {
+            private const int Limit = 3;
+            private static readonly Dictionary<int, int> Rates = new() { [1] = 2 };
+            private static int _mails;
+
+            public Desk() : base([])
+            {
+                Console.WriteLine(Environment.MachineName);
+                Command((Open open) =>
+                {
+                    State = State.SetItem(open.Id, new(open, Context.UtcNow.UtcDateTime)).Remove(Context.NewGuid());
+                    var dice = new Random(Rates[1] + Limit + nameof(DateTime.Now).Length + open.Id.GetHashCode());
+                    new System.Text.StringBuilder().Append(dice.Next());
+                    Emit(new Mail());
+                });
+                Effect(async (Mail mail, RaftEffectRun run) =>
+                {
+                    await Send();
+                    return new Open();
+                });
+            }
+
+            public static Entry ForClients() => new(new Open());
+
+            private static Task Send() => File.WriteAllTextAsync($"{Guid.NewGuid()}", $"{DateTime.Now} {_mails++}");
+        }
+        """);
+
+    [Fact]
+    public async Task The_machines_of_the_samples_and_of_the_manual_get_no_warning()
+    {
+        string[] files =
+        [
+            "Raft.Actors/samples/Warehouse/Inventory.cs", "Raft.Specs/Embedding/Hall.cs",
+            "Raft.Specs/Pure/Typed/Planner.cs",
+        ];
+        const string carrier = "public interface ICarrier { Task Book(string id, string order, CancellationToken c); }";
+
+        Assert.Empty(await Warnings(
+            [carrier, .. files.Select(file => File.ReadAllText(Path.Combine(Repository.Root, file)))]));
+    }
+
+    [Fact]
+    public void The_package_and_the_manual_name_each_warning()
+    {
+        foreach (var file in (string[])["RaftAkka.Actors.targets", "docs/effects.md"])
+        {
+            var text = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", file));
+            Assert.All(new DeterminismAnalyzer().SupportedDiagnostics, rule => Assert.Contains(rule.Id, text));
+        }
+    }
+
+    private static async Task Check(string source)
+    {
+        var expected = source.Split('\n').SelectMany(
+            (line, number) => line.Split("// ").Skip(1).SelectMany(ids => ids.Split(' ')).Select(id => (number, id)));
+
+        var found = await Warnings([Types, source]);
+
+        Assert.Equal(
+            expected, found.Select(one => (one.Location.GetLineSpan().StartLinePosition.Line, one.Id)).Order());
+    }
+
+    private static Task<ImmutableArray<Diagnostic>> Warnings(string[] sources)
+    {
+        var project = Compiler.Compile("Shop", sources);
+        Assert.DoesNotContain(project.GetDiagnostics(), problem => problem.Severity == DiagnosticSeverity.Error);
+        return project.WithAnalyzers([new DeterminismAnalyzer()]).GetAnalyzerDiagnosticsAsync();
+    }
+}
