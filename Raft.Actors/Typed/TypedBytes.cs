@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Text;
 using System.Text.Json;
 using Akka.Actor;
 using Raft.Actors.Protocol.Serialization;
@@ -104,7 +105,8 @@ internal sealed class TypedBytes
     }
 
     /// <summary>The name of the type in a frame, or null if the bytes are no frame.</summary>
-    public static string? NameIn(ReadOnlyMemory<byte> written) => Open(written)?.Manifest;
+    public static string? NameIn(ReadOnlyMemory<byte> written) =>
+        Open(written) is { } frame ? Encoding.UTF8.GetString(frame.Manifest.Span) : null;
 
     /// <summary>The feature level in a frame with JSON, or 0.</summary>
     public static int LevelIn(ReadOnlyMemory<byte> written)
@@ -122,7 +124,10 @@ internal sealed class TypedBytes
 
     /// <summary>Marks a command that has succeeded on the leader. All versions ignore a byte after the JSON.</summary>
     public static ReadOnlyMemory<byte> Succeeded(ReadOnlyMemory<byte> command) =>
-        Open(command) is { Id: JsonId } frame ? Frame(JsonId, frame.Manifest, [.. frame.Bytes.Span, 0]) : command;
+        Open(command) is (JsonId, var name, var bytes)
+            ? new CompactWriter(command.Length + 2).Raw(JsonStart).Blob(name.Span).Number(bytes.Length + 1)
+                .Raw(bytes.Span).Byte(0).Written
+            : command;
 
     /// <summary>Whether a command has that mark. JSON never ends with a zero byte.</summary>
     public static bool HasSucceeded(ReadOnlyMemory<byte> command) => command.Span is [.., 0];
@@ -218,10 +223,11 @@ internal sealed class TypedBytes
     /// <summary>Reads an object. Invalid bytes and a refusal give the reason.</summary>
     public Decoded Read(ReadOnlyMemory<byte> written, Type expected) => Read(written, expected, Purpose.Other);
 
-    private static (int Id, string Manifest, ReadOnlyMemory<byte> Bytes)? Open(ReadOnlyMemory<byte> written)
+    private static (int Id, ReadOnlyMemory<byte> Manifest, ReadOnlyMemory<byte> Bytes)? Open(
+        ReadOnlyMemory<byte> written)
     {
         var reader = new CompactReader(written);
-        var (version, id, manifest, bytes) = (reader.Byte(), reader.Blob(), reader.Text(), reader.Blob());
+        var (version, id, manifest, bytes) = (reader.Byte(), reader.Blob(), reader.Utf8Text(), reader.Blob());
         return version == Version && reader.Complete && id.Length == sizeof(int)
             ? (BinaryPrimitives.ReadInt32LittleEndian(id.Span), manifest, bytes)
             : null;
@@ -276,14 +282,14 @@ internal sealed class TypedBytes
 
     private Decoded Read(ReadOnlyMemory<byte> written, Type expected, Purpose purpose)
     {
-        if (Open(written) is not var (id, manifest, bytes))
+        if (Open(written) is not var (id, name, bytes))
             return new Decoded(null, written.Span switch
             {
                 [] or [Version, ..] => "the bytes are damaged",
                 [RefusalVersion or LostAnswerVersion, ..] => new CompactReader(written[1..]).Text(),
                 [var other, ..] => $"the format version is {other}, but this node reads version {Version}",
             });
-        var inner = new CompactReader(bytes);
+        var (manifest, inner) = (Encoding.UTF8.GetString(name.Span), new CompactReader(bytes));
         var level = id == JsonId ? (int)Math.Min(inner.Number(), int.MaxValue) : 0;
         var (value, problem) = id switch
         {

@@ -41,7 +41,14 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     public Action<string>? Warn { get; set; }
 
     /// <summary>The step of the last applied entry.</summary>
-    public MachineStep Last { get; private set; } = new(initial, Agenda.Empty);
+    public MachineStep Last
+    {
+        get;
+        private set => (field, Steps) = (value, Steps + 1);
+    } = new(initial, Agenda.Empty);
+
+    /// <summary>How often <see cref="Last"/> has changed.</summary>
+    public long Steps { get; private set; }
 
     public void Begin()
     {

@@ -41,6 +41,7 @@ public abstract class RaftMachine<TState> : RaftMachine
 public abstract class RaftMachine : IObjectMachine
 {
     private long? _size = 0;
+    private long _measured = -1;
 
     private protected RaftMachine(object initial, Type state, JsonSerializerOptions? json)
     {
@@ -60,7 +61,8 @@ public abstract class RaftMachine : IObjectMachine
     /// </summary>
     protected virtual long? EstimatedBytes => null;
 
-    private long? Size => _size = Core.Look(nameof(EstimatedBytes), this, static own => own.EstimatedBytes, _size);
+    // A leader asks for each new command, and the state changes only with each batch.
+    private long? Size => _measured == Core.Steps ? _size : Measure();
 
     IHashedState? IStateMachine.Hashed => this is IHashedState own ? new ScopedHash(Core, own) : null;
 
@@ -203,6 +205,12 @@ public abstract class RaftMachine : IObjectMachine
     IMachineImage IStateMachine.Capture() => Core.Capture();
 
     void IStateMachine.Restore(Stream image) => Core.Restore(image);
+
+    private long? Measure()
+    {
+        _measured = Core.Steps;
+        return _size = Core.Look(nameof(EstimatedBytes), this, static own => own.EstimatedBytes, _size);
+    }
 
     /// <summary>Leaves out the timers, whose delays can differ between versions.</summary>
     private sealed class JsonHash(MachineCore core) : IImmutableState

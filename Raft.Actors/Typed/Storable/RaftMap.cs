@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
@@ -16,44 +15,64 @@ namespace Raft.Actors.Machines;
 public sealed class RaftMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     where TKey : notnull
 {
-    private readonly ImmutableSortedDictionary<TKey, TValue> _items;
+    private readonly IComparer<TKey> _order;
+    private readonly SortedTree<TKey, TValue> _items;
 
     /// <summary>Creates a map. Of several items with the same key, the last one stays.</summary>
     /// <exception cref="NotSupportedException">The type cannot be a key.</exception>
-    public RaftMap(IEnumerable<KeyValuePair<TKey, TValue>> items) =>
-        _items = ImmutableSortedDictionary.Create(KeyOrder.Of<TKey>(), NeverEqual.Instance).SetItems(items);
+    public RaftMap(IEnumerable<KeyValuePair<TKey, TValue>> items)
+    {
+        _order = KeyOrder.Of<TKey>();
+        var all = items.ToList();
+        all.ForEach(item => Checked(item.Key));
+        if (!all.Zip(all.Skip(1)).All(pair => _order.Compare(pair.First.Key, pair.Second.Key) < 0))
+        {
+            var sorted = new SortedDictionary<TKey, TValue>(_order);
+            all.ForEach(item => sorted[item.Key] = item.Value);
+            all = [.. sorted];
+        }
 
-    private RaftMap(ImmutableSortedDictionary<TKey, TValue> items) => _items = items;
+        (_items, Count) = (SortedTree<TKey, TValue>.Of(all), all.Count);
+    }
+
+    private RaftMap(IComparer<TKey> order, SortedTree<TKey, TValue> items, int count) =>
+        (_order, _items, Count) = (order, items, count);
 
     /// <inheritdoc/>
-    public int Count => _items.Count;
+    public int Count { get; }
 
     /// <inheritdoc/>
-    public IEnumerable<TKey> Keys => _items.Keys;
+    public IEnumerable<TKey> Keys => _items.Items().Select(item => item.Key);
 
     /// <inheritdoc/>
-    public IEnumerable<TValue> Values => _items.Values;
+    public IEnumerable<TValue> Values => _items.Items().Select(item => item.Value);
 
     /// <inheritdoc/>
-    public TValue this[TKey key] => _items[key];
+    public TValue this[TKey key] => TryGetValue(key, out var value)
+        ? value
+        : throw new KeyNotFoundException($"The given key '{key}' was not present in the dictionary.");
 
     /// <summary>Returns a map in which a key has a value.</summary>
-    public RaftMap<TKey, TValue> SetItem(TKey key, TValue value) => new(_items.SetItem(key, value));
+    public RaftMap<TKey, TValue> SetItem(TKey key, TValue value) =>
+        new(_order, _items.With(Checked(key), value, _order, out var isNew), isNew ? Count + 1 : Count);
 
     /// <summary>Returns a map without a key. The key does not need to exist.</summary>
-    public RaftMap<TKey, TValue> Remove(TKey key) => new(_items.Remove(key));
+    public RaftMap<TKey, TValue> Remove(TKey key) =>
+        _items.Without(Checked(key), _order) is var rest && rest != _items ? new(_order, rest, Count - 1) : this;
 
     /// <summary>Returns a map without some keys.</summary>
-    public RaftMap<TKey, TValue> RemoveRange(IEnumerable<TKey> keys) => new(_items.RemoveRange(keys));
+    public RaftMap<TKey, TValue> RemoveRange(IEnumerable<TKey> keys) =>
+        keys.Aggregate(this, (map, key) => map.Remove(key));
 
     /// <inheritdoc/>
-    public bool ContainsKey(TKey key) => _items.ContainsKey(key);
+    public bool ContainsKey(TKey key) => TryGetValue(key, out _);
 
     /// <inheritdoc/>
-    public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value) => _items.TryGetValue(key, out value);
+    public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value) =>
+        _items.TryFind(Checked(key), _order, out value);
 
     /// <inheritdoc/>
-    public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => _items.GetEnumerator();
+    public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => _items.Items().GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -64,13 +83,5 @@ public sealed class RaftMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     /// <inheritdoc/>
     public override int GetHashCode() => Count;
 
-    // The dictionary of .NET keeps the old value if it equals the new one, and a record can be equal by its id alone.
-    private sealed class NeverEqual : IEqualityComparer<TValue>
-    {
-        public static readonly NeverEqual Instance = new();
-
-        public bool Equals(TValue? x, TValue? y) => false;
-
-        public int GetHashCode(TValue obj) => 0;
-    }
+    private static TKey Checked(TKey key) => key ?? throw new ArgumentNullException(nameof(key));
 }
