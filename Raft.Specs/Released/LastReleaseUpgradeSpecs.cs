@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace Raft.Specs.Released;
 
-/// <summary>Three processes of the last release are upgraded while they take writes, in each of the three uses.</summary>
+/// <summary>Three processes of the last release are upgraded under load, in each of the three uses.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class LastReleaseUpgradeSpecs(ITestOutputHelper output)
 {

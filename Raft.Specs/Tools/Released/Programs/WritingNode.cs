@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using Raft.Actors;
