@@ -18,7 +18,7 @@ internal sealed class EventReader(TaskCompletionSource<List<RaftEvent>> done) : 
         var reader = system.ActorOf(Props.Create(() => new EventReader(done)));
         try
         {
-            Persistence.Instance.Apply(system).JournalFor(plugin)
+            Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(plugin)
                 .Tell(new ReplayMessages(first, last, long.MaxValue, owner, reader), reader);
             return done.Task.WaitAsync(patience).GetAwaiter().GetResult();
         }

@@ -44,7 +44,7 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
     public static IImageStore Of(ActorSystem system, string owner, NodeSettings settings)
     {
         var patience = settings.SnapshotDeadline;
-        var store = Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId);
+        var store = Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId);
         var config = system.Settings.Config.GetConfig(settings.SnapshotPluginId);
         return SqliteSnapshotStore.FileOf(config) is { } file
             ? new ImageFolder(file, system, store, owner, patience) { Journal = settings.JournalPluginId }

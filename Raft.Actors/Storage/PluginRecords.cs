@@ -15,7 +15,8 @@ namespace Raft.Actors.Storage;
 /// <param name="owner">The persistence id.</param>
 internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, string owner)
 {
-    private IActorRef Journal => Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId);
+    private IActorRef Journal =>
+        Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId);
 
     /// <summary>The highest number that an event has had, and that event unless it is deleted or damaged.</summary>
     public async Task<(long Number, RaftEvent? Event)> Last()
@@ -48,7 +49,9 @@ internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, s
 
     /// <summary>Sends a request to the snapshot store.</summary>
     public Task<TAnswer> AskStore<TAnswer>(object request) =>
-        Ask<TAnswer>(Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId), _ => request);
+        Ask<TAnswer>(
+            Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId),
+            _ => request);
 
     private async Task<TAnswer> Ask<TAnswer>(
         IActorRef plugin, Func<IActorRef, object> request, Action<RaftEvent>? each = null)
