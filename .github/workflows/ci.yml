@@ -9,14 +9,19 @@ on:
 permissions:
   contents: read
 
+env:
+  # The mutants of the files that differ from this commit run. The nightly workflow runs all.
+  RAFT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+
 concurrency:
   group: ci-${{ github.ref }}
-  cancel-in-progress: true
+  # Each push to main has changes of its own to check.
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -48,4 +53,4 @@ jobs:
         with:
           global-json-file: global.json
       - name: Run the specs
-        run: ${{ matrix.raft }} test --all
+        run: ${{ matrix.raft }} test --ci

@@ -51,6 +51,8 @@ jobs:
           - name: 10,000 leases
             verb: test ManyLeasesSpecs
             leases: 10000
+          - name: all specs with the JIT build
+            verb: test --all
           - name: all specs with the native program
             verb: test --all
             program: artifacts/raft

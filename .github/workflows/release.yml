@@ -19,7 +19,7 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/as-root
         with:
-          command: .ci/run
+          command: .ci/run --all
 
   packages:
     runs-on: ubuntu-latest

@@ -16,7 +16,7 @@ public sealed partial class DocsSpecs(ITestOutputHelper output)
     public static TheoryData<string> WithCommands()
     {
         var all = Document.All().Where(one => StepsOf(one) > 0).OrderBy(StepsOf).Select(one => one.Path).ToList();
-        return new(SpecRun.IsWhole ? all : all.Intersect([all[0], .. ChangedFiles.Below(Repository.Root)]));
+        return new(SpecRun.IsWhole ? all : all.Intersect([all[0], .. ChangedFiles.OfTheBranch(Repository.Root).Paths]));
     }
 
     [ShellTheory]

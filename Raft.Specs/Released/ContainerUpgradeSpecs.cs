@@ -6,7 +6,7 @@ namespace Raft.Specs.Released;
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class ContainerUpgradeSpecs(ITestOutputHelper output)
 {
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => Release.LiveVersions;
 
     [Theory]
     [MemberData(nameof(Versions))]

@@ -5,7 +5,7 @@ using Raft.Specs.Processes;
 namespace Raft.Specs.Released;
 
 /// <summary>A cluster of 0.2.0 gets the identity of its history in a rolling upgrade, without any other step.</summary>
-[Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class HistoryUpgradeSpecs : IAsyncLifetime
 {
     private MixedCluster _cluster = null!;

@@ -14,12 +14,13 @@ public sealed class OldClientSpecs
         await using var cluster = await ProcessCluster.Start(3);
         var follower = (await cluster.Leader() % 3) + 1;
 
-        foreach (var release in Release.All)
+        foreach (var release in Release.Live)
             await RemoteBench.Run(release, cluster, follower, Load);
     }
 
     /// <summary>A follower must not forward its calls together: the leader would answer them together.</summary>
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task A_client_of_version_0_0_1_is_served_while_the_nodes_are_upgraded()
     {
         await using var cluster = ProcessCluster.Prepare(2);
@@ -34,6 +35,7 @@ public sealed class OldClientSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task A_follower_of_0_1_0_learns_that_a_command_with_a_large_result_was_applied()
     {
         await using var cluster = ProcessCluster.Prepare(2);

@@ -6,7 +6,7 @@ namespace Raft.Specs.Released;
 /// <summary>
 /// Transactions that 0.1.0 accepted and that are over the budget today, before and during an upgrade.
 /// </summary>
-[Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class OverBudgetUpgradeSpecs
 {
     private const int Keys = 9;

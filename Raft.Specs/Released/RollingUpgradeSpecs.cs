@@ -10,7 +10,7 @@ namespace Raft.Specs.Released;
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
 {
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => Release.LiveVersions;
 
     [Theory]
     [MemberData(nameof(Versions))]
@@ -25,6 +25,7 @@ public sealed class RollingUpgradeSpecs(ITestOutputHelper output)
 
     /// <summary>Once a quota exists, a node that does not know quotas must not apply the log any more.</summary>
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task After_a_quota_version_0_0_1_gets_no_entries_and_no_leadership()
     {
         await using var cluster = await MixedCluster.Start(Release.All[0], UpgradePace.Shared);

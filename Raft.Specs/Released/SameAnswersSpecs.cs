@@ -33,7 +33,7 @@ public sealed class SameAnswersSpecs
 
     private static readonly Lazy<Task<List<(string What, HashSet<string> Fields)>>> Present = new(() => Record(null));
 
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => Release.LiveVersions;
 
     [Theory]
     [MemberData(nameof(Versions))]

@@ -13,7 +13,7 @@ namespace Raft.Specs.Released;
 /// The state machine of the program, of 0.1.0 and of today, gets the same log. At the levels that both know, each
 /// result and each image must have the same bytes, or the replicas of an upgrade would diverge.
 /// </summary>
-[Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class SameResultsSpecs
 {
     [Theory]

@@ -13,6 +13,7 @@ public sealed class BuildScriptSpecs : IDisposable
         #!/bin/sh
         echo "$@" >>"$CALLS"
         [ "$1" != restore ] || [ ! -e no-compiler ] || exit 1
+        [ "$2" != RaftAkka.sln ] || set -- "$1" Raft.Host
         [ "$1" != build ] || { mkdir -p "$2/bin/Release/net10.0" && : >"$2/bin/Release/net10.0/$2.dll"; }
 
         """;
@@ -45,6 +46,14 @@ public sealed class BuildScriptSpecs : IDisposable
 
         File.SetLastWriteTimeUtc(Path.Combine(_clone, "Raft.Actors/Raft.cs"), DateTime.UtcNow.AddMinutes(1));
         Assert.Equal([Restore, build, start], Calls("get", "ana"));
+    }
+
+    [UnixFact]
+    public void The_build_with_the_analyzers_serves_the_next_command()
+    {
+        Assert.Contains("RunAnalyzers=true --no-incremental", Calls("format", "--check")[1], StringComparison.Ordinal);
+
+        Assert.Single(Calls("get", "ana"));
     }
 
     [UnixFact]

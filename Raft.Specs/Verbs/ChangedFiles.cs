@@ -1,28 +1,51 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Raft.Specs.Released;
+using Raft.Specs.Tidy;
 
 namespace Raft.Specs.Verbs;
 
-/// <summary>Finds the files that a developer has changed, with git.</summary>
-internal static class ChangedFiles
+/// <summary>What differs between a commit and the working tree, according to git.</summary>
+/// <param name="root">The folder of the repository.</param>
+/// <param name="since">The commit.</param>
+internal sealed class ChangedFiles(string root, string since)
 {
+    /// <summary>Names the commit from which CI counts changes, such as the base of a pull request.</summary>
+    public const string BaseVariable = "RAFT_BASE";
+
+    /// <summary>The changes that this run must check, or null if it must check everything.</summary>
+    public static ChangedFiles? OfThisRun => SpecRun.IsCi
+        ? ForCi(Repository.Root, Environment.GetEnvironmentVariable(BaseVariable), Release.Last.Commit!)
+        : SpecRun.IsWhole ? null : OfTheBranch(Repository.Root);
+
+    /// <summary>The changed and the untracked files. The paths start at the root. Empty if git fails.</summary>
+    public IReadOnlyList<string> Paths => [.. Git(root, "diff", "--name-only", "--relative", since), .. Untracked(".")];
+
     /// <summary>
-    /// The files that differ from the commit where this branch left its upstream branch, or from the last commit if
-    /// there is no upstream branch, and the untracked files. The paths start at the root. Empty if git fails.
+    /// A developer's changes: those since the branch left its upstream branch, or since the last commit if it has none.
     /// </summary>
-    /// <param name="root">The folder of the repository.</param>
-    public static IReadOnlyList<string> Below(string root)
-    {
-        var begun = Git(root, "merge-base", "HEAD", "@{upstream}");
-        return
-        [
-            .. Git(root, "diff", "--name-only", "--relative", begun is [var commit] ? commit : "HEAD"),
-            .. Git(root, "ls-files", "--others", "--exclude-standard"),
-        ];
-    }
+    public static ChangedFiles OfTheBranch(string root) =>
+        new(root, Git(root, "merge-base", "HEAD", "@{upstream}") is [var commit] ? commit : "HEAD");
+
+    /// <summary>
+    /// A clean checkout does not show which commits are new. So without a base, changes count from the last release,
+    /// which passed every check. Null if the clone has neither commit.
+    /// </summary>
+    public static ChangedFiles? ForCi(string root, string? named, string lastRelease) =>
+        new[] { named, lastRelease }.Where(commit => commit is [not '-', ..])
+            .SelectMany(commit => Git(root, "merge-base", "HEAD", commit!))
+            .Select(commit => new ChangedFiles(root, commit)).FirstOrDefault();
+
+    /// <summary>The new and changed lines of the files in a folder, with the lines beside them.</summary>
+    public string ChangedTextIn(string folder) => string.Join(
+        '\n',
+        Git(root, "diff", "--no-color", "--no-ext-diff", "--unified=4", since, "--", folder)
+            .Concat(Untracked(folder).Select(file => File.ReadAllText(Path.Combine(root, file)))));
+
+    private string[] Untracked(string folder) => Git(root, "ls-files", "--others", "--exclude-standard", folder);
 
     /// <summary>The output lines of a git command. Empty if it fails or if there is no git.</summary>
-    private static string[] Git(string root, params string[] arguments)
+    internal static string[] Git(string root, params string[] arguments)
     {
         try
         {

@@ -6,17 +6,20 @@ namespace Raft.Specs.Verbs;
 
 /// <summary>
 /// Runs the specs that wait for processes first. They need little processor time, so they run well together. The specs
-/// that compute fill the rest of the run.
+/// that compute fill the rest of the run. The specs of one collection run one by one, so a long collection must begin
+/// early, or the run would end with it alone.
 /// </summary>
 public sealed class RealTimeFirst : ITestCollectionOrderer
 {
-    private static readonly string[] Folders =
-        ["Chaos", "Processes", "Docs", "Measure"];
+    // Parts of the names of collections. A class without a collection has one with its full name.
+    private static readonly string[] Order =
+    [
+        "processes", "Raft.Specs.Docs.", "Raft.Specs.Chaos.", "Raft.Specs.Released.", "Raft.Specs.Processes.",
+        "Raft.Specs.Measure.", "Raft.Specs.Simulation.Mutants.",
+    ];
 
     /// <inheritdoc/>
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderBy(collection => Array.FindIndex(Folders, folder =>
-            collection.DisplayName.Contains($"Raft.Specs.{folder}.", StringComparison.Ordinal)) is >= 0 and var place
-                ? place
-                : Folders.Length);
+        testCollections.OrderBy(collection =>
+            Order.TakeWhile(part => !collection.DisplayName.Contains(part, StringComparison.Ordinal)).Count());
 }

@@ -6,7 +6,7 @@ namespace Raft.Specs.Verbs;
 /// <summary>The results of a run of the specs, from the file that <c>dotnet test</c> writes.</summary>
 internal sealed class TestReport
 {
-    private const int SlowestSpecs = 10;
+    private const int SlowestSpecs = 10, SlowestClasses = 25;
     private const string Skip = "NotExecuted", ForbiddenSkip = "ForbiddenSkip";
 
     private readonly List<Result> _results;
@@ -44,11 +44,24 @@ internal sealed class TestReport
             + $"{result.Name}: {result.Reason}";
 
     /// <summary>The slowest specs, one in each line.</summary>
-    public IEnumerable<string> Slowest() => _results
-        .OrderByDescending(result => result.Took)
-        .Take(SlowestSpecs)
-        .Select(result => string.Create(
-            CultureInfo.InvariantCulture, $"{result.Took.TotalSeconds,6:F1} s  {result.Name}"));
+    public IEnumerable<string> Slowest() => Longest(result => result.Name).Take(SlowestSpecs);
+
+    /// <summary>Where the time went: to which folders, classes and specs.</summary>
+    public IEnumerable<string> Times() =>
+    [
+        "The time of the specs in each folder. Several run at once:", .. Longest(result => FolderOf(result.Class)),
+        "The slowest classes:", .. Longest(result => result.Class).Take(SlowestClasses),
+        "The slowest specs:", .. Slowest(),
+    ];
+
+    // A namespace is a folder: Raft.Specs.Pure.Consensus.VotingSpecs is in Pure.
+    private static string FolderOf(string type) =>
+        type.Split('.') is ["Raft", "Specs", var folder, _, ..] ? folder : "others";
+
+    private IEnumerable<string> Longest(Func<Result, string> group) => _results
+        .GroupBy(group, (name, results) => (Name: name, Seconds: results.Sum(result => result.Took.TotalSeconds)))
+        .OrderByDescending(one => one.Seconds)
+        .Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Seconds,6:F1} s  {one.Name}"));
 
     private int Count(string outcome) => _results.Count(result => result.Outcome == outcome);
 
@@ -62,5 +75,8 @@ internal sealed class TestReport
         return new Result((string)result.Attribute("testName")!, took, outcome, reason);
     }
 
-    private sealed record Result(string Name, TimeSpan Took, string Outcome, string Reason);
+    private sealed record Result(string Name, TimeSpan Took, string Outcome, string Reason)
+    {
+        public string Class { get; } = string.Join('.', Name.Split('(')[0].Split('.')[..^1]);
+    }
 }

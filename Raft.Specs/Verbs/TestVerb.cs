@@ -15,6 +15,11 @@ internal static class TestVerb
     private const string AddedByAll =
         "./raft test --all adds every mutant and document, more chaos, more seeds and more clusters of processes";
 
+    // The pure specs compute while the first of the others wait for their processes. Native processes leave the CPU
+    // for more specs at once than xunit.runner.json allows.
+    private static string[] SideBySide =>
+        ["--", "RunConfiguration.MaxCpuCount=2", $"xUnit.MaxParallelThreads={(TestedProgram.Native is null ? 3 : 4)}"];
+
     // The copy beside this assembly lacks the packages that this project gets from ASP.NET Core.
     private static string PureSpecs => Path.Combine(
         Repository.Root, "Raft.Specs", "Pure",
@@ -25,38 +30,47 @@ internal static class TestVerb
     {
         var verb = ToolVerb.Listed("test", "raft test", "raft test --all", "raft test DocsSpecs CommandLineSpecs");
         var all = verb.Flag("--all", "Run all specs, also the long ones");
+        var ci = verb.Flag("--ci", "As --all, but run only the last release and the mutants of changed files");
         var words = verb.Words("NAME", "Parts of the names of specs. Options after them go to dotnet test");
-        return verb.Runs(line => LongRun.Run("test", stop => Test(words(line), all(line), stop)));
+        return verb.Runs(line => LongRun.Run(
+            "test", stop => Test(words(line), all(line) ? Size.All : ci(line) ? Size.Ci : Size.Quick, stop)));
     }
+
+    /// <summary>The kinds of run that <see cref="SpecRun"/> describes.</summary>
+    public enum Size { Quick, Ci, All }
 
     /// <summary>The arguments for <c>dotnet test</c>, without the folder for results.</summary>
     /// <param name="arguments">
     /// The arguments of <c>./raft test</c>. A word selects all specs whose full name contains it, also those that the
     /// quick run leaves out.
     /// </param>
-    /// <param name="isWhole">Whether the run includes all specs.</param>
-    public static IReadOnlyList<string> Selection(IReadOnlyList<string> arguments, bool isWhole)
+    /// <param name="size">The kind of run. That of CI never includes a nightly spec.</param>
+    public static IReadOnlyList<string> Selection(IReadOnlyList<string> arguments, Size size)
     {
         var names = arguments.TakeWhile(argument => !argument.StartsWith('-')).ToList();
         var options = arguments.Skip(names.Count).ToList();
-        if (options.Contains("--filter") || (names.Count == 0 && isWhole))
-            return options;
-        var filter = names.Count == 0
-            ? SpecRun.Quick
-            : string.Join('|', names.Select(name => $"FullyQualifiedName~{name}"));
-        return ["--filter", filter, .. options];
+        var named = string.Join('|', names.Select(name => $"FullyQualifiedName~{name}"));
+        var filter = (size, named) switch
+        {
+            (Size.Quick, "") => SpecRun.Quick,
+            (Size.Ci, "") => SpecRun.Ci,
+            (Size.Ci, _) => $"({named})&{SpecRun.Ci}",
+            _ => named,
+        };
+        return filter == "" || options.Contains("--filter") ? options : ["--filter", filter, .. options];
     }
 
-    private static async Task<int> Test(string[] arguments, bool isWhole, CancellationToken stop)
+    private static async Task<int> Test(string[] arguments, Size size, CancellationToken stop)
     {
-        var selection = Selection(arguments, isWhole);
+        var selection = Selection(arguments, size);
         using var results = TempFolder.Create("test");
-        var status = await DotnetTest(selection, isWhole, results, stop);
+        var status = await DotnetTest(selection, size, results, stop);
         var report = TestReport.Read(
             Path.Combine(results, "specs.trx"), forbidsSkips: Environment.GetEnvironmentVariable(NoSkips) == "1");
-        foreach (var line in report.Slowest().Concat(report.Skips()))
+        var times = size == Size.Quick ? report.Slowest() : report.Times();
+        foreach (var line in times.Concat(report.Skips()))
             Terminal.Out.WriteLine(line);
-        if (!isWhole && arguments.Length == 0)
+        if (size == Size.Quick && arguments.Length == 0)
             Terminal.Out.WriteLine(AddedByAll);
         Terminal.Out.WriteLine(report.Tally);
         // A run that ended early or ran no spec is a failure.
@@ -64,20 +78,21 @@ internal static class TestVerb
     }
 
     private static async Task<int> DotnetTest(
-        IReadOnlyList<string> selection, bool isWhole, string results, CancellationToken stop)
+        IReadOnlyList<string> selection, Size size, string results, CancellationToken stop)
     {
         var start = new ProcessStartInfo("dotnet",
         [
             "test", PureSpecs, typeof(TestVerb).Assembly.Location, .. selection, "--nologo",
             "--logger", "console;verbosity=minimal",
             "--logger", "trx;LogFileName=specs.trx", "--results-directory", results,
+            .. size == Size.Ci && !selection.Contains("--") ? SideBySide : [],
         ])
         {
             WorkingDirectory = AppContext.BaseDirectory,
         };
         start.Environment.Remove("RAFT_COMMAND");
         start.Environment[TestedProgram.Variable] = TestedProgram.Native;       // the specs run in another folder
-        start.Environment[SpecRun.Variable] = isWhole ? "1" : "0";
+        start.Environment[SpecRun.Variable] = size switch { Size.All => "1", Size.Ci => SpecRun.CiValue, _ => "0" };
         start.Environment["DOTNET_TieredPGO"] = "0";            // as in quick.runsettings
         using var test = Process.Start(start)!;
         try

@@ -1,3 +1,5 @@
+using static Raft.Specs.Verbs.TestVerb;
+
 namespace Raft.Specs.Verbs;
 
 public sealed class TestVerbSpecs : IDisposable
@@ -7,15 +9,18 @@ public sealed class TestVerbSpecs : IDisposable
     public void Dispose() => File.Delete(_trx);
 
     [Theory]
-    [InlineData("", "--filter Run!=all&FullyQualifiedName!~Shop.BankSpecs")]
+    [InlineData("", "--filter Run!=all&Run!=nightly&FullyQualifiedName!~Shop.BankSpecs")]
     [InlineData("--all", "")]
+    [InlineData("--ci", "--filter Run!=nightly")]
+    [InlineData("Story --ci", "--filter (FullyQualifiedName~Story)&Run!=nightly")]
     [InlineData("Story Mutant", "--filter FullyQualifiedName~Story|FullyQualifiedName~Mutant")]
     [InlineData("Story --all --blame", "--filter FullyQualifiedName~Story --blame")]
     [InlineData("--filter Run=all", "--filter Run=all")]
     public void Without_a_name_the_quick_run_is_selected_and_with_one_every_matching_spec(string typed, string chosen)
     {
         var words = typed.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var selection = TestVerb.Selection([.. words.Except(["--all"])], isWhole: words.Contains("--all"));
+        var size = words.Contains("--all") ? Size.All : words.Contains("--ci") ? Size.Ci : Size.Quick;
+        var selection = Selection([.. words.Except(["--all", "--ci"])], size);
 
         Assert.Equal(chosen, string.Join(' ', selection));
     }
@@ -31,6 +36,18 @@ public sealed class TestVerbSpecs : IDisposable
         Assert.Equal("1 passed, 1 failed, 1 skipped", report.Tally);
         Assert.Equal("  62.5 s  slow", report.Slowest().First());
         Assert.False(report.IsGood);
+    }
+
+    [Fact]
+    public void The_report_sums_the_time_of_each_folder_and_class()
+    {
+        Results(("Raft.Specs.Pure.Log.ASpecs.One(at: 1.5)", "00:00:01", "Passed"),
+            ("Raft.Specs.Pure.BSpecs.Two", "00:00:02", "Passed"), ("Shop.BankSpecs.Three", "00:00:04", "Passed"));
+
+        Assert.Equal(
+            ["4.0 s  others", "3.0 s  Pure", "4.0 s  Shop.BankSpecs", "2.0 s  Raft.Specs.Pure.BSpecs",
+                "1.0 s  Raft.Specs.Pure.Log.ASpecs"],
+            TestReport.Read(_trx).Times().Where(line => line[0] == ' ').Select(line => line.Trim()).Take(5));
     }
 
     [Fact]

@@ -2,12 +2,12 @@ namespace Raft.Specs;
 
 /// <summary>
 /// The size of this run of the specs. The quick run, <c>./raft test</c>, takes a few minutes; <c>./raft test --all</c>
-/// runs everything.
+/// runs everything; <c>./raft test --ci</c> leaves a part of that to the nightly run.
 /// </summary>
 internal static class SpecRun
 {
-    /// <summary>The environment variable that <c>./raft test --all</c> sets to 1.</summary>
-    public const string Variable = "RAFT_TEST_ALL";
+    /// <summary>The environment variable that <c>./raft test --all</c> sets to 1, and <c>--ci</c> to "ci".</summary>
+    public const string Variable = "RAFT_TEST_ALL", CiValue = "ci";
 
     /// <summary>The trait that limits a spec to one kind of run. A spec without it is in each run.</summary>
     public const string Trait = "Run";
@@ -15,17 +15,26 @@ internal static class SpecRun
     /// <summary>The value of the trait for specs that are not in the quick run.</summary>
     public const string All = "all";
 
+    /// <summary>The value of the trait for specs that are neither in the quick run nor in that of CI.</summary>
+    public const string Nightly = "nightly";
+
+    /// <summary>The filter of <c>--ci</c>.</summary>
+    public const string Ci = $"{Trait}!={Nightly}";
+
     /// <summary>
     /// The filter of the quick run, also in quick.runsettings. The sample with 200 seeds is a document, so it cannot
     /// have the trait.
     /// </summary>
-    public const string Quick = $"{Trait}!={All}&FullyQualifiedName!~Shop.BankSpecs";
+    public const string Quick = $"{Trait}!={All}&{Ci}&FullyQualifiedName!~Shop.BankSpecs";
 
     /// <summary>Begins the reason of a skip that no installed program would avoid. Any other skip fails CI.</summary>
     public const string ByDesign = "By design: ";
 
-    /// <summary>Whether this is a run with <c>--all</c>.</summary>
-    public static bool IsWhole { get; set; } = Environment.GetEnvironmentVariable(Variable) == "1";
+    /// <summary>Whether this is a run with <c>--all</c> or <c>--ci</c>, in which specs have their full size.</summary>
+    public static bool IsWhole { get; set; } = Environment.GetEnvironmentVariable(Variable) is "1" or CiValue;
+
+    /// <summary>Whether this is a run with <c>--ci</c>.</summary>
+    public static bool IsCi { get; } = Environment.GetEnvironmentVariable(Variable) == CiValue;
 
     /// <summary>The size for a spec that is smaller in the quick run.</summary>
     public static T Size<T>(T quick, T all) => IsWhole ? all : quick;

@@ -1,5 +1,4 @@
 using Microsoft.CodeAnalysis.CSharp;
-using Raft.Specs.Tidy;
 using Raft.Specs.Verbs;
 using Xunit.Abstractions;
 
@@ -9,12 +8,14 @@ public class MutantSpecs(ITestOutputHelper output)
 {
     private static readonly MutantRunner Lab = new();
 
-    /// <summary>The quick run checks only the mutants of changed files.</summary>
+    /// <summary>Without <c>--all</c>, only the mutants of changed files run, and new or changed mutants.</summary>
     [Fact]
     public void Every_mutant_is_killed()
     {
-        var changed = SpecRun.IsWhole ? [] : ChangedFiles.Below(Repository.Root);
-        var mutants = MutantList.All.Where(m => SpecRun.IsWhole || changed.Contains(Lab.PlaceOf(m).File)).ToList();
+        var changes = ChangedFiles.OfThisRun;
+        var (files, lists) = (changes?.Paths, changes?.ChangedTextIn("Raft.Specs/Tools/Simulation/Mutants") ?? "");
+        var mutants = MutantList.All.Where(m => files is null || files.Contains(Lab.PlaceOf(m).File)
+            || lists.Contains($"\"{m.Name}\"", StringComparison.Ordinal)).ToList();
         output.WriteLine($"{mutants.Count} of {MutantList.All.Count} mutants");
 
         var survivors = Lab.TryAll(mutants, MutantsTable.SeedsPerMutant).Where(v => v.KilledBy is null);
@@ -27,7 +28,7 @@ public class MutantSpecs(ITestOutputHelper output)
         Assert.All(MutantList.All, mutant => Lab.PlaceOf(mutant));
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public void The_unchanged_core_passes_every_proof()
     {
         var failure = Lab.TryHealthy(100).KilledBy;
@@ -36,7 +37,7 @@ public class MutantSpecs(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public void A_mutant_is_killed_by_the_same_proof_whether_it_is_compiled_alone_or_with_others()
     {
         var votesTwice = MutantList.All.Single(m => m.Name == "votes twice in a term");

@@ -10,9 +10,11 @@ internal static class TestedProgram
     public static string? Native =>
         Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } path ? Path.GetFullPath(path) : null;
 
+    /// <summary>The Raft.Host.dll beside the specs.</summary>
+    public static string JitBuild => typeof(Raft.Host.Cli.CommandLine).Assembly.Location;
+
     /// <summary>The beginning of its command line.</summary>
-    public static string[] Command =>
-        Native is { } path ? [path] : ["dotnet", typeof(Raft.Host.Cli.CommandLine).Assembly.Location];
+    public static string[] Command => Native is { } path ? [path] : ["dotnet", JitBuild];
 
     /// <summary>The same for a shell.</summary>
     public static string Quoted => string.Join(' ', Command.Select(word => $"'{word}'"));

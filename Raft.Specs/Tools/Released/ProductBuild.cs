@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Raft.Specs.Processes;
 using Raft.Specs.Tidy;
 using Raft.Specs.Verbs;
 
@@ -11,8 +12,7 @@ namespace Raft.Specs.Released;
 internal sealed record ProductBuild(string Source, string Program, string Library)
 {
     /// <summary>The build that the specs test.</summary>
-    public static ProductBuild Present => new(
-        Repository.Root, typeof(Raft.Host.Cli.CommandLine).Assembly.Location, AppContext.BaseDirectory);
+    public static ProductBuild Present => new(Repository.Root, TestedProgram.JitBuild, AppContext.BaseDirectory);
 
     /// <summary>
     /// Compiles one of our programs as a user's, which has the public API of this build and nothing of the specs.

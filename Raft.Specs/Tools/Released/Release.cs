@@ -34,6 +34,11 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
 
     public static Release Last => All[^1];
 
+    /// <summary>The releases that this run builds and starts. CI leaves the older ones to the nightly run.</summary>
+    public static IReadOnlyList<Release> Live => SpecRun.IsCi ? [Last] : All;
+
+    public static TheoryData<string> LiveVersions => [.. Live.Select(release => release.Version)];
+
     public static TheoryData<string> Versions => [.. All.Select(release => release.Version)];
 
     public static TheoryData<string> FrozenVersions => [.. Frozen.Select(release => release.Version)];
@@ -60,6 +65,7 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
     /// </summary>
     public async Task<string> Program()
     {
+        Assert.True(Live.Contains(this), $"CI does not build {Version}: give this spec the trait SpecRun.Nightly");
         var cache = Environment.GetEnvironmentVariable("RAFT_RELEASED") is { Length: > 0 } named
             ? named
             : Path.Combine(
