@@ -115,6 +115,7 @@ public sealed record RaftSettings : NodeSettings
             IdlePause = read.Span("idle-pause", TimeSpan.Zero, most),
             ElectionTimeoutMin = read.Span("election-timeout.min", least, most),
             ElectionTimeoutMax = read.Span("election-timeout.max", least, most),
+            Founders = read.OneOf<Founders>("founders"),
             PreVote = read.Switch("pre-vote"),
             CheckQuorum = read.Switch("check-quorum"),
             LeaseReads = read.Switch("lease-reads"),
@@ -155,7 +156,7 @@ public sealed record RaftSettings : NodeSettings
             var member = new Member(new NodeId(name), value.GetString());
             if (MemberRules.FindProblem([member]) is { } problem)
                 throw new RaftConfigException($"raft.members.{name}", $"\"{member.Address}\"", problem);
-            if (members.Find(other => other.Address == member.Address) is { } same)
+            if (members.Find(other => other.Place == member.Place) is { } same)
                 throw new RaftConfigException(
                     $"raft.members.{name}", $"\"{member.Address}\"", $"is also the address of {same.Node}");
             members.Add(member);

@@ -94,7 +94,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
         }
     }
 
-    private static string PlaceOf(Address address) => $"{address.Host}:{address.Port}";
+    private static string PlaceOf(Address address) => HostNames.PlaceOf($"{address.Host}:{address.Port}");
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -143,6 +143,8 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
         _driver.ClusterMembers.RecordAnswer(isOwn ? _address : PlaceOf(Sender.Path.Address), status);
         if (!isOwn)
             return;
+        if (_driver.Strangers(status) is [_, ..] strangers)
+            _node.Tell(new StrangersSeen(strangers));
         var decision = _driver.Decide(status, Now);
         _report(decision.Reason);
         _metrics.Show(decision);

@@ -17,11 +17,8 @@ namespace Raft.Actors.Autopilot;
 /// <param name="answersWithin">A member that answered the leader within this time is alive.</param>
 internal sealed class AutopilotDriver(AutopilotSettings settings, string address, TimeSpan answersWithin)
 {
-    /// <summary>Part of the reason while two groups of the same name run in one cluster.</summary>
-    public const string InAnotherGroup = "is in another group";
-
     private readonly MemberHealth _health = new(answersWithin, settings.Interval);
-    private readonly HashSet<string> _absentSeeds = new(settings.AwaitedSeeds, StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _absentSeeds = [.. settings.AwaitedSeeds];
     private NodeId? _seenInGroup;
 
     /// <summary>The members of Akka.Cluster with the group's role.</summary>
@@ -35,7 +32,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     {
         if (ClusterMembers.At(member) is { HasGroup: true, Answer: { } answer })
             _seenInGroup = answer.Node;
-        _absentSeeds.UnionWith(settings.AwaitedSeeds.Intersect([member], _absentSeeds.Comparer));
+        _absentSeeds.UnionWith(settings.AwaitedSeeds.Intersect([member]));
         ClusterMembers.Remove(member, now);
     }
 
@@ -57,6 +54,13 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         return Lead(own, now) with { Lost = Lost(own) };
     }
 
+    /// <summary>The nodes that answer, and vote in another history than this node's.</summary>
+    public IReadOnlyList<NodeId> Strangers(NodeStatus own) => own.Configuration.Members.IsEmpty ? [] :
+    [
+        .. ClusterMembers.Nodes.Where(n => n.Name is { } name && n.Address != address && n.IsOfOtherHistory(own)
+            && n.Answer!.Configuration.IsVoter(name)).Select(n => n.Name!.Value),
+    ];
+
     private AutopilotDecision Lead(NodeStatus own, TimeSpan now)
     {
         AutopilotDecision? waits = null;
@@ -75,7 +79,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     /// </summary>
     private string? Lost(NodeStatus own) => ClusterMembers.Nodes.FirstOrDefault(
         n => n.Unanswered * settings.Interval >= settings.DeadServer
-            && own.Configuration.Members.Values.All(member => member.Address != n.Address))?.Address;
+            && own.Configuration.Members.Values.All(member => member.Place != n.Address))?.Address;
 
     /// <summary>
     /// The possible decisions, the most urgent first. A decision without an order has the reason for waiting.
@@ -85,7 +89,9 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         if (Continue(own) is { } underWay)
             return [underWay];
         var plan = new VoterPlan(settings, ClusterMembers, _health, own, now);
-        return Move(own).Concat(Remove(own, plan, now)).Concat(Add(own)).Concat(Fill(own, plan));
+        // The leader may refuse to remove a member that responds. That must not hold up the steps that would help.
+        return Move(own).Concat(Readmit(own)).Concat(Remove(own, plan, now, areAlive: false)).Concat(Add(own))
+            .Concat(Remove(own, plan, now, areAlive: true)).Concat(Fill(own, plan));
     }
 
     private IEnumerable<AutopilotDecision> Fill(NodeStatus own, VoterPlan plan)
@@ -147,9 +153,9 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         foreach (var node in ClusterMembers.Nodes.Where(n => n.IsUp))
         {
             if (node.Name is not { } name || !own.Configuration.Members.TryGetValue(name, out var member)
-                || member.Address == node.Address || node.IsOfOtherHistory(own))
+                || member.Place == node.Address || node.IsOfOtherHistory(own))
                 continue;
-            yield return ClusterMembers.At(member.Address)?.Name == name
+            yield return ClusterMembers.At(member.Place)?.Name == name
                 ? SameName($"{node.Address} and {member.Address}", name)
                 : Order(
                     AutopilotAction.Move, own,
@@ -159,12 +165,23 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         }
     }
 
+    /// <summary>Adds a member again that has lost its disk.</summary>
+    private IEnumerable<AutopilotDecision> Readmit(NodeStatus own) =>
+        from member in own.Configuration.Members.Values
+        where ClusterMembers.At(member.Place) is { IsUp: true, Answer: { } answer } node && node.Name == member.Node
+            && answer.Serving.Has(Hindrances.OtherDisk) && answer.Term == own.Term && !_health.IsAlive(member.Node)
+        select Order(
+            AutopilotAction.Add, own, Reconfiguration.With(own.Configuration, member,
+                own.Configuration.IsVoter(member.Node)),
+            $"Adds {member.Node} again, because it has a new disk");
+
     /// <summary>Removes failed members. Learners are first, because their removal is always possible.</summary>
-    private IEnumerable<AutopilotDecision> Remove(NodeStatus own, VoterPlan plan, TimeSpan now)
+    private IEnumerable<AutopilotDecision> Remove(NodeStatus own, VoterPlan plan, TimeSpan now, bool areAlive)
     {
         foreach (var member in own.Configuration.Members.Values.OrderBy(m => own.Configuration.IsVoter(m.Node)))
         {
-            if (member.Node != own.Node && ReasonToRemove(member, now) is { } why)
+            if (member.Node != own.Node && _health.IsAlive(member.Node) == areAlive
+                && ReasonToRemove(member, now) is { } why)
                 yield return plan.Remove(member.Node, why);
         }
     }
@@ -172,7 +189,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     /// <summary>The reason to remove a member, or null. A member that is unreachable for a short time stays.</summary>
     private string? ReasonToRemove(Member member, TimeSpan now)
     {
-        if (ClusterMembers.TimeSinceRemoval(member.Address, now) >= settings.Stabilisation)
+        if (ClusterMembers.TimeSinceRemoval(member.Place, now) >= settings.Stabilisation)
             return "it left the cluster";
         var silence = _health.SilentFor(member.Node);
         return silence >= settings.DeadServer
@@ -189,8 +206,8 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
                 continue;
             yield return node.IsOfOtherHistory(own)
                 ? AutopilotDecision.ForOperator(
-                    $"{name} at {node.Address} {InAnotherGroup}. Find out which group has the right data. Then move "
-                    + "the data folders of the other one aside, and start its nodes again")
+                    $"{name} at {node.Address} is in another group. Find out which group has the right data. Then "
+                    + "move the data folders of the other one aside, and start its nodes again")
                 : Order(
                     AutopilotAction.Add, own,
                     Reconfiguration.With(own.Configuration, new Member(name, node.Address), votes: false),

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Autopilot;
 
@@ -90,17 +91,14 @@ internal sealed record AutopilotSettings
         return settings;
     }
 
-    /// <summary>Returns the <c>host:port</c> of a full address, <c>akka.tcp://system@host:port</c>.</summary>
-    public static string PlaceOf(string address) => address[(address.LastIndexOf('@') + 1)..].TrimEnd('/');
-
     /// <summary>The <see cref="Founder"/> in the configuration of an actor system, or null if it names none.</summary>
     public static string? FounderIn(Config config)
     {
         if (config.GetString("raft.autopilot.founder", "") is { Length: > 0 } named)
-            return PlaceOf(named);
+            return HostNames.PlaceOf(named);
         return SeedsIn(config).FirstOrDefault();
     }
 
     private static string[] SeedsIn(Config config) =>
-        [.. config.GetStringList("akka.cluster.seed-nodes", []).Select(PlaceOf)];
+        [.. config.GetStringList("akka.cluster.seed-nodes", []).Select(HostNames.PlaceOf)];
 }

@@ -57,7 +57,7 @@ internal sealed class ClusterMembers
     /// <summary>Deletes the data of removed members that are not in the group.</summary>
     public void RemoveUnused(ClusterConfiguration members)
     {
-        foreach (var address in _removed.Keys.Except(members.Members.Values.Select(m => m.Address)).ToList())
+        foreach (var address in _removed.Keys.Except(members.Members.Values.Select(m => m.Place)).ToList())
             _removed.Remove(address);
     }
 }

@@ -32,7 +32,8 @@ internal sealed class MemberHealth(TimeSpan answersWithin, TimeSpan interval = d
         _self = leader.Node;
         _states = leader.Peers.ToDictionary(peer => peer.Node, peer => StateOf(peer, now));
         _lastIndex = leader.LastIndex;
-        if (now - _updatedAt > interval + answersWithin || !IsMajorityAlive(leader.Configuration.Voters))
+        if (now - _updatedAt > interval + answersWithin
+            || Quorum.Count(leader.Configuration.Voters, node => IsAlive(node)) != VoteResult.Won)
             _watchesSince = now;
         _updatedAt = now;
     }
@@ -57,9 +58,6 @@ internal sealed class MemberHealth(TimeSpan answersWithin, TimeSpan interval = d
     /// </summary>
     public TimeSpan? KeepsUpFor(NodeId node, TimeSpan now) =>
         now - _states.GetValueOrDefault(node)?.KeepsUpSince;
-
-    /// <summary>Whether a majority of the given voters is alive.</summary>
-    public bool IsMajorityAlive(IReadOnlyCollection<NodeId> voters) => voters.Count(IsAlive) * 2 > voters.Count;
 
     private MemberState StateOf(PeerStatus peer, TimeSpan now)
     {

@@ -4,8 +4,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Autopilot;
 
 /// <summary>
-/// Decides which members vote: an odd number of them, in different zones if possible, and always with a majority that
-/// answers.
+/// Decides which members vote: an odd number of them, in different zones if possible. The leader refuses voters
+/// without a majority that responds, as it does for any caller.
 /// </summary>
 internal sealed class VoterPlan(
     AutopilotSettings settings, ClusterMembers cluster, MemberHealth health, NodeStatus own, TimeSpan now)
@@ -18,7 +18,7 @@ internal sealed class VoterPlan(
     private IEnumerable<NodeId> Ready => Present.Where(m => health.KeepsUpFor(m, now) >= settings.Stabilisation);
 
     private IEnumerable<NodeId> Present => Learners.Where(
-        m => health.IsAlive(m) && cluster.At(_members.Members[m].Address) is { IsUp: true });
+        m => health.IsAlive(m) && cluster.At(_members.Members[m].Place) is { IsUp: true });
 
     /// <summary>Removes a failed member. If it is a voter, a ready learner replaces it.</summary>
     public AutopilotDecision Remove(NodeId gone, string why)
@@ -27,7 +27,7 @@ internal sealed class VoterPlan(
         if (!_members.IsVoter(gone))
             return AutopilotDriver.Order(AutopilotAction.Remove, own, order, $"Removes {gone}: {why}");
         if (NextVoter(but: gone) is { } learner && _members.Voters.Count <= Wanted(but: gone))
-            return Replace(gone, learner, order, $"Replaces voter {gone} by {learner}: {why}");
+            return Replace(learner, order, $"Replaces voter {gone} by {learner}: {why}");
         return ReasonToKeep(order.Voters) is { } reason
             ? AutopilotDecision.ForOperator($"Cannot remove {gone} ({why}): {reason}")
             : AutopilotDriver.Order(AutopilotAction.Remove, own, order, $"Removes {gone}: {why}");
@@ -54,33 +54,30 @@ internal sealed class VoterPlan(
                 AutopilotAction.Demote, own, fewer,
                 $"Makes {surplus} a learner: {voters.Count} voters tolerate no more failures than {wanted}");
         if (NextVoter() is { } learner && SurplusVoter() is { } old && ZoneVoters(old) - ZoneVoters(learner) >= 2)
-            return Replace(old, learner, Reconfiguration.As(_members, old, votes: false)!,
+            return Replace(learner, Reconfiguration.As(_members, old, votes: false)!,
                 $"Replaces voter {old} by {learner}, which is in a zone with fewer voters");
         return AutopilotDecision.Settled(Learners.Any()
             ? $"Nothing to do: {voters.Count} voters, and {string.Join(", ", Learners)} can replace a failed one"
             : $"Nothing to do: {voters.Count} voters");
     }
 
-    private AutopilotDecision Replace(NodeId old, NodeId learner, ChangeMembership order, string reason) =>
-        ReasonToKeep([.. order.Voters, learner]) is { } why
-            ? new AutopilotDecision($"Cannot replace {old}: {why}")
-            : AutopilotDriver.Order(
-                AutopilotAction.Replace, own, order with { Voters = [.. order.Voters, learner] }, reason);
+    private AutopilotDecision Replace(NodeId learner, ChangeMembership order, string reason) =>
+        AutopilotDriver.Order(AutopilotAction.Replace, own, order with { Voters = [.. order.Voters, learner] }, reason);
 
     /// <summary>The reason why a change must not leave these voters, or null if it may.</summary>
-    private string? ReasonToKeep(IReadOnlyCollection<NodeId> voters)
-    {
-        if (voters.Count < _members.Voters.Count && voters.Count < settings.MinQuorum)
-            return $"there would be fewer than {settings.MinQuorum} voters (raft.autopilot.min-quorum)";
-        return health.IsMajorityAlive(voters) ? null : "no majority of the remaining voters responds";
-    }
+    private string? ReasonToKeep(IReadOnlyCollection<NodeId> voters) =>
+        voters.Count < _members.Voters.Count && voters.Count < settings.MinQuorum
+            ? $"there would be fewer than {settings.MinQuorum} voters (raft.autopilot.min-quorum)"
+            : null;
 
     /// <summary>The best number of voters: as many as possible, odd, and at most <c>max-voters</c>.</summary>
+    /// <remarks>A restored group takes an even number too, if that ends its wait.</remarks>
     private int Wanted(NodeId? but = null)
     {
         var able = Math.Min(
             settings.MaxVoters, _members.Voters.Count(v => v != but && health.IsAlive(v)) + Ready.Count(r => r != but));
-        return able % 2 == 0 ? able - 1 : able;
+        var endsWait = _members.AwaitedVoters > 0 && able >= Quorum.Majority(_members.AwaitedVoters);
+        return able % 2 == 0 && !endsWait ? able - 1 : able;
     }
 
     /// <summary>The next learner to become a voter: from the zone with the fewest voters.</summary>
@@ -95,5 +92,5 @@ internal sealed class VoterPlan(
     private int ZoneVoters(NodeId member, NodeId? but = null) =>
         _members.Voters.Count(v => v != but && ZoneOf(v) == ZoneOf(member));
 
-    private string ZoneOf(NodeId member) => cluster.At(_members.Members[member].Address)?.Zone ?? "";
+    private string ZoneOf(NodeId member) => cluster.At(_members.Members[member].Place)?.Zone ?? "";
 }

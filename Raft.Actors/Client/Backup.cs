@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Client;
 
@@ -63,7 +64,19 @@ public sealed class Backup : IDisposable
         await target.WriteAsync(record, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Writes the backup to a file.</summary>
+    /// <summary>
+    /// Saves the backup in a file that only its owner can read. When this returns, the file is on the disk. After a
+    /// failure, an earlier file of that name is unchanged.
+    /// </summary>
+    /// <exception cref="IOException">The file cannot be written or synced.</exception>
+    public async Task SaveTo(string path, CancellationToken cancel = default)
+    {
+        using var file = new DurableFile.UnfinishedFile(path, replaces: true);
+        await WriteTo(file.Stream, begins: null, cancel).ConfigureAwait(false);
+        file.Publish();
+    }
+
+    /// <summary>Writes the backup to a stream.</summary>
     /// <param name="target">Gets the bytes.</param>
     /// <param name="begins">Called with the number of bytes, before the first one; or null.</param>
     /// <param name="cancel">Cancels the write.</param>

@@ -59,7 +59,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     /// <summary>A request of the process, and the caller that waits for its answer.</summary>
     public sealed record Submit(
         IClientRequest Request, TimeSpan Timeout, TaskCompletionSource<ClientAnswer> Waiting,
-        string? TraceParent = null, (int Number, int Count) Shard = default)
+        string? TraceParent = null, (int Number, int Count) Shard = default, long Rights = 0)
         : INoSerializationVerificationNeeded, IWaiter
     {
         /// <summary>Its number in <see cref="ClientCalls"/>. Only the gateway uses it.</summary>

@@ -37,7 +37,10 @@ public sealed class GroupMembers
         Member member, TimeSpan timeout, long? expectedIndex = null, CancellationToken cancel = default) =>
         Answer(now => Reconfiguration.With(now, member, votes: false), timeout, expectedIndex, cancel);
 
-    /// <summary>Adds a voter. It is a learner until it has caught up.</summary>
+    /// <summary>
+    /// Adds a voter. It is a learner until it has caught up. A member that has lost its disk gets its place back in the
+    /// same way.
+    /// </summary>
     public Task<CommandAnswer> AddVoter(
         Member member, TimeSpan timeout, long? expectedIndex = null, CancellationToken cancel = default) =>
         Answer(now => Reconfiguration.With(now, member, votes: true), timeout, expectedIndex, cancel);
@@ -52,7 +55,7 @@ public sealed class GroupMembers
         NodeId node, TimeSpan timeout, long? expectedIndex = null, CancellationToken cancel = default) =>
         Answer(now => Reconfiguration.As(now, node, votes: false), timeout, expectedIndex, cancel);
 
-    /// <summary>Removes a member.</summary>
+    /// <summary>Removes a member. The leader refuses if no majority of the remaining voters responds.</summary>
     public Task<CommandAnswer> Remove(
         NodeId node, TimeSpan timeout, long? expectedIndex = null, CancellationToken cancel = default) =>
         Answer(now => Reconfiguration.Without(now, node), timeout, expectedIndex, cancel);

@@ -289,9 +289,13 @@ public sealed class RaftClient : IDisposable
         if (AnswerIfEnded(request) is { } last)
             return Expect(request, last);
 
+        // A barrier shows nothing of the state.
+        var rights = request is ClientRead { Query.IsEmpty: true } ? null : ICheckedRights.Current;
+        var begun = rights is null ? 0 : Time.GetTimestamp();
         var waiting = Time.NewSource<ClientAnswer>();
         using var traced = RaftTracing.HasListeners ? RaftTracing.StartRequest(request.GetType().Name) : null;
-        var submit = new ClientGateway.Submit(request, timeout, waiting, RaftTracing.ParentOf(traced), _shard);
+        var submit = new ClientGateway.Submit(
+            request, timeout, waiting, RaftTracing.ParentOf(traced), _shard, rights?.Version ?? 0);
         Gateway.Tell(submit, ActorRefs.NoSender);
         // Ends the wait if the gateway stops or the caller cancels.
         using var ended = _ending.UnsafeRegister(static s => ((ClientGateway.Submit)s!).Abandon(), submit);
@@ -310,7 +314,25 @@ public sealed class RaftClient : IDisposable
 
         await Time.Resume();
         traced?.SetTag("raft.outcome", answer.GetType().Name);
-        return Expect(request, answer);
+        return answer is RightsChanged
+            ? await SubmitAgain(request, rights!, timeout, begun, cancel).ConfigureAwait(false)
+            : Expect(request, answer);
+    }
+
+    /// <summary>Catches up, lets the server check the request under the present rights, and sends it again.</summary>
+    private async Task<T> SubmitAgain<T>(
+        IClientRequest<T> request, ICheckedRights rights, TimeSpan timeout, long begun, CancellationToken cancel)
+        where T : ClientAnswer
+    {
+        var behind = await CatchUp(new Freshness(ReadConsistency.Linearizable), Left(), cancel).ConfigureAwait(false);
+        if (behind is not null || (timeout != Timeout.InfiniteTimeSpan && Left() == TimeSpan.Zero))
+            return Expect(request, Requests.Refusal(
+                new ClientCall(0, request, 0), "this node is behind, and does not have the present rights of clients"));
+        rights.CheckAgain();
+        return await Submit(request, Left(), cancel).ConfigureAwait(false);
+
+        TimeSpan Left() => timeout == Timeout.InfiniteTimeSpan ? timeout
+            : timeout - Time.GetElapsedTime(begun) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
     }
 
     private static T Expect<T>(IClientRequest<T> request, ClientAnswer answer)

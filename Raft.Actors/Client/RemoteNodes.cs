@@ -24,7 +24,7 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
     private List<Address> _rumours = [];
     private volatile bool _isLost = true;
     private string? _refused;
-    private long _epoch;
+    private long _start;
 
     /// <summary>The name of the group's history, or 0. Nodes of another one refuse a request that has it.</summary>
     public long History { get; private set; }
@@ -69,7 +69,7 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
             return false;
         _members = members;
         if (isNamed)
-            (History, _epoch) = (history, status.Configuration.Epoch);
+            (History, _start) = (history, StartOf(status.Configuration));
         return true;
     }
 
@@ -91,11 +91,14 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
 
     /// <summary>
     /// Whether another history on a member is the work of an operator: no node of the old one objects, and it comes
-    /// from a restore or a recovery. A second restore of one backup has no later epoch, but the same members.
+    /// from a restore or a recovery. Before version 0.4.0 a second restore of one backup began at the same
+    /// position, and only its members show it.
     /// </summary>
     private bool HasReplacedGroup(NodeStatus status, List<Address> members) => status.OtherHistories is null
-        && ClusterConfiguration.PositionOf(status.Configuration.Epoch, 0) is > 0 and var start
-        && (start > ClusterConfiguration.PositionOf(_epoch, 0) || _members.TrueForAll(members.Contains));
+        && StartOf(status.Configuration) is > 0 and var start
+        && (start > _start || _members.TrueForAll(members.Contains));
+
+    private static long StartOf(ClusterConfiguration members) => members.PositionAt(members.Base.Index);
 
     private IActorRefProvider Provider => ((ExtendedActorSystem)system).Provider;
 

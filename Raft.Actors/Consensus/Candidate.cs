@@ -126,6 +126,7 @@ internal sealed class Candidate : Role
     /// <summary>No node has won the election: starts another one, with another random election timeout.</summary>
     private void OnElectionTimeout(Turn turn)
     {
+        Replica.Founding.Forget();
         if (Replica.MayLead)
             StartPreVote(Replica, $"no node won the election for term {_votes.Term} in time", turn);
         else
@@ -138,7 +139,13 @@ internal sealed class Candidate : Role
     /// </summary>
     private void OnVoteReply(NodeId from, VoteReply reply, Turn turn)
     {
-        if (reply.PreVote != IsPreVote || reply.Asked != _votes.Term)
+        if (Replica.Founding.KnowsHistory)
+        {
+            StepDown(Ledger.Term, null, "a listed member has the data of a cluster", turn);
+            return;
+        }
+
+        if (reply.PreVote != IsPreVote || reply.Asked != _votes.Term || reply.LogEndIndex is not null)
             return;
         if (reply.AskedBy != 0 && reply.AskedBy != Ledger.Bootstrap!.Incarnation)
             return;

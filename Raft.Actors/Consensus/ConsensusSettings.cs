@@ -30,6 +30,9 @@ public sealed record ConsensusSettings
     /// </summary>
     public bool PreVote { get; init; } = true;
 
+    /// <summary>Who must be empty before an empty node founds a cluster. With null it asks nobody.</summary>
+    internal Founders? Founders { get; init; }
+
     /// <summary>Whether a leader steps down if no majority answers for <see cref="ElectionTimeoutMax"/>.</summary>
     public bool CheckQuorum { get; init; } = true;
 

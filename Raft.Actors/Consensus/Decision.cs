@@ -207,7 +207,7 @@ internal abstract record Decision
         public override bool IsFault => true;
 
         protected override string Text => $"Ignores {Member}: its data folder was replaced, so its votes and entries "
-            + $"are lost. Remove {Member} from the cluster and add it again. If a majority is lost, keep this "
+            + $"are lost. Add {Member} again (raft add, or Members.AddVoter). If a majority is lost, keep this "
             + "node's data, and continue from it with raft recover";
     }
 
@@ -218,7 +218,16 @@ internal abstract record Decision
         public override bool IsFault => true;
 
         protected override string Text => $"The cluster of {Leader} knows this node with another data folder. So this "
-            + "node starts no new cluster, and its vote does not count. Remove it from the cluster and add it again";
+            + "node starts no new cluster, and its vote does not count. Add it again (raft add, or Members.AddVoter)";
+    }
+
+    /// <summary>An empty node does not found a cluster.</summary>
+    /// <param name="Reason">What it has heard, or waits for.</param>
+    public sealed record FoundingWaits(string Reason) : Decision
+    {
+        public override bool IsFault => true;
+
+        protected override string Text => $"Founds no cluster: {Reason}";
     }
 
     /// <summary>The leader transfers leadership to another node.</summary>

@@ -137,15 +137,19 @@ internal sealed class Follower : Role
         Replica.Leader = null;
         if (Replica.LacksEntries)
             Replica.Lost.Ask(turn);
-        if (Replica.MayLead)
+        Replica.Founding.Ask(turn);
+        if (Replica.MayLead && !Replica.Founding.Waits(turn.Now))
             Candidate.StartPreVote(Replica, reason, turn);
         else
             RestartElectionTimer(turn.Now);
     }
 
-    /// <summary>A voter answers which entries it has, because this node's disk lost some.</summary>
+    /// <summary>A voter answers which entries it has, because this node's disk lost some or is empty.</summary>
     private void OnVoteReply(NodeId from, VoteReply reply, Turn turn)
     {
+        if (reply.LogEndIndex == 0 && Replica is { Founding.IsOpen: true, Leader: null, MayLead: true }
+            && !Replica.Founding.Waits(turn.Now) && !Replica.IsInLease(turn.Now))
+            Candidate.StartPreVote(Replica, "no leader is known", turn);
         if (!Replica.LacksEntries)
             return;
         Replica.Lost.Answered(from, reply, turn);

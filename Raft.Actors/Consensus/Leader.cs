@@ -41,7 +41,7 @@ internal sealed partial class Leader : Role
         var distance = new Distance();
         _proposals = new ProposalQueue(replica.Settings, distance);
         _reads = new ReadIndexQueue(replica, _rounds, _noOpIndex, distance);
-        _change = new MembershipChange(replica, _noOpIndex, now, _clock.Ms);
+        _change = new MembershipChange(replica, _peers, _noOpIndex, now, _clock.Ms);
         _transfer = new LeadershipTransfer(replica, _pace);
     }
 
@@ -80,6 +80,9 @@ internal sealed partial class Leader : Role
     /// <summary>The bytes of these proposals.</summary>
     internal long PendingBytes => _proposals.Bytes;
 
+    /// <summary>Whether it has committed an entry of its term, and so all that earlier leaders have.</summary>
+    public bool IsEstablished => Replica.CommitIndex >= _noOpIndex;
+
     /// <summary>The ticket of the proposal at an index that is not committed yet, or 0.</summary>
     public long TicketOf(long index) => _proposals.TicketOf(index);
 
@@ -93,8 +96,7 @@ internal sealed partial class Leader : Role
     /// <see cref="ConsensusSettings.MaxClockDrift"/>.
     /// </summary>
     internal bool HoldsLease(TimeSpan now) =>
-        Settings.LeaseMs > 0 && !_transfer.HasSentTimeoutNow && Replica.CommitIndex >= _noOpIndex
-        && _leases.Confirmed > 0
+        Settings.LeaseMs > 0 && !_transfer.HasSentTimeoutNow && IsEstablished && _leases.Confirmed > 0
         && now - _leases.MajorityAt < Settings.ElectionTimeoutMin * (1 - Settings.MaxClockDrift);
 
     /// <summary>
@@ -106,7 +108,7 @@ internal sealed partial class Leader : Role
         turn.Become(leader);
         replica.Leader = replica.Self;
         turn.Note(new Decision.Elected(replica.Ledger.Term, leader.Log.LastIndex));
-        leader.Append([replica.History.FirstEntry(leader._clock.NewEntry(EntryKind.NoOp, turn.Now))], turn);
+        leader.Append(replica.History.FirstEntries(leader._clock.NewEntry(EntryKind.NoOp, turn.Now)), turn);
         leader.Heartbeat(turn);
     }
 
@@ -164,6 +166,8 @@ internal sealed partial class Leader : Role
         if (_replication.RecordIncarnation(from, message, incarnation))
             BeginRound(turn);
     }
+
+    internal override void OnReplyOfOtherDisk(NodeId from) => _peers.GetValueOrDefault(from)?.HasOtherDisk = true;
 
     /// <summary>The leader's own entries are durable now, so they count for the majority.</summary>
     internal override void Durable(Turn turn)
@@ -337,7 +341,7 @@ internal sealed partial class Leader : Role
     private void Advance(Turn turn)
     {
         var hasCommitted = TryCommit(turn);
-        if (!_transfer.HasAsked && _change.Next(_peers, turn.Now) is { } next)
+        if (!_transfer.HasAsked && _change.Next(turn.Now) is { } next)
             Install(next, turn);
         else if (hasCommitted && _change.IsInProgress)
             SendCommitIndex(turn);
@@ -361,6 +365,7 @@ internal sealed partial class Leader : Role
             return false;
         Replica.CommitTo(reached, turn, _proposals);
         Replica.History.Committed(turn);
+        Replica.Data.Led(turn.Now);
         ConfirmReads(turn);
         return true;
     }
@@ -374,7 +379,7 @@ internal sealed partial class Leader : Role
     /// <summary>Appends a configuration. A node uses the latest one in its log, committed or not (§6).</summary>
     private void Install(ClusterConfiguration configuration, Turn turn)
     {
-        configuration = configuration.In(Ledger.Configuration.Epoch).At(Ledger.Configuration.Levels);
+        configuration = configuration.After(Ledger.Configuration);
         Append([_clock.NewEntry(EntryKind.Configuration, turn.Now, configuration)], turn);
         turn.Note(new Decision.ConfigurationAppended(Log.LastIndex, configuration));
         if (_replication.AddNewMembers())
@@ -393,7 +398,10 @@ internal sealed partial class Leader : Role
             return;
         _replication.RemoveFormerMembers();
         _change.Conclude(turn);
-        if (Ledger.Configuration.IsVoter(Replica.Self))
+        var isVoter = Ledger.Configuration.IsVoter(Replica.Self);
+        if (isVoter && !_transfer.HasAsked && _change.Readmit() is { } readmitted)
+            Install(readmitted, turn);
+        if (isVoter)
             return;
         AskSuccessor("this node is not a voter any more", turn);
         StepDown(Ledger.Term, null, "it is not a voter any more", turn);

@@ -7,6 +7,7 @@ internal sealed class Replica
 {
     private readonly Random _random;
     private readonly Dictionary<NodeId, long> _mismatches = [];
+    private readonly long _heldAtStart;
     private long _lastRead;
     private NodeId? _leader;
 
@@ -25,7 +26,8 @@ internal sealed class Replica
     {
         (Snapshot, Image) = (snapshot, snapshot);
         Receiver = new SnapshotReceiver(this, receiving);
-        Lost = new LostEntries(this);
+        (Lost, Founding) = (new LostEntries(this), new Founding(this));
+        _heldAtStart = ledger.Log.LastIndex > 0 ? ledger.Log.LastIndex : long.MaxValue;
         Self = self;
         Settings = settings;
         Ledger = ledger;
@@ -68,6 +70,14 @@ internal sealed class Replica
 
     /// <summary>The entries that the disk lost.</summary>
     internal LostEntries Lost { get; }
+
+    /// <summary>Whether an empty node may found a cluster.</summary>
+    internal Founding Founding { get; }
+
+    /// <summary>
+    /// Whether the state has all that the disk had at the start, or all that a leader has committed at some time since.
+    /// </summary>
+    internal bool HasReplayed => CommitIndex >= _heldAtStart || Data.CurrentAt is not null;
 
     /// <summary>The end of the log before the disk lost entries, or (0, 0) if no loss is known.</summary>
     public (long Term, long Index) LostEnd
@@ -180,7 +190,7 @@ internal sealed class Replica
     /// </summary>
     public bool MayLead =>
         (!Diverged.Contains(Self) || HasNewerLog) && !IsStopping && !Installing && !LacksEntries
-        && !History.IsTooShort(Ledger.Log.LastIndex)
+        && !History.IsTooShort(Ledger.Log.LastIndex) && !Founding.Forbids
         && (Votes(Ledger.Configuration)
             || (Ledger.ConfigurationIndex > CommitIndex
                 && Votes(Ledger.ConfigurationAt(Ledger.ConfigurationIndex - 1))));

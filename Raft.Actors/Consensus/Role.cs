@@ -194,13 +194,18 @@ internal abstract class Role(Replica replica)
             turn.ReportIncarnationMismatch(from);
             if (replica.IsFirstMismatch(from, incarnation))
                 turn.Note(new Decision.MemberIgnored(from));
+            if (message is AppendReply or SnapshotReply && message.Term == Ledger.Term)
+                OnReplyOfOtherDisk(from);
+            else if (message is RequestVote { LastLogIndex: 0, PreVote: true } founder)
+                TellLogEnd(from, founder, incarnation, turn);       // so that it founds no second cluster
             return;
         }
 
+        replica.Founding.Heard(received, turn.Now);
         replica.Levels.Heard(received);
         RecordIncarnation(from, message, incarnation, turn);
         if (message is RequestVote request)
-            HandleRequestVote(from, request, incarnation, turn);
+            HandleRequestVote(received, request, turn);
         else if (message.Term < Ledger.Term && message is not VoteReply)
             RejectStaleTerm(from, message, turn);
         else
@@ -228,6 +233,11 @@ internal abstract class Role(Replica replica)
 
     /// <summary>Records the disk of a member.</summary>
     internal virtual void RecordIncarnation(NodeId from, PeerMessage message, long incarnation, Turn turn)
+    {
+    }
+
+    /// <summary>Called when a member has replied to this term's leader from another disk.</summary>
+    internal virtual void OnReplyOfOtherDisk(NodeId from)
     {
     }
 
@@ -293,20 +303,15 @@ internal abstract class Role(Replica replica)
     }
 
     /// <summary>Grants or refuses a vote (§5.2, §5.4.1) or a pre-vote (§9.6 of the thesis).</summary>
-    private void HandleRequestVote(NodeId from, RequestVote request, long incarnation, Turn turn)
+    private void HandleRequestVote(Received received, RequestVote request, Turn turn)
     {
+        var (from, _, incarnation) = received;
         if (request.AsksLogEnd)
         {
             // The sender requests no vote, so a voter with priority 0 learns only here that it may have to lead.
             replica.HasNewerLog |= !EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), Log.End);
             turn.Role.OnVoteRefused(turn.Now);
-            var end = replica.Lost.LacksState ? replica.LostEnd : Log.End;
-            turn.Promise(from, new VoteReply(Ledger.Term, request.Term, false, request.PreVote, incarnation)
-            {
-                LogEndTerm = end.Term,
-                LogEndIndex = end.Index,
-                LacksState = replica.Lost.LacksState,
-            });
+            TellLogEnd(from, request, incarnation, turn);
             return;
         }
 
@@ -318,7 +323,7 @@ internal abstract class Role(Replica replica)
                 StepDown(request.Term, null, $"{from} started an election in term {request.Term}", turn);
                 replica.IsElectionPlanned = request.Transfer;
             }
-            refusal = RefusalReason(from, request);
+            refusal = RefusalReason(from, request, received.Epoch);
             if (refusal is not null && request is { Transfer: true, IsOrdered: false })
                 (turn.Role as Follower)?.OnTransfereeRefused(turn.Now);
         }
@@ -343,6 +348,17 @@ internal abstract class Role(Replica replica)
         });
     }
 
+    private void TellLogEnd(NodeId asker, RequestVote request, long incarnation, Turn turn)
+    {
+        var end = replica.Lost.LacksState ? replica.LostEnd : Log.End;
+        turn.Promise(asker, new VoteReply(Ledger.Term, request.Term, false, request.PreVote, incarnation)
+        {
+            LogEndTerm = end.Term,
+            LogEndIndex = end.Index,
+            LacksState = replica.Lost.LacksState,
+        });
+    }
+
     /// <summary>The reason to refuse a request without adopting its later term, or null.</summary>
     private string? IgnoreReason(NodeId from, RequestVote request, TimeSpan now)
     {
@@ -359,14 +375,16 @@ internal abstract class Role(Replica replica)
     /// The reason to refuse a vote, or null. A node votes once in a term (§5.2), and only for a candidate whose log is
     /// at least as up to date as its own (§5.4.1).
     /// </summary>
-    private string? RefusalReason(NodeId from, RequestVote request)
+    private string? RefusalReason(NodeId from, RequestVote request, long? epoch)
     {
         if (request.Term == Ledger.Term && Ledger.VotedFor is { } other && other != from)
             return $"this node voted for {other} in this term already";
         if (!replica.Levels.CanRead(from))
             return "its version cannot read this log";
-        if (replica.History.IsTooShort(request.LastLogIndex))
+        if (replica.History.IsTooShort(request.LastLogIndex, epoch))
             return "it lacks entries that a leader has reported as committed";
+        if (request.LastLogIndex == 0 && replica.Founding.KnowsHistory)
+            return "it is empty, and a listed member has the data of a cluster";
         var promised = replica.PromisedEnd;
         if (EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), promised))
             return null;

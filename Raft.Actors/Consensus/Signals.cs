@@ -129,6 +129,10 @@ internal sealed record StatesCompared(IReadOnlyList<NodeId> Diverged) : Signal;
 /// <param name="Members">The future voters. This node is one of them.</param>
 internal sealed record BootstrapGroup(IReadOnlyList<Member> Members) : Signal;
 
+/// <summary>Autopilot has found nodes of another history. They send this node no messages of their own.</summary>
+/// <param name="Voters">Those of them that vote there.</param>
+internal sealed record StrangersSeen(IReadOnlyList<NodeId> Voters) : Signal;
+
 /// <summary>A client's command, to replicate it.</summary>
 /// <param name="Ticket">Returned with the answer; not 0.</param>
 /// <param name="Kind"><c>Command</c> or <c>OpenSession</c>.</param>

@@ -19,8 +19,7 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
 
     private Sessions _sessions = new();
     private long _executed;                     // the last entry that the state machine got
-    private long _epoch;
-    private int _level;
+    private ClusterConfiguration _members = ClusterConfiguration.Empty;
     private (long StateBytes, int Level)? _beforeRestore;
     private Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer>? _rehearse;
 
@@ -90,7 +89,7 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     public Applier Fork(Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer> rehearse)
     {
         using var head = new BinaryReader(new MemoryStream(Head(ImageVersion)));
-        var copy = new Applier(machine) { _epoch = _epoch, _level = _level, _rehearse = rehearse };
+        var copy = new Applier(machine) { _members = _members, _rehearse = rehearse };
         (copy.AppliedIndex, copy.ClockMs, _, copy._sessions) = ReadHead(head, ImageVersion);
         return copy;
     }
@@ -103,7 +102,9 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         if (entry.Configuration is { } members)
         {
             CheckLevel(members);
-            (_epoch, _level) = (members.Epoch, members.Level);
+            if (members.Base.Index == entry.Index && _rehearse is null)
+                machine.BeginEpoch(members.Base.Position);
+            _members = members;
         }
 
         AppliedIndex = entry.Index;
@@ -231,10 +232,10 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         CheckLevel(members);
         using var reader = new BinaryReader(image, System.Text.Encoding.UTF8, leaveOpen: true);
         var (index, clockMs, hash, sessions) = ReadHead(reader, since is null ? ImageVersion : ChangesVersion);
-        Disk.Restore(image, since, ClusterConfiguration.PositionOf(members.Epoch, index), lastChange);
+        Disk.Restore(image, since, members.PositionAt(index), lastChange);
         Hashes.Restored(index, clockMs, hash);
         (AppliedIndex, ClockMs, _sessions) = (index, clockMs, sessions);
-        (_epoch, _level) = (members.Epoch, members.Level);
+        _members = members;
     }
 
     private static (long Index, long ClockMs, ulong Hash, Sessions Sessions) ReadHead(BinaryReader reader, byte format)
@@ -262,19 +263,6 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         state.WriteTo(target);
     }
 
-    /// <summary>Copies an image, and replaces the index of its last applied entry.</summary>
-    /// <param name="image">An image that <see cref="Capture"/> made.</param>
-    /// <param name="copy">Gets the copy.</param>
-    /// <param name="index">The index of the copy.</param>
-    public static void Copy(Stream image, Stream copy, long index)
-    {
-        Span<byte> head = stackalloc byte[sizeof(byte) + sizeof(long)];     // its version and the index
-        image.ReadExactly(head);
-        System.Buffers.Binary.BinaryPrimitives.WriteInt64LittleEndian(head[1..], index);
-        copy.Write(head);
-        image.CopyTo(copy);
-    }
-
     private CommandAnswer ApplyOnce(LogEntry entry)
     {
         if (_sessions.Find(entry) is { } known)
@@ -288,13 +276,17 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     private CommandAnswer Execute(LogEntry entry)
     {
         // A leader of an older version did not check this. Nodes of such a version cannot apply the command either.
-        if (machine.LevelOf(entry.Payload) is >= FeatureLevels.FirstWritten and var needed && needed > _level
+        if (machine.LevelOf(entry.Payload) is >= FeatureLevels.FirstWritten and var needed && needed > _members.Level
             && needed <= machine.Level)
             return new CommandAnswer.NeedsUpgrade($"the command needs the feature level {needed} in the log", []);
         var position = PositionOf(_executed = entry.Index);
         try
         {
-            var context = new CommandContext(position, entry.Term, ClockMs) { Level = _level };
+            var context = new CommandContext(position, entry.Term, ClockMs)
+            {
+                Level = _members.Level,
+                ClockedEpoch = _members.Base.Position == 0 ? null : ClusterConfiguration.RestartsIn(_members.Epoch),
+            };
             if (_rehearse is not null)
                 return _rehearse(context, entry.Payload);
             var result = machine.Apply(context, entry.Payload);
@@ -314,7 +306,7 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
             throw new TooOldException(members.LibraryLevel, FeatureLevel.KnownLibrary, " of RaftAkka");
     }
 
-    private long PositionOf(long index) => ClusterConfiguration.PositionOf(_epoch, index);
+    private long PositionOf(long index) => _members.PositionAt(index);
 
     private sealed class Image(byte[] head, IMachineImage machine) : IMachineView
     {

@@ -29,6 +29,9 @@ internal interface INodeState
     /// <summary>Keeps other histories out.</summary>
     PeerGate Gate { get; }
 
+    /// <summary>What the node may serve.</summary>
+    Protocol.Serving Serving { get; }
+
     /// <summary>The state machine. Only <see cref="Applier"/> may change it.</summary>
     Machines.IStateMachine Machine { get; }
 

@@ -23,6 +23,9 @@ internal interface INodeThread
     /// <summary>Logs a problem with which the node continues.</summary>
     void Warn(string problem, Exception? cause);
 
+    /// <summary>Logs damage that the node has found, or a step of its repair.</summary>
+    void WarnOfRepair(string problem, Exception? cause) => Warn(problem, cause);
+
     /// <summary>
     /// Gives up the state between two turns, and gets it again from a leader. The only voter stops instead.
     /// </summary>

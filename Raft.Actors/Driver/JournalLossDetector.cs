@@ -59,7 +59,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     public IReadOnlyList<RaftEvent> LostTermAndVote(HighWaterMark mark)
     {
         var ledger = node.Ledger;
-        thread.Warn(
+        thread.WarnOfRepair(
             $"The journal lost its last events: its last entry was {mark.LastLogIndex} in term {mark.Term}, and now it "
             + $"is {ledger.Log.LastIndex} in term {ledger.Term}. A leader sends the lost entries again. "
             + "Until then this node starts no election, and votes only for a node that has them. If no voter has them, "

@@ -34,7 +34,7 @@ internal static class MemberListCheck
             yield return $"Not in the cluster: {Names(unknown.Select(one => one.Node))}. To add a node, start it with "
                 + $"raft.join = on, and run raft add {first.Node} {first.Address} (in code: Members.AddVoter).";
         var moved = stored.Members.Values.Where(
-            one => listed.TryGetValue(one.Node, out var other) && other.Address != one.Address).ToList();
+            one => listed.TryGetValue(one.Node, out var other) && other.Place != one.Place).ToList();
         if (moved is [{ Node: var node }, ..])
             yield return "Stored with another address: "
                 + $"{string.Join(", ", moved.Select(one => $"{one.Node} at {one.Address}"))}. To change an address, "

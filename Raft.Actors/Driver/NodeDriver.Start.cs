@@ -86,6 +86,7 @@ internal sealed partial class NodeDriver
         _scrubber.Rest();
         Role = new Follower(replica, now);
         UpdateMembers();
+        _serving.Update();
         _observer.Started(this);
         Comparison.Remember(_mark.StoredStanding(_snapshots.Latest));
         Arm();

@@ -21,6 +21,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly JournalLossDetector _mark;
     private readonly StateRepair _repair;
     private readonly Scrubber _scrubber;
+    private readonly ServingCheck _serving;
     private Turn? _writing;                     // the turn whose events the journal writes now
     private IReadOnlyList<RaftEvent> _unsaved = [];
     private ClusterConfiguration? _members;
@@ -48,7 +49,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         Comparison = new StateComparison(this, this, _observer);
         (Gate, WallClock) = (new PeerGate(this, effects, _observer), new WallClock(this, effects, _observer));
         _restorer = new MachineRestorer(this, this, effects, images);
-        _requests = new Requests(this, _observer);
+        (_requests, _serving) = (new Requests(this, _observer), new ServingCheck(this));
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
         Memory = new NodeMemory(this, () => _snapshots.StateBytes);
         _mark = new JournalLossDetector(this, this, effects, images);
@@ -70,6 +71,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public PeerGate Gate { get; }
 
     public WallClock WallClock { get; }
+
+    public Serving Serving => _serving.Latest;
 
     public NodeMemory Memory { get; }
 
@@ -263,7 +266,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     /// </summary>
     private void TakeTurn(Signal signal)
     {
-        if ((signal is Received message && !Gate.Admits(message)) || _repair.Holds(signal))
+        if (!Gate.Admits(signal) || _repair.Holds(signal))
             return;
         _observer.Begins(signal, Role);
         if (signal is Received received)
@@ -316,6 +319,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         }
 
         Gate.TurnEnded();
+        _serving.Update();
         _observer.Ends(turn);
         _repair.TurnEnded();
         _mark.SaveIfDue(Now);
@@ -406,6 +410,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     }
 
     public void Warn(string problem, Exception? cause) => _observer.Warns(problem, cause);
+
+    public void WarnOfRepair(string problem, Exception? cause) => _observer.Repairs(problem, cause);
 
     public void Stop(string reason, Exception? cause)
     {

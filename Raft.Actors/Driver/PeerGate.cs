@@ -51,6 +51,17 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         && envelope.To == node.Settings.Node && envelope.From != node.Settings.Node
         && node.Settings.Shard?.Differs(envelope.Shards) != true;
 
+    /// <summary>Whether the role may handle a signal. Autopilot's news of strangers ends here.</summary>
+    public bool Admits(Signal signal)
+    {
+        if (signal is not StrangersSeen seen)
+            return signal is not Received received || Admits(received);
+        foreach (var stranger in seen.Voters.Where(HasRoomFor))
+            _strangers[stranger] = (node.Now, _strangers.GetValueOrDefault(stranger).AnswerAt);
+        Publish();
+        return false;
+    }
+
     /// <summary>Whether the node may handle a message. A stranger is reported, and is told so.</summary>
     public bool Admits(Received received)
     {
@@ -89,9 +100,12 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
 
     private Sender Judge(Received received)
     {
-        if (received.Message is OtherHistory || Ledger.IsOtherEpoch(received.Epoch))
-            return Sender.Stranger;
         var own = Replica.History.Id;
+        if (Ledger.IsOtherEpoch(received.Epoch))
+            return Sender.Stranger;
+        // One of our members has answered a stranger that claims this node's address.
+        if (received.Message is OtherHistory)
+            return own != 0 && received.History?.Id == own ? Sender.Unsettled : Sender.Stranger;
         if (received.History is not { } claim || (claim.Id == own && own != 0))
             return Sender.Ours;
         if (Ledger.History is not null && claim.Committed > 0)
@@ -123,8 +137,9 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     private void Report(Received received)
     {
         var now = node.Now;
-        if (!_strangers.TryGetValue(received.From, out var known) && _strangers.Count >= MemberRules.MaxMembers)
+        if (!HasRoomFor(received.From))
             return;
+        var known = _strangers.GetValueOrDefault(received.From);
         // An earlier version cannot read the answer.
         var answers = received is { History: not null, Message: not OtherHistory } && now >= known.AnswerAt;
         _strangers[received.From] = (now, answers ? now + AnswerInterval : known.AnswerAt);
@@ -132,6 +147,9 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             effects.Reply(received, new OtherHistory(0));
         Publish();
     }
+
+    private bool HasRoomFor(NodeId stranger) =>
+        _strangers.Count < MemberRules.MaxMembers || _strangers.ContainsKey(stranger);
 
     private void Publish()
     {

@@ -22,7 +22,7 @@ internal sealed record RemovalProof(NodeId Node, string? History, long? Epoch)
         if (members.IsMember(Node))
             return "it is still a member. Remove it first, with Members.Remove";
         var isSettled = status.AreMembersCommitted || status.CommitIndex == status.LastIndex;
-        return isSettled && ClusterConfiguration.PositionOf(members.Epoch, status.CommitIndex) >= confirmed
+        return isSettled && members.PositionAt(status.CommitIndex) >= confirmed
             ? null
             : $"{status.Node} does not know yet whether its members are committed. Try again";
     }

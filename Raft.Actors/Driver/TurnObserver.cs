@@ -94,6 +94,9 @@ internal abstract class TurnObserver
     {
     }
 
+    /// <summary>The node has found damage, or repairs it.</summary>
+    public virtual void Repairs(string what, Exception? cause) => Warns(what, cause);
+
     private sealed class Nothing : TurnObserver;
 
     /// <summary>A handler has thrown an exception on the leader, so its command fails.</summary>

@@ -1,7 +1,4 @@
-using System.Security.Cryptography;
-using System.Text;
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Event;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +7,6 @@ using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Actors.Storage;
 
 namespace Raft.Actors.Hosting;
 
@@ -23,8 +19,6 @@ internal sealed class HostedGroup(
     string name, RaftGroupOptions options, Func<ActorSystem, IServiceProvider> services,
     Func<IServiceProvider, ActorSystem, IStateMachine> machine)
 {
-    private const string Connection = "connection-string";
-
     private readonly Lock _gate = new();
     private volatile RaftGroup? _group;
     private IStateMachine? _machine;
@@ -76,44 +70,29 @@ internal sealed class HostedGroup(
     public HealthCheckResult Ready() => Live() is { Status: not HealthStatus.Healthy } dead ? dead : Ready(_group!);
 
     /// <summary>Whether a running node can serve requests.</summary>
-    public static HealthCheckResult Ready(RaftGroup group) => (group.Leadership.Leader, group.Link) switch
+    public static HealthCheckResult Ready(RaftGroup group) => (group.Link.Serving, group.Link) switch
     {
-        (_, { Divergence: { StopsServing: true } own }) => HealthCheckResult.Unhealthy(own.ToString()),
-        (null, { OtherHistories: { } others }) => HealthCheckResult.Unhealthy(Protocol.NodeStatus.HistoryAlarm(others)),
-        (null, { IsRemoved: true }) => HealthCheckResult.Unhealthy(Driver.Requests.Removed),
-        (null, _) => HealthCheckResult.Unhealthy(
-            group.Autopilot is { } doing ? $"no leader is known. Autopilot: {doing}" : "no leader is known"),
-        (_, { IsCutOff: true }) => HealthCheckResult.Unhealthy(Protocol.NodeStatus.CutOffProblem),
-        (_, { IsBehind: true }) => HealthCheckResult.Unhealthy("the node is catching up with its leader"),
-        (_, { OtherHistories: { } others }) => HealthCheckResult.Degraded(Protocol.NodeStatus.HistoryAlarm(others)),
-        _ when group.Autopilot is { } reason
-            && reason.Contains(Autopilot.AutopilotDriver.InAnotherGroup, StringComparison.Ordinal) =>
-            HealthCheckResult.Degraded(reason),
+        ({ IsReady: false } serving, var link) => HealthCheckResult.Unhealthy(
+            serving.Problem(link.Divergence, link.OtherHistories)
+            + (serving.Has(Hindrances.NoLeader) && group.Autopilot is { } doing ? $" Autopilot: {doing}" : "")),
+        (_, { OtherHistories: { } others }) => HealthCheckResult.Degraded(NodeStatus.HistoryAlarm(others)),
         (_, { Divergence: { } divergence }) => HealthCheckResult.Degraded(divergence.ToString()),
         (_, { SnapshotProblem: { } problem }) => HealthCheckResult.Degraded(
             $"the log grows, because a snapshot would not restore the state: {problem}"),
         (_, { EffectProblem: { } problem }) => HealthCheckResult.Degraded(problem),
-        var (leader, _) => HealthCheckResult.Healthy($"{leader} is the leader"),
+        _ => HealthCheckResult.Healthy($"{group.Leadership.Leader} is the leader"),
     };
 
     private RaftGroup Start(ActorSystem system)
     {
         var groups = RaftGroups.Get(system);
         groups.HostedDefaults ??= (Neighbours ?? [options]).FirstOrDefault(one => one.IsDefaultOfSystem)?.ToConfig();
-        var own = options.ToConfig();
         CheckKeys(system);
-        var hasMembers = options.HasMembers;
-        var config = own.WithFallback(
-            hasMembers || options.Section is not null ? system.Settings.Config : groups.Config);
-        var settings = RaftSettings.Create(config.GetConfig("raft"), (hasMembers ? own : config).GetConfig("raft"));
-        if (options.DataFolder is { } folder)
-            DurableFile.MakeFolder(folder, isPrivate: false);
-        settings = settings with
-        {
-            JournalPluginId = PluginFor(settings.JournalPluginId, config, system),
-            SnapshotPluginId = PluginFor(settings.SnapshotPluginId, config, system),
-        };
-        if (Shard is not null && !own.HasPath("raft.idle-pause") && settings.Consensus.IdlePause == TimeSpan.Zero)
+        var (settings, config) = HostedSettings.Of(
+            name, options, system,
+            options.HasMembers || options.Section is not null ? system.Settings.Config : groups.Config);
+        if (Shard is not null && !options.ToConfig().HasPath("raft.idle-pause")
+            && settings.Consensus.IdlePause == TimeSpan.Zero)
             settings = settings with { Consensus = settings.Consensus with { IdlePause = TimeSpan.FromSeconds(2) } };
         if (Shard is not { Index: > 0 })
             CheckPort(system);
@@ -183,33 +162,5 @@ internal sealed class HostedGroup(
             system.Log.Warning(
                 "The members of group {0} have {1} at {2}, but this actor system has the address {3}. The others "
                 + "cannot reach it there: use the port of WithRemoting in the members", name, node, member, listens);
-    }
-
-    /// <summary>
-    /// The plug-in for the group's file. Groups with the same file share its journal, or its snapshot store.
-    /// </summary>
-    private string PluginFor(string id, Config config, ActorSystem system)
-    {
-        if (config.GetConfig(id) is not { } plugin)
-            throw new RaftConfigException(id, "(not set)", "the configuration has no such plug-in");
-        var isOurs = plugin.GetString("class", "").StartsWith("Raft.Actors.Storage.", StringComparison.Ordinal);
-        var wanted = plugin.GetString(Connection, "");
-        if (isOurs && wanted.Length == 0)
-            throw new RaftConfigException(
-                "dataFolder", "(not set)", $"the group {name} needs a folder for its data, or {id}.{Connection}");
-        var used = system.Settings.Config.GetConfig(id);
-        if (used is not null && Place(used) == Place(plugin))
-            return id;
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(Place(plugin)));
-        var own = $"raft-plugin-{Convert.ToHexStringLower(hash, 0, 8)}";
-        var nested = ConfigurationFactory.ParseString($"{own} {{}}");
-        nested.Root.GetObject().Items[own] = plugin.Root;
-        system.Settings.InjectTopLevelFallback(nested);
-        return own;
-
-        string Place(Config one) => one.GetString(Connection, "") is var text && text.Length > 0 && isOurs
-            && one.GetString("class", "") == plugin.GetString("class") && SqliteFile.PathOf(one, id) is { } file
-                ? $"{one.GetString("class")} {Path.GetFullPath(file)}"
-                : $"{one.GetString("class", "")} {text}";
     }
 }

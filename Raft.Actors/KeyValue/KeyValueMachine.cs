@@ -103,6 +103,13 @@ public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMac
     /// <exception cref="InvalidDataException">The bytes are not a valid image. A state in memory stays.</exception>
     public void Restore(Stream image, long index) => ((IDurableStateMachine)this).Restore(image, index, 0);
 
+    void IStateMachine.BeginEpoch(long position)
+    {
+        lock (_gate)
+            _store.BeginEpoch(position);
+        Advanced?.Invoke(Revision, false);
+    }
+
     long IDurableStateMachine.LastChange => HasHistory ? 0 : Revision;
 
     void IDurableStateMachine.Restore(Stream image, long index, long lastChange)

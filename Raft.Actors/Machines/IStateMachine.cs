@@ -77,6 +77,19 @@ public interface IStateMachine
     /// <summary>Runs commands before the leader appends them, or null if the machine cannot do that.</summary>
     internal IRehearsal? Rehearsal => null;
 
+    /// <summary>Whether it serves no request on the smaller side of two histories.</summary>
+    internal bool StopsWhenOutnumbered => false;
+
+    /// <summary>
+    /// Whether the state has this version of the rights: see <see cref="Protocol.ClientCall.Rights"/>.
+    /// </summary>
+    internal bool HasRights(long version) => true;
+
+    /// <summary>The positions jump ahead to this one, after a restore or a recovery.</summary>
+    internal void BeginEpoch(long position)
+    {
+    }
+
     /// <summary>Gives the hash of the state, or null.</summary>
     internal IHashedState? Hashed => this as IHashedState;
 
@@ -150,11 +163,16 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
     public int Level { get; init; }
 
     /// <summary>
-    /// How often the cluster was restored from a backup or recovered from the loss of its majority. Commands can be
-    /// lost then, so a counter in the state can repeat its values: combine it with this number to keep it unique.
-    /// <see cref="Index"/> includes it already.
+    /// A number that grows when the state passes through a restore or a recovery. Commands can be lost then, so a
+    /// counter in the state can repeat its values. Two restores of one backup have the same number: use
+    /// <see cref="Index"/> for ids that must never repeat.
     /// </summary>
-    public int Epoch => (int)(Index >> 40);
+    public int Epoch => ClockedEpoch ?? (int)(Index >> 40);
+
+    /// <summary>
+    /// The epoch if its positions come from the clock, so that they do not contain it; otherwise null.
+    /// </summary>
+    internal int? ClockedEpoch { get; init; }
 
     /// <summary>
     /// For a command of a <c>RaftMachine</c>: the leader's time of day, in whole milliseconds. It is the same on all

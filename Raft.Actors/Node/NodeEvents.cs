@@ -103,3 +103,9 @@ internal sealed record SendShared : INoSerializationVerificationNeeded
 {
     public static readonly SendShared Instance = new();
 }
+
+/// <summary>The argument of a log line about a repair. A logger knows such a line by this type.</summary>
+internal sealed record RepairNote(string Text)
+{
+    public override string ToString() => Text;
+}

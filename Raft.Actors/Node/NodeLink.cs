@@ -15,7 +15,8 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile string? _effectProblem;
     private volatile Protocol.Divergence? _divergence;
     private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
-    private volatile bool _isDeleted, _isBehind, _isCutOff, _isRemoved;
+    private volatile Protocol.Hindrances _hindrances = Protocol.Serving.Starting.Hindrances;
+    private volatile bool _isDeleted;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -79,25 +80,11 @@ internal sealed class NodeLink(TimeProvider time)
         set => _otherHistories = value;
     }
 
-    /// <inheritdoc cref="Protocol.NodeStatus.IsCutOff"/>
-    public bool IsCutOff
+    /// <summary>What the node may serve, as of its last turn.</summary>
+    public Protocol.Serving Serving
     {
-        get => _isCutOff;
-        set => _isCutOff = value;
-    }
-
-    /// <inheritdoc cref="Consensus.Replica.IsRemoved"/>
-    public bool IsRemoved
-    {
-        get => _isRemoved;
-        set => _isRemoved = value;
-    }
-
-    /// <summary>Whether the node lacks so many committed entries that a linearizable read would not wait.</summary>
-    public bool IsBehind
-    {
-        get => _isBehind;
-        set => _isBehind = value;
+        get => new(_hindrances);
+        set => _hindrances = value.Hindrances;
     }
 
     /// <summary>The applied commands, for subscribers.</summary>

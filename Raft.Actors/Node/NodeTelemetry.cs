@@ -14,9 +14,6 @@ namespace Raft.Actors.Node;
 /// </summary>
 internal sealed class NodeTelemetry : TurnObserver
 {
-    /// <summary>More entries than a node applies within an election timeout.</summary>
-    private const long FarBehind = 100_000;
-
     private readonly NodeSetup _setup;
     private readonly EventStream _events;
     private readonly Action<Role> _enter;
@@ -31,8 +28,6 @@ internal sealed class NodeTelemetry : TurnObserver
     private NodeDriver _driver = null!;
     private (NodeRole, bool, long, NodeId? Leader, bool, bool)? _published;
     private ClusterConfiguration? _members;
-    private (long Index, TimeSpan At) _goal;
-    private bool _hasCaughtUp;                  // since its start
 
     /// <summary>Creates the telemetry of a node.</summary>
     /// <param name="setup">The node's dependencies.</param>
@@ -55,15 +50,15 @@ internal sealed class NodeTelemetry : TurnObserver
         if (driver.Machine.Rehearsal is Machines.MachineCore machine)
             (_outlet ??= new MachineOutlet(driver, machine, _setup.Link, _actor)).Update();
         _enter(driver.Role);
+        _setup.Link.Serving = driver.Serving;
         Publish();
         _setup.Link.Divergence = null;
         _setup.Link.OtherHistories = null;
         _setup.Link.Changes.Replaced();
-        _setup.Link.IsBehind = driver.Role.Replica.Lost.LacksState;
         _setup.Link.HasStarted();
-        if (driver.Ledger.Configuration.Members.Count == 0)
+        if (driver.Ledger.Configuration.Members.Count == 0 && !_setup.Settings.HasAutopilot)
             _log.Warning(
-                "{0} has no members and waits until a cluster adds it, or until autopilot starts the group. To start a "
+                "{0} has no members and waits until a cluster adds it. To start a "
                 + "new cluster, set raft.members to its nodes and raft.join = off", _setup.Settings.Node);
     }
 
@@ -137,10 +132,8 @@ internal sealed class NodeTelemetry : TurnObserver
         if (_applyTimes.End() is { } applied)
             ReportApplied(applied.Took, applied.SlowestIndex, applied.Slowest);
         _traces.TurnEnded();
+        _setup.Link.Serving = _driver.Serving;
         Publish();
-        _setup.Link.IsBehind = IsBehind(turn.Role.Replica);
-        _setup.Link.IsCutOff = turn.Role.IsCutOff(turn.Now);
-        _setup.Link.IsRemoved = turn.Role.Replica.IsRemoved;
         _outlet?.Update();
         _metrics.Show(_driver);
         Draw(turn);
@@ -176,6 +169,9 @@ internal sealed class NodeTelemetry : TurnObserver
     public override void Warns(string what, Exception? cause) =>
         _log.Warning("{0}", cause is null ? what : $"{what}: {cause.Message}");
 
+    public override void Repairs(string what, Exception? cause) =>
+        _log.Warning("{0}", new RepairNote(cause is null ? what : $"{what}: {cause.Message}"));
+
     public override void Compared(Divergence? divergence)
     {
         var before = _setup.Link.Divergence;
@@ -210,21 +206,6 @@ internal sealed class NodeTelemetry : TurnObserver
             "Group {0} keeps its log, because the snapshot up to entry {1} would not restore the state: {2}. No data "
             + "is lost, but the log grows on disk and in memory until you remove the cause",
             _setup.Group, index, problem);
-    }
-
-    /// <summary>
-    /// Whether the node has not applied what its leader had committed an election timeout ago. A count of entries
-    /// would not do: under load a healthy follower lacks thousands.
-    /// </summary>
-    private bool IsBehind(Replica replica)
-    {
-        if (replica.Installing || replica.Lost.LacksState)
-            return true;
-        var (now, applied) = (_setup.Clock(), _driver.Applier.AppliedIndex);
-        if (applied >= _goal.Index)
-            (_goal, _hasCaughtUp) = ((replica.AnnouncedCommit, now), _hasCaughtUp || _goal.Index > 0);
-        return applied < _goal.Index && (!_hasCaughtUp || replica.AnnouncedCommit - applied > FarBehind
-            || now - _goal.At > _setup.Settings.Consensus.ElectionTimeoutMax);
     }
 
     private void Draw(Turn turn)

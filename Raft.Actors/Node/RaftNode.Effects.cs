@@ -146,7 +146,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         {
             var metadata = new SnapshotMetadata(PersistenceId, row.SequenceNr, new DateTime(row.Ticks));
             SnapshotStore.Tell(new SaveSnapshot(metadata, snapshot), ActorRefs.Nobody);
-            _telemetry.Warns($"{file} has lost the latest snapshot, and gets its second copy. Check the disk", null);
+            _telemetry.Repairs($"{file} has lost the latest snapshot, and gets its second copy. Check the disk", null);
         });
     }
 

@@ -40,7 +40,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
             // This member can have the address of a former one. Former members stay, because they still need answers.
             foreach (var (node, former) in peers)
             {
-                if (former.Member.Address == member.Address && !configuration.IsMember(node))
+                if (former.Member.Place == member.Place && !configuration.IsMember(node))
                     peers.Remove(node);
             }
 

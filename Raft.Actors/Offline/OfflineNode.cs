@@ -35,6 +35,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     private readonly IImageStore _images = PluginImages.Of(
         system, RaftNode.NameOnDisk(group, settings.Node), settings);
 
+    private ExpectedVoters? Autopilot => settings.HasAutopilot ? ExpectedVoters.In(system.Settings.Config) : null;
+
     /// <summary>Reads the whole journal and the image of the snapshot, and checks all checksums.</summary>
     /// <param name="each">Called for each record, in order.</param>
     public async Task<JournalReport> Read(Action<JournalRecord> each)
@@ -81,17 +83,27 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     }
 
     /// <summary>
-    /// After the loss of a majority: makes this node the only voter of the cluster, in a new term and a new epoch.
-    /// Entries that only other nodes have are lost. Start the other members with empty disks. They become voters when
-    /// they have caught up.
+    /// After the loss of a majority: continues the group from this node's data. Entries that only other nodes have are
+    /// lost. Start the other members with empty data folders: the group serves when a majority of them has joined.
+    /// </summary>
+    /// <param name="note">The user and the reason, for the journal.</param>
+    /// <param name="alone">Whether the node becomes a group of one, which serves at once.</param>
+    /// <exception cref="InvalidDataException">
+    /// The journal is damaged or empty, or the settings do not say which members to expect.
+    /// </exception>
+    public Task<JournalReport> Recover(string note, bool alone = false) =>
+        Recover(ledger => Expected(ledger.Configuration, alone).AsLearners(), note);
+
+    /// <summary>
+    /// The same with named members. This node is the only voter and serves at once, so never do it on two nodes. The
+    /// others become voters when they have caught up.
     /// </summary>
     /// <param name="members">The new members. This node must be one of them.</param>
     /// <param name="note">The user and the reason, for the journal.</param>
     /// <exception cref="InvalidDataException">
     /// The journal is damaged or empty, or this node is not among the members.
     /// </exception>
-    public Task<JournalReport> Recover(IReadOnlyList<Member> members, string note) =>
-        Change(ledger => RecoveryEvents.Of(ledger, settings.Node, members, note, Random.Shared.NextInt64()));
+    public Task<JournalReport> Recover(IReadOnlyList<Member> members, string note) => Recover(_ => new(members), note);
 
     /// <summary>
     /// Skips an entry that stops all nodes because the state machine throws an exception on it. The entry stays in the
@@ -117,32 +129,46 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     public Task<JournalReport> Move(IReadOnlyList<Member> members, string note) =>
         Change(ledger => [RecoveryEvents.Move(ledger, members, note)]);
 
-    /// <summary>Restores a backup to an empty disk.</summary>
-    /// <param name="backup">The backup.</param>
-    /// <param name="members">
-    /// The members of the new cluster. Restore each of them from the same backup with the same members.
-    /// </param>
-    /// <exception cref="InvalidDataException">
-    /// The disk is not empty, or it cannot be read. Or the only member has autopilot, and is not its founder.
-    /// </exception>
-    public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
-        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), members, null);
-
     /// <summary>
-    /// Restores a backup to an empty disk. The same backup may have been restored before: nodes, sessions and locks of
-    /// that time are not taken for those of this restore.
+    /// Restores a backup into this node's empty data folder. Start the other members with empty folders: the group
+    /// serves when a majority of them has joined. Positions continue from the clock, so they never repeat.
     /// </summary>
     /// <param name="backup">The backup.</param>
-    /// <param name="members">
-    /// The members of the new cluster. Restore each of them from the same backup with the same members.
-    /// </param>
-    /// <param name="time">The time of the restore, the same for all members and later than that of any earlier
-    /// one.</param>
+    /// <param name="alone">Whether the node becomes a group of one, which serves at once.</param>
     /// <exception cref="InvalidDataException">
-    /// The disk is not empty, or it cannot be read. Or the only member has autopilot, and is not its founder.
+    /// The folder is not empty or cannot be read, or the settings do not say which members to expect.
     /// </exception>
+    public Task<JournalReport> Restore(Backup backup, bool alone = false) =>
+        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), Expected(backup.Configuration, alone), null);
+
+    /// <summary>The same with named members, in place of those that the settings expect.</summary>
+    /// <param name="backup">The backup.</param>
+    /// <param name="members">The members of the new cluster. Name the same ones wherever you restore.</param>
+    /// <exception cref="InvalidDataException">
+    /// The folder is not empty or cannot be read, or this node is not among the members. Or the only member has
+    /// autopilot, and is not its founder.
+    /// </exception>
+    public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
+        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), Named(members), null);
+
+    /// <summary>The same with a time, which is no longer needed: every restore reads the clock.</summary>
+    /// <param name="backup">The backup.</param>
+    /// <param name="members">The members of the new cluster. Name the same ones wherever you restore.</param>
+    /// <param name="time">A time. Restored nodes with different ones ignore each other.</param>
+    /// <exception cref="InvalidDataException">
+    /// The folder is not empty or cannot be read, or this node is not among the members. Or the only member has
+    /// autopilot, and is not its founder.
+    /// </exception>
+    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members, DateTimeOffset time) =>
-        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), members, time);
+        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), Named(members), time);
+
+    /// <inheritdoc cref="NewMembers.Of"/>
+    internal NewMembers Expected(ClusterConfiguration before, bool alone) =>
+        NewMembers.Of(settings, Autopilot, before, alone);
+
+    /// <inheritdoc cref="NewMembers.Named"/>
+    internal NewMembers Named(IReadOnlyList<Member> members) => NewMembers.Named(members, Autopilot);
 
     /// <summary>The index at which a majority has outvoted the node, or 0. This method blocks.</summary>
     internal long OutvotedAt(Ledger ledger) =>
@@ -152,21 +178,18 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <param name="backup">The record of the state.</param>
     /// <param name="write">Writes the image for the header of the restored snapshot.</param>
     /// <param name="members">The members of the new cluster.</param>
-    /// <param name="time">The time of the restore if all members have the same, or null.</param>
+    /// <param name="label">A time that the operator gives all nodes of this restore, or null.</param>
     internal async Task<JournalReport> Restore(
-        LedgerSnapshot backup, Action<Stream, SnapshotHeader> write, IReadOnlyList<Member> members,
-        DateTimeOffset? time)
+        LedgerSnapshot backup, Action<Stream, SnapshotHeader> write, NewMembers members, DateTimeOffset? label)
     {
-        if (settings.HasAutopilot)
-            AutopilotRestore.Check(members, system.Settings.Config);
+        var disk = new NodeBootstrapped(
+            settings.ClusterId, settings.Node, Random.Shared.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
+        var snapshot = RecoveryEvents.Restore(backup, disk, members, DateTimeOffset.UtcNow, label);
         // Before the image is written: a node that has data may have an image with the same number.
         await Change(ledger => ledger.Bootstrap is null
             ? []
             : throw new InvalidDataException("the data folder is not empty: restore a backup into an empty one"))
             .ConfigureAwait(false);
-        var snapshot = RecoveryEvents.Restore(
-            backup, settings.ClusterId, settings.Node, Random.Shared.NextInt64(1, long.MaxValue), members,
-            time?.ToUniversalTime() ?? DateTimeOffset.UtcNow, isShared: time is not null);
         if (_images.StateFolder is { } state)
             DurableFile.DeleteFolder(state);    // of a node whose other files were deleted
         // The snapshot has the identity of the disk, so it is the only record. Half of a restore would be a node that
@@ -205,6 +228,11 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             // The state machine did not need it, or still has a file open on Windows.
         }
     }
+
+    /// <summary>Continues the group from this node's data, with members that may depend on it.</summary>
+    internal Task<JournalReport> Recover(Func<Ledger, NewMembers> members, string note) => Change(ledger =>
+        RecoveryEvents.Of(ledger, settings.Node, members(ledger), note,
+            DateTimeOffset.UtcNow, Random.Shared.NextInt64()));
 
     /// <summary>Writes to a journal that is readable to its end.</summary>
     private async Task<JournalReport> Change(

@@ -6,7 +6,7 @@ namespace Raft.Actors.Offline;
 /// <summary>The events that the offline tools write to the journal of a stopped node.</summary>
 internal static class RecoveryEvents
 {
-    private static readonly DateTimeOffset FirstDay = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly FeatureLevel Restarts = new(0, FeatureLevel.Restarts);
 
     /// <summary>
     /// Creates the events that make one survivor the only voter of the cluster: a new term, so that messages from the
@@ -16,8 +16,9 @@ internal static class RecoveryEvents
     /// <exception cref="InvalidDataException">The journal is empty, or this node is not among the members.</exception>
     /// <remarks>The random number gives two recoveries from copies of one disk different epochs.</remarks>
     public static IReadOnlyList<RaftEvent> Of(
-        Ledger ledger, NodeId self, IReadOnlyList<Member> members, string note, long random = 0)
+        Ledger ledger, NodeId self, NewMembers next, string note, DateTimeOffset now, long random = 0)
     {
+        var (members, last) = (next.Members, ledger.Configuration);
         if (ledger.Bootstrap is not { } bootstrap)
             throw new InvalidDataException("the journal is empty, so the cluster cannot be recovered from it");
         if (members.All(m => m.Node != self))
@@ -25,6 +26,16 @@ internal static class RecoveryEvents
                 $"{self} must be one of the new members, because the cluster continues with its log");
         var epoch = ClusterConfiguration.EpochAfter(ledger.Configuration.Epoch, bootstrap.Incarnation ^ random);
         var entry = GroupBootstrap.Entry(ledger, self, members, epoch);
+        // In the middle of an upgrade, the members that return may have version 0.3.0.
+        var isUpgraded = last.Members.Values.All(
+            member => member.Node == self || member.Incarnation == 0 || member.Levels.Covers(Restarts));
+        if (isUpgraded || last.Levels.Covers(Restarts) || next.AwaitedVoters > 0)
+        {
+            var start = new PositionBase(entry.Index, FirstPosition(last.PositionAt(ledger.Log.LastIndex), now));
+            var raised = entry.Configuration!.At(last.Levels.And(Restarts)).From(start, next.AwaitedVoters);
+            entry = entry with { Kind = EntryKind.LibraryLevel, Configuration = raised };
+        }
+
         return
         [
             new RecoveryForced(entry.Configuration!, note),
@@ -65,39 +76,48 @@ internal static class RecoveryEvents
     /// nodes, and without the vote and the log of the node that made the backup.
     /// </summary>
     /// <remarks>
-    /// The same backup may be restored again later, and a node of the first time may return. If all nodes of a restore
-    /// have its time, the epoch includes it, so the two clusters ignore each other. The index has the time too, so
-    /// session ids and fencing tokens of the first time do not return. Otherwise only the term has the time of the
-    /// command. It differs a little between the nodes, which does no harm, and shows that two logs are not the same.
+    /// Several nodes may be restored from one backup, each at its own time, and must still form one cluster. So only
+    /// two things have the time: the term, in which a difference does no harm, and the first position, of which the
+    /// first leader's counts.
     /// </remarks>
     /// <param name="backup">The backup's record.</param>
-    /// <param name="clusterId">The id of the new cluster.</param>
-    /// <param name="self">The node.</param>
-    /// <param name="incarnation">A random number for the new disk.</param>
-    /// <param name="members">The members of the new cluster.</param>
-    /// <param name="time">The time of the restore.</param>
-    /// <param name="isShared">Whether the restore has the same time on all nodes.</param>
+    /// <param name="disk">The new disk, without members.</param>
+    /// <param name="next">The members of the new cluster.</param>
+    /// <param name="now">The time of day.</param>
+    /// <param name="label">A time that the operator gives all nodes of this restore, or null.</param>
+    /// <exception cref="InvalidDataException">The node could not start with the result.</exception>
     public static LedgerSnapshot Restore(
-        LedgerSnapshot backup, string clusterId, NodeId self, long incarnation, IReadOnlyList<Member> members,
-        DateTimeOffset time, bool isShared)
+        LedgerSnapshot backup, NodeBootstrapped disk, NewMembers next, DateTimeOffset now, DateTimeOffset? label = null)
     {
-        var (header, since) = (backup.Snapshot, time - FirstDay);
-        var (epoch, mark) = (header.Configuration.Epoch, (header.Index << 32) ^ header.Checksum);
-        mark ^= (long)FieldHash.Sum(members, member => FieldHash.Empty.And(member.Node.Value).Value);
-        if (isShared)
+        var (header, saved, members) = (backup.Snapshot, backup.Snapshot.Configuration, next.Members);
+        if (MemberRules.FindProblem(members) is { } problem)
+            throw new InvalidDataException(problem);
+        if (members.All(member => member.Node != disk.Node))
+            throw new InvalidDataException(
+                $"{disk.Node} could not start, because it is not one of the new members, "
+                + $"{string.Join(", ", members.Select(member => member.Node))}: set raft.node to its name");
+        if (saved.LibraryLevel > FeatureLevel.KnownLibrary)
+            throw new InvalidDataException("the backup is of a newer version of RaftAkka: restore it with that one");
+        var mark = (header.Index << 32) ^ header.Checksum ^ SecondsOf(label ?? PositionBase.FirstDay)
+            ^ (long)FieldHash.Sum(members, member => FieldHash.Empty.And(member.Node.Value).Value);
+        var configuration = ClusterConfiguration
+            .Of(members.Select(one => one with { Incarnation = 0, Levels = default }))
+            .In(ClusterConfiguration.EpochAfter(saved.Epoch, mark))
+            .At(next.AwaitedVoters > 0 ? saved.Levels.And(Restarts) : saved.Levels)
+            .From(saved.Base, next.AwaitedVoters);
+        disk = disk with
         {
-            // The epoch counts the days, and the index begins with the second of the day. So positions repeat only
-            // after eight million writes per second.
-            epoch = Math.Max(epoch, (long)since.Days << 48);
-            mark ^= (long)since.TotalSeconds;
-            header = header with { Index = ((long)time.TimeOfDay.TotalSeconds + 1) << 23 };
-        }
-
-        var configuration = ClusterConfiguration.Of(members).In(ClusterConfiguration.EpochAfter(epoch, mark))
-            .At(header.Configuration.Levels);
+            Configuration = configuration,
+            StartIndex = header.Index,
+            FirstPosition = FirstPosition(configuration.PositionAt(header.Index), now),
+        };
         return new LedgerSnapshot(
-            new NodeBootstrapped(clusterId, self, incarnation, configuration) { StartIndex = header.Index },
-            Math.Max(backup.Term, (long)since.TotalSeconds), VotedFor: null,
-            header with { Configuration = configuration }, Tail: [], backup.Image);
+            disk, Math.Max(backup.Term, SecondsOf(now)), VotedFor: null, header with { Configuration = configuration },
+            Tail: [], backup.Image);
     }
+
+    private static long FirstPosition(long last, DateTimeOffset now) =>
+        PositionBase.After(last, PositionBase.OfTime(now));
+
+    private static long SecondsOf(DateTimeOffset time) => (long)(time - PositionBase.FirstDay).TotalSeconds;
 }

@@ -22,9 +22,9 @@ internal static class RestoredImage
     }
 
     /// <summary>Writes the image of a backup for the header of a restored snapshot.</summary>
-    public static Action<Stream, SnapshotHeader> CopyOf(Backup backup) => (image, header) =>
+    public static Action<Stream, SnapshotHeader> CopyOf(Backup backup) => (image, _) =>
     {
         backup.Image.Position = 0;              // the same backup may be restored on several nodes
-        Applier.Copy(backup.Image, image, header.Index);
+        backup.Image.CopyTo(image);
     };
 }

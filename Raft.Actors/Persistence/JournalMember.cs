@@ -7,6 +7,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Node;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
@@ -71,18 +72,30 @@ internal sealed class JournalMember
 
     private Address Self => _system.Provider.DefaultAddress;
 
+    private string Place => HostNames.PlaceOf($"{Self.Host}:{Self.Port}");
+
     private bool IsInCluster => _system.Settings.HasCluster;
 
     private string Role => Raft.Text("autopilot.role");
 
-    private List<string> Members =>
-    [
-        .. (_options.HasMembers ? _options.ToConfig() : All).GetConfig("raft.members")?.Root?.GetObject()?.Items.Values
-            .Select(address => address.GetString()) ?? [],
-    ];
+    private List<string> Members => MembersIn(_options, All);
 
     /// <summary>Whether the settings say nothing about other nodes.</summary>
-    private bool IsAlone => Members.Count == 0 && !Raft.Switch("autopilot.enabled") && !Raft.Switch("join");
+    private bool IsAlone => IsAloneIn(_options, All);
+
+    /// <summary>
+    /// Completes the options of a node that does not run. Only the running process knows whether it is in an
+    /// Akka.Cluster. This assumes so, because autopilot expects only one member of a journal that has had no others.
+    /// </summary>
+    /// <exception cref="RaftConfigException">The node's name is not that of the folder, or is missing.</exception>
+    public static NodeName PrepareOffline(RaftGroupOptions options, string group)
+    {
+        var (name, all) = (new NodeName(options.DataFolder, group), options.ToConfig().WithFallback(Defaults));
+        options.Node = name.Choose(options.Node) ?? (MembersIn(options, all).Count == 0 ? NodeName.First : "");
+        if (IsAloneIn(options, all))
+            BeginWithTheFounder(options, all);
+        return name;
+    }
 
     /// <summary>Starts this process's node, or returns null if it is a client.</summary>
     public HostedGroup? StartNode()
@@ -94,11 +107,11 @@ internal sealed class JournalMember
         var name = new NodeName(_options.DataFolder, _group);
         _options.Node = named = name.Choose(named) ?? (Members.Count == 0 ? FirstName() : "");
         if (Raft.Text(AutopilotSettings.WaitForSeeds) == "auto")
-            Set(AutopilotSettings.WaitForSeeds, "on");
+            Set(_options, AutopilotSettings.WaitForSeeds, "on");
         if (IsAlone && IsInCluster)
-            BeginWithTheFounder();
+            BeginWithTheFounder(_options, All);
         else if (IsAlone)
-            _options.Members[named] = Self.HasGlobalScope ? $"{Self.Host}:{Self.Port}" : "localhost:1";
+            _options.Members[named] = Self.HasGlobalScope ? $"{Self.Host}:{Self.Port}" : NewMembers.NoAddress;
         var node = new HostedGroup(_group, _options, _ => null!, (_, _) => new JournalMachine());
         node.StartIn(_system);
         name.Keep(named);
@@ -115,7 +128,7 @@ internal sealed class JournalMember
             return RaftClient.Connect(
                 _system, _group, Members.Select(one => Address.Parse(RemotePeers.RootOf(one, Self))));
         if (_options.DataFolder is { } folder && IsAlone
-            && (AutopilotSettings.FounderIn(All) is not { } founder || founder == $"{Self.Host}:{Self.Port}"))
+            && (AutopilotSettings.FounderIn(All) is not { } founder || founder == Place))
             throw new RaftConfigException("dataFolder", folder, $"only members with the role {Role} keep the journal. "
                 + "Add it to the roles of this member, or remove dataFolder to make it a client");
         _system.Log.Info("This member is a client of the group {0}, because it lacks the role {1}", _group, Role);
@@ -127,12 +140,22 @@ internal sealed class JournalMember
     /// Only the first seed node begins the group, once it knows that no other seed node has one. Autopilot adds the
     /// other members.
     /// </summary>
-    private void BeginWithTheFounder()
+    private static void BeginWithTheFounder(RaftGroupOptions options, Config all)
     {
-        if (HasDefault("autopilot.bootstrap-expect"))
-            Set("autopilot.bootstrap-expect", "1");
-        Set("autopilot.enabled", "on");
+        if (HasDefault(options, all, "autopilot.bootstrap-expect"))
+            Set(options, "autopilot.bootstrap-expect", "1");
+        Set(options, "autopilot.enabled", "on");
     }
+
+    private static List<string> MembersIn(RaftGroupOptions options, Config all) =>
+    [
+        .. (options.HasMembers ? options.ToConfig() : all).GetConfig("raft.members")?.Root?.GetObject()?.Items.Values
+            .Select(address => address.GetString()) ?? [],
+    ];
+
+    private static bool IsAloneIn(RaftGroupOptions options, Config all) =>
+        MembersIn(options, all).Count == 0 && new SettingsReader(all.GetConfig("raft"), "raft") is var raft
+        && !raft.Switch("autopilot.enabled") && !raft.Switch("join");
 
     private string FirstName()
     {
@@ -145,13 +168,13 @@ internal sealed class JournalMember
     /// <summary>Uses the journal's defaults for settings that belong together, unless the user has set one.</summary>
     private void Prefer(Config plugin, params string[] keys)
     {
-        foreach (var key in keys.All(HasDefault) ? keys : [])
-            Set(key, plugin.GetString($"node-defaults.{key}"));
+        foreach (var key in keys.All(key => HasDefault(_options, _system.Settings.Config, key)) ? keys : [])
+            Set(_options, key, plugin.GetString($"node-defaults.{key}"));
     }
 
-    private bool HasDefault(string key) => !_options.ToConfig().HasPath($"raft.{key}")
-        && _system.Settings.Config.GetString($"raft.{key}") == Defaults.GetString($"raft.{key}");
+    private static bool HasDefault(RaftGroupOptions options, Config all, string key) =>
+        !options.ToConfig().HasPath($"raft.{key}") && all.GetString($"raft.{key}") == Defaults.GetString($"raft.{key}");
 
-    private void Set(string key, string value) => _options.Section =
-        (_options.Section!.Value.Path, $"{_options.Section.Value.Hocon}\nraft.{key} = {HoconText.Quote(value)}\n");
+    private static void Set(RaftGroupOptions options, string key, string value) => options.Section =
+        (options.Section!.Value.Path, $"{options.Section.Value.Hocon}\nraft.{key} = {HoconText.Quote(value)}\n");
 }

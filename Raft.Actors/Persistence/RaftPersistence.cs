@@ -92,24 +92,11 @@ public sealed class RaftPersistence
     {
         var options = new RaftGroupOptions();
         SettingsSection.Read(settings, options);
-        var folder = options.DataFolder
-            ?? throw new RaftConfigException("dataFolder", "(not set)", "it must be the folder of the node");
-        Actors.Storage.DurableFile.MakeFolder(folder, isPrivate: false);
-        var name = new NodeName(options.DataFolder, group);
-        options.Node = name.Choose(options.Node) ?? NodeName.First;
-        var config = options.ToConfig().WithFallback(RaftSettings.DefaultConfig());
-        var local = ConfigurationFactory.ParseString("akka { loglevel = WARNING, actor.provider = local }");
-        var system = ActorSystem.Create("offline", local.WithFallback(config));
-        try
-        {
-            await work(new OfflineNode(system, group, RaftSettings.Create(config.GetConfig("raft"))))
-                .ConfigureAwait(false);
-            name.Keep(options.Node);
-        }
-        finally
-        {
-            await system.Terminate().ConfigureAwait(false);
-        }
+        if (options.DataFolder is null)
+            throw new RaftConfigException("dataFolder", "(not set)", "it must be the folder of the node");
+        var name = JournalMember.PrepareOffline(options, group);
+        await RaftOffline.Open(group, options, work).ConfigureAwait(false);
+        name.Keep(options.Node!);
     }
 
     /// <summary>Whether a majority responds to this process now.</summary>

@@ -82,6 +82,21 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
 
     /// <summary>The group's position among those shards, from 1; or 0.</summary>
     public int ShardNumber { get; init; }
+
+    /// <summary>
+    /// The version of the rights under which a server has allowed the request, or 0. A state with other rights answers
+    /// <see cref="RightsChanged"/>.
+    /// </summary>
+    public long Rights { get; init; }
+}
+
+/// <summary>The state has other rights than those that were checked, so this try had no effect.</summary>
+internal sealed record RightsChanged : ClientAnswer
+{
+    public const string Reason = "the rights of clients have changed during the request";
+
+    /// <summary>The single instance.</summary>
+    public static readonly RightsChanged Instance = new();
 }
 
 /// <summary>The answer to a <see cref="ClientCall"/>.</summary>

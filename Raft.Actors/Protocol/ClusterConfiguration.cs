@@ -11,7 +11,7 @@ namespace Raft.Actors.Protocol;
 /// </param>
 /// <param name="Incarnation">
 /// The incarnation of the disk with which it joined, or 0 if it is not known yet. A node with the same name and another
-/// disk has lost its votes and entries. The others ignore it until it is removed and added again.
+/// disk has lost its votes and entries. The others ignore it until it is added again.
 /// </param>
 public sealed record Member(NodeId Node, string Address, int Priority = Member.DefaultPriority, long Incarnation = 0)
 {
@@ -28,6 +28,9 @@ public sealed record Member(NodeId Node, string Address, int Priority = Member.D
     /// The feature level of RaftAkka that the member has told the leader. It is 0 until then, and for version 0.3.0.
     /// </summary>
     public int LibraryLevel { get; init; }
+
+    /// <summary>Its host and port, in the spelling by which addresses are compared.</summary>
+    internal string Place => HostNames.PlaceOf(Address);
 
     /// <summary>Both feature levels.</summary>
     internal FeatureLevel Levels
@@ -106,6 +109,15 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <summary>Both feature levels of the log.</summary>
     internal FeatureLevel Levels { get; private init; }
 
+    /// <summary>Where the positions of the epoch begin.</summary>
+    internal PositionBase Base { get; private init; }
+
+    /// <summary>
+    /// After a restore or a recovery of one node: the number of expected members, until a majority of them votes;
+    /// otherwise 0. Only one node can collect such a majority, so a mistake cannot give two groups that serve.
+    /// </summary>
+    internal int AwaitedVoters { get; private init; }
+
     /// <summary>The voters that become learners at the end of the membership change. Null if there are none.</summary>
     public ImmutableSortedSet<NodeId>? Demoted { get; }
 
@@ -168,14 +180,29 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     }
 
     /// <summary>Returns the same configuration with another epoch.</summary>
-    internal ClusterConfiguration In(long epoch) => With(epoch, Levels);
+    internal ClusterConfiguration In(long epoch) => With(epoch, Levels, Base, AwaitedVoters);
 
     /// <summary>Returns the same configuration with other feature levels.</summary>
-    internal ClusterConfiguration At(FeatureLevel levels) => With(Epoch, levels);
+    internal ClusterConfiguration At(FeatureLevel levels) => With(Epoch, levels, Base, AwaitedVoters);
 
-    private ClusterConfiguration With(long epoch, FeatureLevel levels) => (epoch, levels) == (Epoch, Levels)
-        ? this
-        : new ClusterConfiguration(Members, Voters, Outgoing, Target, Demoted) { Epoch = epoch, Levels = levels };
+    /// <summary>Returns the same configuration with other positions, and another wait for voters.</summary>
+    internal ClusterConfiguration From(PositionBase start, int awaitedVoters) =>
+        With(Epoch, Levels, start, awaitedVoters);
+
+    /// <summary>Returns these members as the next configuration of a log, which keeps all but its members.</summary>
+    internal ClusterConfiguration After(ClusterConfiguration before) => With(
+        before.Epoch, before.Levels, before.Base, Voters.Count * 2 > before.AwaitedVoters ? 0 : before.AwaitedVoters);
+
+    private ClusterConfiguration With(long epoch, FeatureLevel levels, PositionBase start, int awaitedVoters) =>
+        (epoch, levels, start, awaitedVoters) == (Epoch, Levels, Base, AwaitedVoters)
+            ? this
+            : new ClusterConfiguration(Members, Voters, Outgoing, Target, Demoted)
+            {
+                Epoch = epoch,
+                Levels = levels,
+                Base = start,
+                AwaitedVoters = awaitedVoters,
+            };
 
     /// <summary>Computes the epoch after a recovery or a restore.</summary>
     /// <param name="epoch">The last epoch.</param>
@@ -189,11 +216,20 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <param name="mark">A number that no other node has.</param>
     internal static long FirstEpoch(long mark) => mark & ((1L << 48) - 1);
 
+    /// <summary>How many restores and recoveries lie before an epoch.</summary>
+    internal static int RestartsIn(long epoch) => (int)(epoch >> 48);
+
     /// <summary>
-    /// The position of an entry, for clients and state machines. It also grows from epoch to epoch. So a session id, a
-    /// version or a fencing token is unique, also after the loss of a majority.
+    /// A number that orders the entries of all epochs of a log. Clients see <see cref="PositionAt"/>.
     /// </summary>
     internal static long PositionOf(long epoch, long index) => ((epoch >> 48) << 40) + index;
+
+    /// <summary>
+    /// The position of an entry, for clients and state machines. It also grows from epoch to epoch. So a session id, a
+    /// version or a fencing token is unique, also after a restore or the loss of a majority.
+    /// </summary>
+    internal long PositionAt(long index) =>
+        Base.Position == 0 ? PositionOf(Epoch, index) : Base.Position + (index - Base.Index);
 
     /// <summary>An epoch that has this position. All positions of the next epoch are higher.</summary>
     internal static long EpochOf(long position) => (position >> 40) << 48;
@@ -201,6 +237,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <inheritdoc/>
     public bool Equals(ClusterConfiguration? other) =>
         other is not null && Epoch == other.Epoch && Levels == other.Levels
+        && Base == other.Base && AwaitedVoters == other.AwaitedVoters
         && Members.Values.SequenceEqual(other.Members.Values) && Voters.SetEquals(other.Voters)
         && Outgoing.SetEquals(other.Outgoing)
         && AreSame(Target, other.Target) && AreSame(Demoted, other.Demoted);

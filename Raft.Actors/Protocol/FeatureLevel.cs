@@ -11,6 +11,11 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// <summary>The library's level from which a command can have the time of day and a seed for GUIDs.</summary>
     public const int Stamps = 1;
 
+    /// <summary>
+    /// The library's level from which a configuration can have a base of positions, and await voters.
+    /// </summary>
+    public const int Restarts = 1;
+
     /// <summary>The highest level of the library that this version knows.</summary>
     public const int KnownLibrary = Stamps;
 

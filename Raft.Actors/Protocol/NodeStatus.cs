@@ -80,10 +80,24 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>The nodes that this node ignores because they belong to another history; null if none.</summary>
     public IReadOnlyList<NodeId>? OtherHistories { get; init; }
 
-    /// <summary>Whether a follower lacks a recent round trip to its leader, or a leader one to a majority.</summary>
+    /// <summary>Whether it has <see cref="Hindrances.CutOff"/>, the only one that earlier versions report.</summary>
     internal bool IsCutOff { get; init; }
 
-    /// <summary>Why such a node is not ready.</summary>
+    /// <summary>What else keeps the node from serving.</summary>
+    internal Hindrances Hindrances { get; init; }
+
+    /// <summary>What the node may serve. The public facts count too, because a status may have only those.</summary>
+    internal Serving Serving => new(Hindrances
+        | (Divergence is { StopsServing: true } ? Hindrances.Diverged : 0) | (AwaitsRepair ? Hindrances.Repairing : 0)
+        | (Leader is null ? Hindrances.NoLeader : 0) | (IsCutOff ? Hindrances.CutOff : 0)
+        | (this is { AppliedIndex: 0, AnnouncedCommit: > 0 } ? Hindrances.Incomplete : 0));
+
+    /// <summary>The alarm of a node under repair.</summary>
+    internal const string RepairAlarm = "The node has given up its state, and waits until a leader sends it again. Do "
+        + "not remove the node: its journal can have acknowledged writes. If there is no leader, start the voters that "
+        + "are down.";
+
+    /// <summary>Why a node without a recent round trip is not ready.</summary>
     internal const string CutOffProblem = "The node has had no recent round trip to its leader, or as the leader to a "
         + "majority. Check that the nodes can connect to each other in both directions.";
 
@@ -95,16 +109,18 @@ public sealed record NodeStatus : ClientAnswer
         ? StateAlarm()
         : $"{HistoryAlarm(OtherHistories)} {StateAlarm()}".TrimEnd();
 
+    /// <summary>Why the node is not ready, apart from its lag; or null.</summary>
+    internal string? Problem() => Serving.WithAnyLag.Problem(Divergence, OtherHistories);
+
     /// <summary>The alarm about nodes of other histories.</summary>
     internal static string HistoryAlarm(IReadOnlyList<NodeId> others) =>
         $"This node ignores {string.Join(", ", others)}, whose data is of another history: a second cluster began from "
         + "empty disks, an edited raft.members, a restore or a recovery. Each side may hold writes that the other "
-        + "lacks, so delete no data folder. Stop the side that clients should not use, move its folders aside, and add "
-        + "its nodes again with raft.join = on. If the side to keep has no majority, recover it first (raft recover).";
+        + "lacks, so delete no data folder. Stop the side that clients should not use, move its folders aside, start "
+        + "its nodes empty, and add them again. If the side to keep has no majority, recover it first (raft recover).";
 
     private string? StateAlarm() => AwaitsRepair
-        ? "The node has given up its state, and waits until a leader sends it again. Do not remove the node: its "
-            + "journal can have acknowledged writes. If there is no leader, start the voters that are down."
+        ? RepairAlarm
         : Divergence is null ? SizeAlarm() : $"{Divergence} {SizeAlarm()}".TrimEnd();
 
     /// <summary>The alarm about a full state, or null.</summary>

@@ -23,6 +23,9 @@ public sealed record NodeBootstrapped(
     /// versions.
     /// </summary>
     internal long? StartIndex { get; init; }
+
+    /// <summary>After a restore: the position for the first entry, if this node appends it; otherwise 0.</summary>
+    internal long FirstPosition { get; init; }
 }
 
 /// <summary>The node's term has increased. The node has not voted in the new term yet.</summary>

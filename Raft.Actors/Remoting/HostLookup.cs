@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Remoting;
 

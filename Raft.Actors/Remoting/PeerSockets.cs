@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
+using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Remoting;

@@ -5,6 +5,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
+using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Remoting;

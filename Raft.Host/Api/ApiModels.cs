@@ -100,6 +100,9 @@ public sealed record StatusBody(
     /// <summary>Present while the node ignores these nodes, because they belong to another history.</summary>
     public IReadOnlyList<string>? OtherHistories { get; init; }
 
+    /// <summary>Present while the node is not ready: the reason, and what to do. Its lag is not among them.</summary>
+    public string? Problem { get; init; }
+
     /// <summary>The body for a node's status.</summary>
     /// <param name="status">The status.</param>
     /// <param name="autopilot">What autopilot does, or waits for; null while it is off.</param>
@@ -124,6 +127,7 @@ public sealed record StatusBody(
         autopilot)
     {
         Diverged = status.Divergence is { StopsServing: true } ? true : null,
+        Problem = status.Problem(),
         History = status.History,
         OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
         Version = OwnVersion,

@@ -37,7 +37,8 @@ internal static class Membership
             return wrong;
         if (wanted.GroupBy(member => member.Node).FirstOrDefault(same => same.Count() > 1) is { } twice)
             return $"{twice.Key} is named twice";
-        if (wanted.GroupBy(member => member.Address).FirstOrDefault(same => same.Count() > 1) is { } shared)
+        var places = wanted.GroupBy(member => HostNames.PlaceOf(member.Address));
+        if (places.FirstOrDefault(same => same.Count() > 1) is { } shared)
             return $"{string.Join(" and ", shared.Select(member => member.Node))} have the same address, {shared.Key}";
         return wanted.All(member => member.Role == Learner) ? "a cluster needs at least one voter" : null;
     }

@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using Raft.Actors.Remoting;
+using Raft.Actors.Protocol;
 using Raft.Host.Configuration;
 using Raft.Host.Security;
 

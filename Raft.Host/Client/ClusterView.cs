@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Output;
 
@@ -28,7 +29,9 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         ? []
         :
         [
-            .. Nodes.Where(node => node.Status is { LastIndex: 0, Alarm: null }).Select(node => node.Status!.Node)
+            .. Nodes.Where(node => node.Status is { LastIndex: 0, Alarm: null }
+                and not { Problem: not null, Leader: not null })
+                .Select(node => node.Status!.Node)
                 .Where(name => latest.Peers.Any(peer => peer.Node == name && peer.Role != "learner")),
         ];
 
@@ -40,7 +43,8 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
     {
         var here = Nodes.FirstOrDefault(node => node.Status?.Node == voter)?.Status?.Peers ?? [];
         return here.Select(peer => (Here: peer, There: Find(peer.Node)))
-            .Where(pair => pair.There is { } there && there.Address != pair.Here.Address)
+            .Where(pair => pair.There is { } there
+                && HostNames.PlaceOf(there.Address) != HostNames.PlaceOf(pair.Here.Address))
             .Select(pair => $"its raft.members has {pair.Here.Node} at {pair.Here.Address}, and the cluster has it at "
                 + $"{pair.There!.Address}: write the same addresses in the files of all nodes")
             .FirstOrDefault();
@@ -67,6 +71,8 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         if (latest is { Peers.Count: 0, LastIndex: 0 })
             return $"{latest.Node} is not a member of a cluster yet. "
                 + $"Send {ProgramName.Typed} add to a member of the cluster.";
+        if (latest is { LastIndex: 0, Problem: { } empty and not Serving.NoLeader })
+            return empty;
         var voters = latest.Peers.Where(peer => peer.Role != "learner").Select(peer => peer.Node).ToHashSet();
         var others = Nodes.SelectMany(node => node.Status?.Peers ?? []);
         if (!others.Any(peer => peer.Node == latest.Node && peer.Role == "learner"))

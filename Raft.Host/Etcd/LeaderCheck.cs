@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Raft.Actors.Client;
+using Raft.Actors.Protocol;
 using Raft.Host.Store;
 
 namespace Raft.Host.Etcd;
@@ -15,6 +16,8 @@ internal sealed class LeaderCheck(EtcdCalls calls)
     private RefusalException NoLeader =>
         calls.Service.NotServing() ?? RefusalException.Of(new KeyValueReply.Unavailable("No leader."));
 
+    private bool IsLeaderless => calls.Service.Serving.Has(Hindrances.NoLeaderForLong);
+
     /// <summary>Refuses a call if the node has no leader.</summary>
     public async Task Before(IMethod method, ServerCallContext call)
     {
@@ -22,7 +25,7 @@ internal sealed class LeaderCheck(EtcdCalls calls)
             return;
         if (calls.Service.Identities.Problem is { } starting)
             throw new RefusalException(Refusal.Starting, starting);
-        if (method.Type == MethodType.Unary || calls.Service.IsCutOff)
+        if (method.Type == MethodType.Unary || IsLeaderless)
             throw NoLeader;
     }
 
@@ -34,7 +37,7 @@ internal sealed class LeaderCheck(EtcdCalls calls)
         while (!serving.IsCompleted)
         {
             await serving.WaitAsync(Interval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!serving.IsCompleted && calls.Service.IsCutOff)
+            if (!serving.IsCompleted && IsLeaderless)
                 open.End(NoLeader);
         }
 

@@ -82,7 +82,7 @@ internal static class Problems
         Refusal.OverLimit when refusal.Limit == Limit.ResponseSize =>
             Over(context, Limit.ResponseSize, "Over a limit", StatusCodes.Status400BadRequest),
         Refusal.OverLimit => Busy(context, refusal.Limit!),
-        Refusal.Starting or Refusal.Diverged or Refusal.Removed => NoAnswer(context, refusal.Message),
+        _ when refusal.IsOfThisNode => NoAnswer(context, refusal.Message),
         _ => NotReady(context, refusal.Message),
     };
 

@@ -140,6 +140,10 @@ internal sealed class ClusterFiles(
         {{Lines(node => $"    {Quoted(node.Name)} = \"{node.PeerAddress}\"")}}
           }
 
+          # Empty nodes found the cluster only if all of these members run and are empty too. So nodes that have lost
+          # their disks never start a second cluster.
+          founders = all
+
           # The leader sends a heartbeat this often.
           heartbeat-interval = 100ms
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using Raft.Actors.Protocol;
-using Raft.Actors.Remoting;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Consensus;
@@ -17,13 +16,10 @@ namespace Raft.Host.Live;
 /// </summary>
 internal sealed class NodeMonitor : IDisposable
 {
-    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1), LeastPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly TimeSpan _patience;
-    private long _lostLeaderAt = Stopwatch.GetTimestamp();
     private volatile string? _lastLeader;
     private volatile LeadershipChanged? _leadership;
-    private NodeLink? _link;
 
     /// <param name="node">The node's name.</param>
     /// <param name="settings">Its timeouts.</param>
@@ -38,7 +34,6 @@ internal sealed class NodeMonitor : IDisposable
         DemoAccess? demo)
     {
         Watches = new WatchHub(new HistoryLimits(watch.History, watch.HistoryBytes), watch.MaxWatchers, watch.Memory);
-        _patience = settings.ElectionTimeoutMax * 3 > LeastPatience ? settings.ElectionTimeoutMax * 3 : LeastPatience;
         Demo = demo;
         Network = demo is null ? null : new DemoNetwork(node, demo.Token);
         Feed = new NodeFeed(node, settings, Network);
@@ -56,15 +51,6 @@ internal sealed class NodeMonitor : IDisposable
 
     /// <summary>Whether it follows a leader, or leads.</summary>
     public bool HasLeader => _leadership?.Leader is not null;
-
-    /// <summary>Whether it has a leader, and has had a recent round trip to it.</summary>
-    public bool ReachesLeader => HasLeader && _link?.IsCutOff != true;
-
-    /// <summary>Whether it has had no leader for three election timeouts, and for three seconds.</summary>
-    public bool IsCutOff => !HasLeader && Stopwatch.GetElapsedTime(Volatile.Read(ref _lostLeaderAt)) >= _patience;
-
-    /// <summary>Whether it was removed from the cluster. A node that waits to be added has no term yet.</summary>
-    public bool IsRemoved => _leadership is { IsMember: false, Leader: null, Term: > 0 };
 
     /// <summary>Its term.</summary>
     public long Term => _leadership?.Term ?? 0;
@@ -92,7 +78,6 @@ internal sealed class NodeMonitor : IDisposable
     /// <summary>Reads the state of this running node from now on.</summary>
     public void Attach(RaftGroup group)
     {
-        _link = group.Link;
         Picture = cancel => ReadPicture(group, cancel);
         Feed.Autopilot = () => group.Autopilot;
         if (Network is not null)
@@ -102,8 +87,6 @@ internal sealed class NodeMonitor : IDisposable
     /// <summary>Records a leader.</summary>
     public void RecordLeader(LeadershipChanged change)
     {
-        if (HasLeader && change.Leader is null)
-            Volatile.Write(ref _lostLeaderAt, Stopwatch.GetTimestamp());
         _leadership = change;
         _lastLeader = change.Leader?.Value ?? _lastLeader;
     }

@@ -1,7 +1,6 @@
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Host.Store;
 using Raft.Host.Users;
@@ -38,7 +37,7 @@ internal sealed record BackupContents(long Revision, long Keys, long Bytes, int 
             }));
         var header = backup.Snapshot.Snapshot;
         revision ??= VersionedStore.RevisionOf(
-            ClusterConfiguration.PositionOf(header.Configuration.Epoch, header.Index),
+            header.Configuration.PositionAt(header.Index),
             header.LastChange);
         return new(revision.Value, keys, bytes, leases, users.Count, users.Roles.Count());
     }

@@ -98,7 +98,7 @@ internal sealed class EtcdSnapshot : IDisposable
     /// <param name="secret">The secret of the nodes, or null.</param>
     public void WriteImage(Stream target, SnapshotHeader header, ClusterSecret? secret)
     {
-        var position = ClusterConfiguration.PositionOf(header.Configuration.Epoch, header.Index);
+        var position = header.Configuration.PositionAt(header.Index);
         Applier.WriteFirstHead(target, header.Index);
         new HostImage(Users.ToImage(KeyOfSalts(secret)), null).WriteTo(target);
         KeyValueImage.Write(

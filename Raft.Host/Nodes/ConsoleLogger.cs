@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Consensus;
+using Raft.Actors.Node;
 
 namespace Raft.Host.Nodes;
 
@@ -83,7 +85,12 @@ public sealed class ConsoleLogger : UntypedActor
 
     private void Write(LogEvent logged)
     {
-        var kind = logged.LogLevel() == LogLevel.ErrorLevel ? LogEventId.AkkaError : LogEventId.AkkaWarning;
+        var kind = (logged.Message as LogMessage)?.Parameters().FirstOrDefault() switch
+        {
+            RepairNote => LogEventId.Repair,
+            Decision.DiskReplaced or Decision.MemberIgnored => LogEventId.DiskReplaced,
+            _ => logged.LogLevel() == LogLevel.ErrorLevel ? LogEventId.AkkaError : LogEventId.AkkaWarning,
+        };
         var text = AkkaLines.Explain(OneLine(logged)) ?? OneLine(logged);
         if (logged.Cause is { } thrown && thrown.Message.ReplaceLineEndings(" ") is var why
             && !text.Contains(why, StringComparison.Ordinal))

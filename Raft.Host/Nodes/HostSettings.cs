@@ -2,7 +2,6 @@ using System.Net;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
-using Raft.Actors.Remoting;
 using Raft.Host.Audit;
 using Raft.Host.Configuration;
 using Raft.Host.Http;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
 
 namespace Raft.Host.Nodes;
@@ -20,7 +21,8 @@ internal sealed class ListenAddresses(Config config)
     private readonly SettingsReader _read = new(config);
 
     /// <summary>The setting from which the port for peers has its address.</summary>
-    public string HostKey => Array.Find([AkkaHost, PeerHost], key => config.GetString(key, "").Length > 0) ?? Member;
+    public string HostKey =>
+        Array.Find([AkkaHost, PeerHost], key => config.GetString(key, "") is { Length: > 0 }) ?? Member;
 
     private string PortKey =>
         config.HasPath(AkkaPort) ? AkkaPort : _read.Count(PeerPort, 0, 65535) > 0 ? PeerPort : Member;

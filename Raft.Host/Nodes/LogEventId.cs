@@ -32,6 +32,7 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
     public static readonly LogEventId StopTimedOut = new("R018", "stop timed out", LogImportance.Warning);
     public static readonly LogEventId LinesDropped = new("R019", "lines dropped", LogImportance.Warning);
     public static readonly LogEventId OverLimit = new("R020", "request over a limit", LogImportance.Warning);
+    public static readonly LogEventId Repair = new("R021", "repair", LogImportance.Warning);
     public static readonly LogEventId ElectionWon = new("R101", "election won", LogImportance.Info);
     public static readonly LogEventId ElectionStarted = new("R102", "election started", LogImportance.Info);
     public static readonly LogEventId Follows = new("R103", "follows a leader", LogImportance.Info);
@@ -40,6 +41,7 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
     public static readonly LogEventId NoMember = new("R106", "not a member", LogImportance.Warning);
     public static readonly LogEventId Autopilot = new("R107", "autopilot acts", LogImportance.Info);
     public static readonly LogEventId Members = new("R108", "members changed", LogImportance.Info);
+    public static readonly LogEventId DiskReplaced = new("R109", "disk replaced", LogImportance.Warning);
     public static readonly LogEventId PeerReached = new("R201", "peer reachable", LogImportance.Info);
     public static readonly LogEventId PeerLost = new("R202", "peer unreachable", LogImportance.Warning);
     public static readonly LogEventId AkkaWarning = new("R901", "warning", LogImportance.Warning);
@@ -50,8 +52,8 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
     [
         Listens, Stops, CouldStart, LeadershipTransferred, LeadershipNotTransferred, ControllerListening,
         ControllerCommand, LessSecure, TokensRead, TokensNotRead, CertificatesRead, CertificatesNotRead, AuditFailed,
-        ClassicListening, CertificateExpires, OldSetting, NoEffect, StopTimedOut, LinesDropped, OverLimit, ElectionWon,
-        ElectionStarted, Follows, LeaderLost, PreVote, NoMember, Autopilot, Members, PeerReached, PeerLost,
-        AkkaWarning, AkkaError,
+        ClassicListening, CertificateExpires, OldSetting, NoEffect, StopTimedOut, LinesDropped, OverLimit, Repair,
+        ElectionWon, ElectionStarted, Follows, LeaderLost, PreVote, NoMember, Autopilot, Members, DiskReplaced,
+        PeerReached, PeerLost, AkkaWarning, AkkaError,
     ];
 }

@@ -1,5 +1,6 @@
 using Raft.Actors;
 using Raft.Actors.Client;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Http;
 using Raft.Host.Live;
@@ -18,9 +19,13 @@ internal sealed class NodeOperations(RaftGroup group, NodeMonitor monitor) : INo
 
     public NodeId? LastLeader => monitor.LastLeader;
 
-    public bool IsCutOff => monitor.IsCutOff;
+    public bool IsCutOff => Serving.Has(Hindrances.NoLeaderForLong);
 
-    public bool IsRemoved => monitor.IsRemoved;
+    public bool IsRemoved => Serving.Has(Hindrances.Removed);
+
+    public Serving Serving => group.Link.Serving;
+
+    Serving Store.IRunningNode.Serving => Serving;
 
     public string? Autopilot => group.Autopilot;
 
@@ -55,6 +60,21 @@ internal sealed class NodeOperations(RaftGroup group, NodeMonitor monitor) : INo
             ? null
             : await CatchUp(timeout, cancel);
 
+    /// <summary>Asks the leader whether the cluster serves clients without a login.</summary>
+    public async Task<bool> IsOpenAtLeader(TimeSpan timeout, CancellationToken cancel)
+    {
+        ICheckedRights.Current = new WithoutLogin();
+        try
+        {
+            var read = KeyValueCodec.Encode(new KeyValueQuery.Get("?"));
+            return await _client.Read(read, ReadConsistency.Linearizable, timeout, cancel) is ReadAnswer.Value;
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     public Task<(NodeId? Leader, long Term)> NextLeader(long term, TimeSpan timeout, CancellationToken cancel) =>
         group.Leadership.GetNextLeader(term, timeout, cancel);
 
@@ -68,4 +88,11 @@ internal sealed class NodeOperations(RaftGroup group, NodeMonitor monitor) : INo
         _client.Hash(index, timeout, cancel);
 
     public Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel) => _client.Backup(timeout, cancel);
+
+    private sealed class WithoutLogin : ICheckedRights
+    {
+        public long Version => Security.Access.OpenVersion;
+
+        public void CheckAgain() => throw new UnauthorizedAccessException();
+    }
 }

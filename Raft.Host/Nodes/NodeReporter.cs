@@ -108,7 +108,7 @@ internal sealed class NodeReporter(
     private void ReportPeer(Address address, object happened)
     {
         var at = $"{address.Host}:{address.Port}";
-        var member = _members?.Members.Values.FirstOrDefault(member => HostNames.WithPortInAkka(member.Address) == at);
+        var member = _members?.Members.Values.FirstOrDefault(member => member.Place == at);
         if ((member?.Node.Value ?? nameAt(at)) is { } peer)
             _peers.Report(peer, at, happened);
     }

@@ -2,7 +2,7 @@ using System.Net;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Configuration;
-using Raft.Actors.Remoting;
+using Raft.Actors.Protocol;
 using Raft.Host.Security;
 
 namespace Raft.Host.Nodes;

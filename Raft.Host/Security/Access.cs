@@ -13,6 +13,9 @@ public sealed record Grant(Right Right, string Prefix);
 /// </summary>
 public sealed class Access
 {
+    /// <summary>The <see cref="Version"/> of any users that require no login.</summary>
+    internal const long OpenVersion = 1;
+
     private readonly KeySet _read, _write;
     private readonly string[] _readable;
 
@@ -48,7 +51,7 @@ public sealed class Access
     }
 
     /// <summary>Everything is allowed: the node needs no tokens.</summary>
-    public static Access Open { get; } = new("", [new Grant(Right.Admin, "")]);
+    public static Access Open { get; } = new("", [new Grant(Right.Admin, "")]) { Version = OpenVersion };
 
     /// <summary>Nothing is allowed.</summary>
     public static Access None { get; } = new("", []);
@@ -61,6 +64,9 @@ public sealed class Access
 
     /// <summary>Whether <see cref="Who"/> is a certificate of the settings.</summary>
     internal bool IsCertificate { get; init; }
+
+    /// <summary>The version of the users from which it follows, or 0 if it follows from the settings.</summary>
+    internal long Version { get; init; }
 
     /// <summary>Its right for all keys, and for the cluster.</summary>
     public Right Everywhere { get; }
@@ -91,6 +97,10 @@ public sealed class Access
         }
         return within;
     }
+
+    /// <summary>Whether it allows all that other rights do.</summary>
+    internal bool Covers(Access other) =>
+        Everywhere >= other.Everywhere && _read.Contains(other._read) && _write.Contains(other._write);
 
     private KeySet KeysFor(Right needed) =>
         needed == Right.Read ? _read : needed == Right.Write ? _write : KeySet.Empty;

@@ -38,9 +38,14 @@ internal sealed class KeySet
     public bool IsAll => Contains(KeyRange.From(new byte[1]));
 
     /// <summary>Whether it has every key of a range.</summary>
-    public bool Contains(KeyRange keys)
+    public bool Contains(KeyRange keys) => Contains(Bounds(keys));
+
+    /// <summary>Whether it has every key of another set.</summary>
+    public bool Contains(KeySet other) => other._parts.TrueForAll(Contains);
+
+    private bool Contains((ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End) bounds)
     {
-        var (start, end) = Bounds(keys);
+        var (start, end) = bounds;
         return _parts.Exists(part => part.Start.Span.SequenceCompareTo(start.Span) <= 0
             && (part.End.IsEmpty || (!end.IsEmpty && Reaches(part.End, end) && Reaches(part.End, start))));
     }

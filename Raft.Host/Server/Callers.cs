@@ -56,6 +56,7 @@ internal static class Callers
     private static async Task Serve(AuditTrail? audit, Caller caller, HttpContext context, RequestDelegate next)
     {
         int? status = null;
+        Actors.Client.ICheckedRights.Current = caller;
         try
         {
             // The writers of large JSON flush by themselves.

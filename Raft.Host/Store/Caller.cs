@@ -1,4 +1,5 @@
 using System.Net;
+using Raft.Actors.Client;
 using Raft.Host.Security;
 
 namespace Raft.Host.Store;
@@ -12,13 +13,14 @@ namespace Raft.Host.Store;
 /// <param name="from">The client's address.</param>
 /// <param name="disconnected">Is cancelled when the client disconnects.</param>
 internal sealed class Caller(StoreService service, Credentials shown, IPAddress? from, CancellationToken disconnected)
-    : IDisposable
+    : ICheckedRights, IDisposable
 {
     // Watches leave room for the streams that keep leases alive, and these for other requests.
     private const int WatchEighths = 6, StreamEighths = 7;
 
     private MemoryBudget.Share? _memory, _stream;
     private OpenCall? _open;
+    private Demand _demand = Demand.Token;
     private bool _isOver;
 
     public IPAddress? From => from;
@@ -68,6 +70,7 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     /// <exception cref="RefusalException">The client may not send it.</exception>
     public Access Require(Demand demand)
     {
+        _demand = demand;
         Note?.Demand = demand;
         return Check(demand);
     }
@@ -80,9 +83,22 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
         if ((Granted ?? identities.Find(shown)) is not { } access)
             return identities.IsPublic(demand, shown) ? Access.None : throw identities.RefusalOf(shown);
         Access = access;
+        if (access == Access.Open && service.MayLackUsers && !IsSafeWithoutUsers(demand))
+            throw new RefusalException(Refusal.Starting, "The node has no data yet, and so does not know the users.");
         if (demand.Denial(access) is { } denial)
             throw new RefusalException(Refusal.Forbidden, denial);
-        return demand.IsForStore && service.NotServing() is { } refusal ? throw refusal : access;
+        return demand.IsForStore && service.NotServing(demand.IsWatch) is { } refusal ? throw refusal : access;
+    }
+
+    long ICheckedRights.Version => Access?.Version ?? 0;
+
+    void ICheckedRights.CheckAgain()
+    {
+        var before = Access!;
+        // What the service has derived from the earlier rights, such as the filter of a list, must still hold.
+        if (!Check(_demand).Covers(before) && !_demand.IsExact)
+            throw new RefusalException(Refusal.Starting,
+                "The client's rights have changed during the request. Repeat it.");
     }
 
     /// <summary>Whether the rights at the last check are enough for a part of the response.</summary>
@@ -205,6 +221,12 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
         _open?.Dispose();
         Spool = null;
     }
+
+    /// <summary>
+    /// The status shows no data, and the state that serves a request for keys checks its rights itself.
+    /// </summary>
+    private static bool IsSafeWithoutUsers(Demand demand) =>
+        demand == Demand.Token || demand == Demand.Members || (demand.IsForStore && !demand.IsWatch);
 
     private RefusalException RefusalOf(long bytes) =>
         RefusalException.Of(bytes > service.Responses.MostOfOne ? Limit.ResponseSize : Limit.ResponseMemory);

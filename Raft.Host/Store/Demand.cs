@@ -11,6 +11,9 @@ namespace Raft.Host.Store;
 /// </summary>
 internal sealed class Demand
 {
+    /// <summary>The verbs of requests that wait for changes.</summary>
+    public const string Watch = "watch", Observe = "observe";
+
     // The audit log has files of limited size, so one request must not displace the lines of many others.
     private const int MaxKeyBytes = 256, MaxTextLength = 2048;
 
@@ -51,6 +54,14 @@ internal sealed class Demand
 
     /// <summary>Whether the request is for keys or leases, and not for the node or the cluster.</summary>
     public bool IsForStore => _needs.Count > 0 || _somewhere > Right.None || _needsKeys;
+
+    /// <summary>Whether the request waits for changes, which only a node that advances can send.</summary>
+    public bool IsWatch => _needs is [{ Verb: Watch or Observe }];
+
+    /// <summary>
+    /// Whether it names all keys that the request touches, so that no other right decides its result.
+    /// </summary>
+    public bool IsExact => _needs.Count > 0 && !_needs.Exists(need => need.IsFiltered);
 
     /// <summary>The keys that the request may write, without values; null if there are none.</summary>
     public string? Writes => TextOf(Right.Write);

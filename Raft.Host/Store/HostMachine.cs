@@ -3,6 +3,7 @@ using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Actors.Store;
+using Raft.Host.Security;
 using Raft.Host.Users;
 
 namespace Raft.Host.Store;
@@ -14,7 +15,8 @@ namespace Raft.Host.Store;
 /// </summary>
 /// <param name="keys">The keys and their values.</param>
 /// <param name="view">Gets the users for requests.</param>
-internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine, IHashedState, IMeasuredMachine
+internal sealed class HostMachine(KeyValueMachine keys, UserView view)
+    : IDurableStateMachine, IHashedState, IMeasuredMachine
 {
     /// <summary>The highest feature level that the keys, the users and the locks know.</summary>
     public const int KnownLevel = StoreLimits.SinceLevel;
@@ -117,6 +119,11 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
         new FieldHash(keys.StateHash).And(_users.StateHash).And(_quotasHash).And(_locks.StateHash).Value;
 
     bool IHashedState.IsBuiltIn => true;
+
+    bool IStateMachine.HasRights(long version) =>
+        version == Access.OpenVersion ? !_users.NeedsTokens : version == _users.Version;
+
+    void IStateMachine.BeginEpoch(long position) => ((IStateMachine)keys).BeginEpoch(position);
 
     /// <summary>
     /// Users and locks can be changed in a full store too: an operator may need them to delete keys. The number of

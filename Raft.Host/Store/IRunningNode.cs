@@ -15,6 +15,10 @@ public interface IRunningNode
     /// <summary>Whether the node was removed from the cluster, and so gets no more changes.</summary>
     bool IsRemoved => false;
 
+    /// <summary>What the node may serve. Reading it sends no message.</summary>
+    internal Serving Serving => new(
+        (IsCutOff ? Hindrances.NoLeader | Hindrances.NoLeaderForLong : 0) | (IsRemoved ? Hindrances.Removed : 0));
+
     /// <summary>What autopilot does with the members, or waits for; null while it is off.</summary>
     string? Autopilot => null;
 

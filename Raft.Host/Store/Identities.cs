@@ -22,6 +22,9 @@ internal sealed class Identities(AccessTokens tokens, UserView users)
     /// <summary>Whether each client that can connect may do everything.</summary>
     public bool IsOpen => !HasRightsInSettings && !users.NeedsTokens;
 
+    /// <inheritdoc cref="UserView.IsOpenAtLeader"/>
+    public bool IsOpenAtLeader => users.IsOpenAtLeader;
+
     /// <summary>Whether the settings have tokens, or names of certificates.</summary>
     public bool HasRightsInSettings => tokens.Any || Certificates.ByName.Count > 0;
 

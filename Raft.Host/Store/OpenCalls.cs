@@ -12,17 +12,17 @@ internal sealed class OpenCalls : IDisposable
 
     private readonly HashSet<OpenCall> _calls = [];
     private readonly Identities _identities;
-    private readonly Func<RefusalException?> _diverged;
+    private readonly Func<bool, RefusalException?> _notServing;
     private readonly CancellationTokenRegistration _stop;
     private readonly CancellationToken _stopping;
     private readonly Timer _timer;
 
     /// <param name="identities">Finds the rights of a token.</param>
-    /// <param name="diverged">Returns why the node does not serve its store, or null.</param>
+    /// <param name="notServing">Returns why the node does not serve its store or, given true, a watch; or null.</param>
     /// <param name="stopping">Is cancelled when the node stops.</param>
-    public OpenCalls(Identities identities, Func<RefusalException?> diverged, CancellationToken stopping)
+    public OpenCalls(Identities identities, Func<bool, RefusalException?> notServing, CancellationToken stopping)
     {
-        (_identities, _diverged, _stopping) = (identities, diverged, stopping);
+        (_identities, _notServing, _stopping) = (identities, notServing, stopping);
         _timer = new Timer(_ => CheckAll(), null, Interval, Interval);
         _stop = stopping.Register(() => Array.ForEach(All(), call => call.End(Stopped)));
     }
@@ -47,9 +47,10 @@ internal sealed class OpenCalls : IDisposable
 
     private void CheckAll()
     {
-        foreach (var call in _diverged() is null ? [] : All())
+        foreach (var call in _notServing(true) is null ? [] : All())
         {
-            if (call.IsForStore && _diverged() is { } refusal)
+            if (call.Holds(demand => demand.IsForStore)
+                && _notServing(call.Holds(demand => demand.IsWatch)) is { } refusal)
                 call.End(refusal);
         }
 
@@ -94,14 +95,11 @@ internal sealed class OpenCall(Credentials shown, Action<OpenCall> leave, Cancel
     /// <summary>Why the service has ended the call, or null.</summary>
     public RefusalException? Reason => _reason;
 
-    /// <summary>Whether the call watches keys, waits for them, or renews leases.</summary>
-    public bool IsForStore
+    /// <summary>Whether the call does something of a kind.</summary>
+    public bool Holds(Func<Demand, bool> kind)
     {
-        get
-        {
-            lock (_held)
-                return _held.Any(demand => demand.IsForStore);
-        }
+        lock (_held)
+            return _held.Any(kind);
     }
 
     /// <summary>Ends the call as soon as its client may no longer do this.</summary>

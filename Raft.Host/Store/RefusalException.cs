@@ -24,6 +24,16 @@ internal enum Refusal
     /// <summary>The node was removed from the cluster. Another node may serve the request.</summary>
     Removed,
 
+    /// <summary>
+    /// The node has had no leader for a while, so a watch would be silent. Another node may serve it.
+    /// </summary>
+    NoLeader,
+
+    /// <summary>
+    /// The node gets no changes from its leader, so a watch would be silent. Another node may serve it.
+    /// </summary>
+    Stalled,
+
     /// <summary>A limit of this node is reached: see <see cref="RefusalException.Limit"/>.</summary>
     OverLimit,
 
@@ -40,6 +50,10 @@ internal enum Refusal
 internal sealed class RefusalException(Refusal kind, string reason) : Exception(reason)
 {
     public Refusal Kind => kind;
+
+    /// <summary>Whether the fault is this node's, so that the client should try another one.</summary>
+    public bool IsOfThisNode => kind is Refusal.Starting or Refusal.Diverged or Refusal.Removed or Refusal.NoLeader
+        or Refusal.Stalled;
 
     /// <summary>The reply of the store, with <see cref="Refusal.ByStore"/>.</summary>
     public KeyValueReply? Reply { get; private init; }

@@ -51,7 +51,8 @@ internal sealed partial class StoreService
         }
         catch when (entered.Result.Succeeded)
         {
-            // The client waits no more, so the others must not wait for it.
+            // The client waits no more, so the others must not wait for it. That needs no right.
+            ICheckedRights.Current = null;
             await _store.Execute(Transaction.Of(new Operation.Delete(KeyRange.Of(key))), null, timeout);
             throw;
         }
@@ -80,7 +81,7 @@ internal sealed partial class StoreService
         Caller caller, ReadOnlyMemory<byte> name, TimeSpan timeout)
     {
         var line = LineOf(name);
-        var demand = Demand.Of("observe", Right.Read, line);
+        var demand = Demand.Of(Demand.Observe, Right.Read, line);
         await caller.Open(demand);
         using var changes = new WatchSession(_watches, caller, Responses.MostOfOne);
         for (KeyVersion? sent = null; ;)

@@ -24,7 +24,7 @@ internal sealed partial class StoreService
     /// <param name="timeout">How long a node that has just started may need to catch up.</param>
     public async Task<Watcher> Watch(WatchSession session, long id, WatchFilter filter, long? after, TimeSpan timeout)
     {
-        var (caller, demand) = (session.Caller, Demand.Of("watch", Right.Read, filter.Keys));
+        var (caller, demand) = (session.Caller, Demand.Of(Demand.Watch, Right.Read, filter.Keys));
         Watcher watch;
         try
         {
@@ -46,7 +46,7 @@ internal sealed partial class StoreService
     public async Task<(WatchSession Session, Watcher Watch)> WatchReadable(
         Caller caller, WatchFilter filter, long after)
     {
-        var demand = Demand.Filtered("watch", filter.Keys);
+        var demand = Demand.Filtered(Demand.Watch, filter.Keys);
         caller.Require(demand);
         var session = new WatchSession(_watches, caller, Responses.MostOfOne);
         try
@@ -69,7 +69,7 @@ internal sealed partial class StoreService
     public async Task<(IEnumerable<KeyVersion> Items, long Revision)> ReadWatched(
         Caller caller, KeyRange keys, TimeSpan timeout)
     {
-        var access = caller.Check(Demand.Filtered("watch", keys));
+        var access = caller.Check(Demand.Filtered(Demand.Watch, keys));
         var (all, revision) = await ReadRange(caller, new RangeRead(keys), new(ReadConsistency.Stale), timeout);
         return (
             all.Items.Where(item => Utf8.IsValid(item.Key.Span) && access.May(Right.Read, KeyRange.Of(item.Key))),

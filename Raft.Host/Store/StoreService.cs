@@ -75,8 +75,11 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>The revision of this node's store.</summary>
     public long Revision => _watches.Revision;
 
-    /// <summary>Whether the node has had no leader for longer than an election takes.</summary>
-    public bool IsCutOff => _node.IsCutOff;
+    /// <summary>What the node may serve.</summary>
+    public Serving Serving => _node.Serving;
+
+    /// <summary>Whether the node lacks the cluster's data, which may have users.</summary>
+    public bool MayLackUsers => Serving.LacksData && !Identities.IsOpenAtLeader;
 
     public void Dispose()
     {
@@ -93,9 +96,12 @@ internal sealed partial class StoreService : IDisposable
     }
 
     /// <summary>The refusal of all requests for the store while the node differs or is removed; or null.</summary>
-    public RefusalException? NotServing() =>
+    /// <param name="isWatch">Whether the request also needs a node that gets the next changes.</param>
+    public RefusalException? NotServing(bool isWatch = false) =>
         _node.Divergence is { StopsServing: true } found ? new(Refusal.Diverged, found.ToString())
-        : _node.IsRemoved ? new(Refusal.Removed, "The node was removed from the cluster. Use another node.")
+        : Serving is var now && now.Has(Hindrances.Removed) ? new(Refusal.Removed, now.Problem(null, null)!)
+        : isWatch && now.IsStalled
+            ? new(now.Has(Hindrances.NoLeader) ? Refusal.NoLeader : Refusal.Stalled, now.Problem(null, null)!)
         : null;
 
     /// <summary>

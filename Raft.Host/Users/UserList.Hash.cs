@@ -9,10 +9,17 @@ internal sealed partial class UserList
     // A change creates a new list with the same other users and roles, so each of them is hashed once.
     private static readonly ConditionalWeakTable<object, StrongBox<ulong>> Hashes = [];
 
-    private ulong? _stateHash;
+    private ulong _stateHash;                   // 0 until a thread needs it
+
+    /// <summary>
+    /// Names these rights in requests. It is even, and so never <see cref="Security.Access.OpenVersion"/>.
+    /// </summary>
+    public long Version => (long)(StateHash << 2) | 2;
 
     /// <summary>The hash of all that an image has of the list.</summary>
-    public ulong StateHash => _stateHash ??= FieldHash.Empty.And(Salt).And(_state.NeedsTokens is null).And(NeedsTokens)
+    public ulong StateHash => _stateHash != 0 ? _stateHash : _stateHash = Hash();
+
+    private ulong Hash() => FieldHash.Empty.And(Salt).And(_state.NeedsTokens is null).And(NeedsTokens)
         .And(FieldHash.Sum(Users, user => Hashes.GetValue(user, static one => new(HashOf((User)one))).Value))
         .And(FieldHash.Sum(Roles, role => Hashes.GetValue(role, static one => new(HashOf((UserRole)one))).Value)).Value
         + FieldHash.Sum(Users.Where(user => user.IsCertified), user => FieldHash.Empty.And(user.Name).Value)

@@ -29,6 +29,7 @@ internal sealed partial class UserList
                 [.. (user.Roles ?? []).SelectMany(role => state.Roles[role].Permissions).Where(one => one.HasKeys)])
             {
                 IsUser = true,
+                Version = Version,
             });
             _byName.Add(user.Name, access);
             if (user.TokenHash is { } token)

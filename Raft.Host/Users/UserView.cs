@@ -47,6 +47,9 @@ internal sealed class UserView(TimeProvider time, string? closed = null)
         }
     }
 
+    /// <summary>For a node without data: whether its leader has just said that clients need no tokens.</summary>
+    public bool IsOpenAtLeader { get; set; }
+
     /// <summary>Whether clients need tokens, also when the settings have none.</summary>
     public bool NeedsTokens => _list.NeedsTokens || (_wasClosed && !_isComplete);
 

@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Raft.Actors.Client;
-using Raft.Actors.Protocol;
 using Raft.Persistence;
 using Raft.Testing;
 
@@ -30,10 +29,10 @@ public static class Journaled
         await SqlCopy.Import(system, connection, progress: Console.WriteLine);
     }
 
-    public static async Task Restore(IConfiguration configuration, string file, IReadOnlyList<Member> members)
+    public static async Task Restore(IConfiguration configuration, string file)
     {
         using var backup = Backup.Open(File.OpenRead(file));
-        await RaftPersistence.Offline(configuration.GetSection("raft"), node => node.Restore(backup, members));
+        await RaftPersistence.Offline(configuration.GetSection("raft"), node => node.Restore(backup));
     }
 
     public static object AfterACrash(Props account, object deposit, object getBalance)

@@ -1,7 +1,7 @@
-using Akka.Actor;
+using Microsoft.Extensions.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
-using Raft.Actors.Offline;
+using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 
 namespace Shop;
@@ -22,23 +22,13 @@ public static class Maintenance
         if (await group.Client.Barrier(Wait) is not ReadAnswer.Value and var refused)
             throw new TimeoutException($"the node may lack committed writes: {refused}");
         using var backup = await group.Client.Backup(Wait);
-        await using (var file = File.Create(path + ".part"))
-        {
-            await backup.WriteTo(file);
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(path + ".part", path, overwrite: true);       // a failure leaves the last backup as it is
+        await backup.SaveTo(path);       // a failure leaves the last backup as it is
     }
 
-    // The configuration has raft.node, raft.members and the connection strings of an empty data folder.
-    public static async Task Restore(string hocon, string group, string path)
+    // The section is the one that the host passes to WithRaftGroup.
+    public static async Task Restore(string group, IConfigurationSection settings, string path)
     {
-        using var system = ActorSystem.Create("restore", Akka.Configuration.ConfigurationFactory.ParseString(hocon)
-            .WithFallback(RaftSettings.DefaultConfig()));
-        var settings = RaftSettings.Create(system.Settings.Config.GetConfig("raft"));
         using var backup = Backup.Open(File.OpenRead(path));
-        await new OfflineNode(system, group, settings)
-            .Restore(backup, [.. settings.InitialConfiguration.Members.Values]);
+        await RaftOffline.Open(group, settings, node => node.Restore(backup));
     }
 }

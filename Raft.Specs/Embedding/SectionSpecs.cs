@@ -146,13 +146,9 @@ public sealed class SectionSpecs : IDisposable
             await other.Services.GetRequiredService<ActorSystem>().Terminate();
         }
 
-        var empty = Directory.CreateDirectory(Path.Combine(_folder, "new")).FullName.Replace('\\', '/');
-        await Maintenance.Restore($$"""
-            raft { node = n1, members.n1 = "127.0.0.1:{{_port}}" }
-            raft.journal.connection-string = "Data Source={{empty}}/journal.db"
-            raft.snapshots.connection-string = "Data Source={{empty}}/snapshots.db"
-            """, "bank", backup);
-        using var restored = Start($"dataFolder={empty}");
+        using var restored = Start($"dataFolder={Path.Combine(_folder, "new")}", "clusterId=other");
+        await Maintenance.Restore(
+            "bank", restored.Services.GetRequiredService<IConfiguration>().GetSection("raft"), backup);
         await restored.StartAsync();
         Assert.Equal(8, await Deposit(restored));
         await restored.StopAsync();

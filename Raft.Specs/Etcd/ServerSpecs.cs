@@ -33,10 +33,13 @@ public sealed class ServerSpecs
     public async Task A_node_is_healthy_while_it_has_a_leader_and_says_so_without_a_token()
     {
         await using var node = await Start(AccessTokens.None.With(Right.Admin, "admin-0123456789"));
+        var status = node.Node.Status!;
+        node.Node.Status = status with { Leader = null };
         Assert.Equal(Serving.NotServing, (await node.Health.CheckAsync(new HealthCheckRequest())).Status);
         using var stream = node.Health.Watch(new HealthCheckRequest());
         Assert.Equal(Serving.NotServing, (await Next(stream.ResponseStream)).Status);
 
+        node.Node.Status = status;
         node.Node.Follow("node-2");
 
         Assert.Equal(Serving.Serving, (await Next(stream.ResponseStream)).Status);

@@ -1,9 +1,6 @@
 using System.Net;
 using Grpc.Core;
-using Raft.Actors.Node;
-using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
-using Raft.Host.Live;
 using static Raft.Specs.Etcd.EtcdNode;
 
 namespace Raft.Specs.Etcd;
@@ -63,7 +60,7 @@ public sealed class ServingSpecs
     }
 
     [Fact]
-    public async Task A_node_that_is_cut_off_ends_only_the_streams_with_hasleader()
+    public async Task A_node_that_is_cut_off_ends_its_watches_and_the_streams_with_hasleader()
     {
         await using var node = await Start();
         using var plain = await OpenWatch(node, null);
@@ -79,8 +76,7 @@ public sealed class ServingSpecs
         Assert.Equal((StatusCode.Unavailable, NoLeader), await End(later.ResponseStream));
         Assert.Equal((StatusCode.Unavailable, NoLeader), await End(withLeader.ResponseStream));
         Assert.Equal((StatusCode.Unavailable, NoLeader), await End(renewals.ResponseStream));
-        await node.Put("a", "1");
-        Assert.Single((await Next(plain.ResponseStream)).Events);
+        Assert.Equal(StatusCode.Unavailable, (await End(plain.ResponseStream)).Item1);
     }
 
     [Fact]
@@ -111,24 +107,6 @@ public sealed class ServingSpecs
             using var response = await http.GetAsync(new Uri(path, UriKind.Relative));
             Assert.Equal((path, HttpStatusCode.ServiceUnavailable), (path, response.StatusCode));
         }
-    }
-
-    [Theory]
-    [InlineData(false, 7, null, true)]
-    [InlineData(false, 0, null, false)]
-    [InlineData(false, 7, "node-2", false)]
-    [InlineData(true, 7, null, false)]
-    public void A_node_that_waits_to_be_added_or_catches_up_is_not_removed(
-        bool isMember, long term, string? leader, bool isRemoved)
-    {
-        using var monitor = new NodeMonitor(
-            "node-1", new(), new KnownNodes(new Dictionary<string, string>()), WatchSettings.Default, null);
-        var change = new LeadershipChanged(
-            "kv", new NodeId("node-1"), NodeRole.Follower, term, leader is null ? null : new NodeId(leader));
-
-        monitor.RecordLeader(change with { IsMember = isMember });
-
-        Assert.Equal(isRemoved, monitor.IsRemoved);
     }
 
     private static void LoseLeader(EtcdNode node) => node.Node.Status = node.Node.Status! with { Leader = null };

@@ -42,6 +42,7 @@ public sealed partial class DeploymentSpecs
     [InlineData("systemd/raft@.service")]
     [InlineData("systemd/raft-backup.service")]
     [InlineData("kubernetes/raft.yaml")]
+    [InlineData("kubernetes/restore.yaml")]
     public void Every_command_line_in_the_deployment_files_is_valid(string file)
     {
         var text = Read(file);

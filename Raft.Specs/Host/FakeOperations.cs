@@ -36,6 +36,10 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
 
     public bool IsRemoved { get; set; }
 
+    Serving Raft.Host.Store.IRunningNode.Serving => new(
+        (IsCutOff ? Hindrances.NoLeaderForLong : 0) | (IsRemoved ? Hindrances.Removed : 0)
+        | (IsCutOff || status()?.Leader is null ? Hindrances.NoLeader : 0));
+
     public string? Autopilot { get; set; }
 
     public GroupMembers Members => new(
@@ -52,7 +56,7 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
         if (Failure is { } failure)
             throw failure;
         await Task.Delay(Delay, cancel);
-        return status();
+        return IsRemoved ? status()! with { Hindrances = Hindrances.Removed } : status();
     }
 
     /// <summary>How often the node caught up.</summary>

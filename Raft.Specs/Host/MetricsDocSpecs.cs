@@ -22,7 +22,8 @@ public sealed partial class MetricsDocSpecs
         RuntimeHelpers.RunClassConstructor(typeof(ControllerService).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(CertificateExpiry).TypeHandle);
         var measured = Measured().Matches(text.Render()).Select(m => $"{m.Groups[1].Value} {m.Groups[2].Value}")
-            .Concat(MetricsApi.Gauges.Select(gauge => $"{gauge.Name} gauge")).Append("raft_build_info gauge");
+            .Concat(MetricsApi.Gauges.Select(gauge => $"{gauge.Name} gauge")).Append("raft_build_info gauge")
+            .Where(name => name.Split('_')[1] is not ("effects" or "timers"));      // the store has none
 
         var documented = Repository.Files("Raft.Host", ".md")
             .Single(file => file.Path == "Raft.Host/docs/observe.md").Lines

@@ -77,6 +77,10 @@ spec:
             - --config=/config/$(NODE).conf
             - --data=/data
             - --set=raft.host.peers.host=0.0.0.0
+            # Pods that return with empty volumes never found a second cluster.
+            - --set=raft.founders=all
+            # A volume needs six times this size, and 1 GiB. Change both together.
+            - --set=raft.max-state-size=1536MiB
             - --json
           env:
             - { name: NODE, valueFrom: { fieldRef: { fieldPath: metadata.name } } }

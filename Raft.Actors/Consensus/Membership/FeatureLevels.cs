@@ -71,8 +71,13 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         var behind = members.Where(member => !Of(member).Covers(needed.Beyond(OfLog)) && !IsUnstarted(member)).ToList();
         if (behind.Count == 0)
             return null;
-        return CommandAnswer.NeedsUpgrade.Of(behind);
+        return behind.Exists(HasAnswered) ? CommandAnswer.NeedsUpgrade.Of(behind) : new CommandAnswer.NeedsUpgrade(
+            $"{string.Join(", ", behind)} has never responded, so its version is unknown: start it, or remove it",
+            behind);
     }
+
+    /// <summary>Whether no node that has told its level lacks this one.</summary>
+    public bool DoAllHeardKnow(FeatureLevel level) => _heard.Values.All(heard => heard.Covers(level));
 
     /// <summary>Returns a level if the log lacks it and all members know it; otherwise 0.</summary>
     public FeatureLevel IfKnown(FeatureLevel level, bool isNewLeader) =>
@@ -98,6 +103,9 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
 
     /// <summary>Whether this is the first time that a node cannot read the log, so that it is logged once.</summary>
     public bool IsFirstTooOld(NodeId node) => _heard.ContainsKey(node) && _tooOld.Add(node);
+
+    private bool HasAnswered(NodeId member) =>
+        member == self || _heard.ContainsKey(member) || ledger.Configuration.Members[member].Incarnation != 0;
 
     // No decision needs such a node. If it starts with an earlier version, it is like one that is added later.
     private bool IsUnstarted(NodeId node) => node != self && !_heard.ContainsKey(node)

@@ -38,7 +38,13 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     /// Whether a log lacks entries that were committed when this disk joined. Its owner must not lead: its members may
     /// be those of a configuration file, and their disks may all be empty.
     /// </summary>
-    public bool IsTooShort(long lastIndex) => Ledger.PositionOf(lastIndex) < Ledger.History?.Awaited;
+    /// <param name="lastIndex">The end of the log.</param>
+    /// <param name="epoch">The epoch of its owner. Null stands for this node's, which is 0 while it is empty.</param>
+    public bool IsTooShort(long lastIndex, long? epoch = null) =>
+        ClusterConfiguration.PositionOf(epoch ?? Ledger.Configuration.Epoch, lastIndex) < Ledger.History?.Awaited;
+
+    /// <summary>Whether the last leader knows this member with another disk, and so ignores it.</summary>
+    public bool IsOnOtherDisk { get; private set; }
 
     /// <summary>What a message to a peer says about the history.</summary>
     public HistoryClaim ClaimFor(NodeId to) => new(
@@ -47,15 +53,27 @@ internal sealed class HistoryIdentity(Replica replica, long random)
         Ledger.Configuration.Members.GetValueOrDefault(to)?.Incarnation ?? 0);
 
     /// <summary>
-    /// The first entry of a new leader. In a new log it proposes the identity, and repeats the members, because the
-    /// files from which the other nodes started may list others.
+    /// The first entries of a new leader. In a new log they propose the identity, and repeat the members, because the
+    /// files from which the other nodes started may list others. Restored nodes have different times, so after a
+    /// restore the first leader also says where the positions begin.
     /// </summary>
-    public LogEntry FirstEntry(LogEntry noOp)
+    public IReadOnlyList<LogEntry> FirstEntries(LogEntry noOp)
     {
         _followers.Clear();
-        if (Ledger.History is null && Ledger.Log.LastIndex == Ledger.Bootstrap!.StartIndex)
-            return noOp.Proposing(NewId()) with { Configuration = Ledger.Configuration };
-        return Missing() is { } id ? noOp.Proposing(id) : noOp;
+        if (Ledger.History is not null || Ledger.Log.LastIndex != Ledger.Bootstrap!.StartIndex)
+            return [Missing() is { } id ? noOp.Proposing(id) : noOp];
+        var (members, level) = (Ledger.Configuration, new FeatureLevel(0, FeatureLevel.Restarts));
+        var first = noOp.Proposing(NewId());
+        if (Ledger.Bootstrap.FirstPosition == 0 || !replica.Levels.DoAllHeardKnow(level.Beyond(members.Levels)))
+            return [first with { Configuration = members }];
+        members = members.At(members.Levels.And(level))
+            .From(new PositionBase(noOp.Index, Ledger.Bootstrap.FirstPosition), members.AwaitedVoters);
+        // Version 0.3.0 would ignore the new positions. It cannot read the second entry.
+        return
+        [
+            first with { Configuration = members },
+            noOp with { Index = noOp.Index + 1, Kind = EntryKind.LibraryLevel, Configuration = members },
+        ];
     }
 
     /// <summary>
@@ -85,7 +103,11 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     /// <summary>Takes the claim of a message of the current term.</summary>
     public void Heard(Received received, Turn turn)
     {
-        if (Ledger.History is not null || received.History is not { } claim)
+        if (received.History is not { } claim)
+            return;
+        if (received.Message is AppendEntries && claim.Committed > 0)
+            CompareDisk(received.From, claim, turn);
+        if (Ledger.History is not null)
             return;
         if (received.Message is AppendReply && Ledger.Configuration.IsMember(received.From))
             _followers[received.From] = claim;
@@ -94,11 +116,16 @@ internal sealed class HistoryIdentity(Replica replica, long random)
         // The first entries of two histories can have the same term, so the usual check would not tell them apart.
         if (IsFounding && claim.Id != 0 && claim.Id != Id)
             turn.Record(new EntriesAppended(Ledger.ProposedHistory!.Value.Index - 1, []));
-        if (claim.Committed == 0)
-            return;
-        Join(new JoinedHistory(claim.Id, claim.Committed), turn);
-        if (claim.ReceiverDisk != 0 && claim.ReceiverDisk != Ledger.Bootstrap!.Incarnation)
-            turn.Note(new Decision.DiskReplaced(received.From));
+        if (claim.Committed > 0)
+            Join(new JoinedHistory(claim.Id, claim.Committed), turn);
+    }
+
+    private void CompareDisk(NodeId leader, HistoryClaim claim, Turn turn)
+    {
+        var isOther = claim.ReceiverDisk != 0 && claim.ReceiverDisk != Ledger.Bootstrap!.Incarnation;
+        if (isOther && !IsOnOtherDisk)
+            turn.Note(new Decision.DiskReplaced(leader));
+        IsOnOtherDisk = isOther;
     }
 
     private static long NameOf(long id, Ledger ledger) =>

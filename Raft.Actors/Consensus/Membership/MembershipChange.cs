@@ -8,6 +8,7 @@ namespace Raft.Actors.Consensus;
 /// leader appends it. The configuration has everything that a new leader needs to continue the change.
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
+/// <param name="peers">The progress of each follower.</param>
 /// <param name="noOpIndex">
 /// The first entry of this leader's term. Until it is committed, the latest configuration may be one that no majority
 /// has.
@@ -15,7 +16,8 @@ namespace Raft.Actors.Consensus;
 /// <param name="since">The time at which this leader was elected.</param>
 /// <param name="clockMs">The cluster's clock, which gives entries their time.</param>
 internal sealed class MembershipChange(
-    Replica replica, long noOpIndex, TimeSpan since, Func<TimeSpan, long> clockMs)
+    Replica replica, SortedList<NodeId, Progress> peers, long noOpIndex, TimeSpan since,
+    Func<TimeSpan, long> clockMs)
 {
     private const int MaxCallers = 64;
 
@@ -40,33 +42,48 @@ internal sealed class MembershipChange(
     /// <summary>Starts a requested change. Returns its first configuration, or null if the change is refused.</summary>
     public ClusterConfiguration? Begin(ChangeMembers request, Turn turn)
     {
-        var change = request.Change;
-        if (IsOutdated(change))
-            turn.Answer(request.Ticket, new CommandAnswer.MembersChanged(replica.Ledger.ConfigurationIndex));
-        else if (!Reconfiguration.MayBegin(Configuration, IsCommitted) || _callers.Count == MaxCallers)
-            turn.Answer(request.Ticket, new CommandAnswer.Busy("another membership change is in progress"));
-        else if (Reconfiguration.Refuse(Configuration, change) is { } reason)
-            turn.Answer(request.Ticket, new CommandAnswer.Refused(reason));
-        else
+        var caller = CallerOf(request);
+        if (Verdict(request.Change, caller.Change, turn.Now) is { } answer)
         {
-            // Another change may still wait for learners. Its caller waits on, unless this change undoes it.
-            End(
-                caller => !caller.IsDone([.. change.Voters]),
-                new CommandAnswer.NotCommitted("another membership change replaced this one"), turn);
-            _callers.Add(new Caller(request.Ticket, change));
-            IsInProgress = true;
-            return Reconfiguration.Begin(Configuration, change);
+            turn.Answer(request.Ticket, answer);
+            return null;
         }
 
-        return null;
+        // Another change may still wait for learners. Its caller waits on, unless this change undoes it.
+        End(
+            other => !other.IsDone([.. caller.Change.Voters]),
+            new CommandAnswer.NotCommitted("another membership change replaced this one"), turn);
+        return Begin(caller);
     }
 
-    /// <summary>The next configuration of the change, or null if the present one stays.</summary>
-    public ClusterConfiguration? Next(SortedList<NodeId, Progress> peers, TimeSpan now) =>
-        MayContinue
-            ? Reconfiguration.Next(Configuration, committed: true, node => HasCaughtUp(node, peers, now))
-                ?? NextForOneNode(peers)
-            : null;
+    /// <summary>
+    /// The next configuration of the change, or null if the present one stays. Nothing can undo a joint configuration
+    /// whose new voters are down. So it waits until a majority of them has the configuration before it.
+    /// </summary>
+    public ClusterConfiguration? Next(TimeSpan now)
+    {
+        if (!MayContinue)
+            return null;
+        var next = Reconfiguration.Next(Configuration, committed: true, node => HasCaughtUp(node, now))
+            ?? NextForOneNode();
+        return next is { IsJoint: true } && !next.Voters.IsSupersetOf(next.Outgoing)
+            && Quorum.Count(next.Voters, node => HasConfiguration(node)) != VoteResult.Won
+                ? null
+                : next;
+    }
+
+    /// <summary>
+    /// Adds a member again whose former disk is now removed. Returns the first configuration of that, or null.
+    /// </summary>
+    public ClusterConfiguration? Readmit()
+    {
+        if (!MayContinue || Configuration.IsJoint
+            || _callers.Find(one => one.Returning is var (member, _) && !Configuration.IsMember(member.Node))
+                is not { Returning: var (returning, votes) } caller)
+            return null;
+        _callers.Remove(caller);
+        return Begin(new Caller(caller.Ticket, Reconfiguration.With(Configuration, returning, votes)));
+    }
 
     /// <summary>
     /// Answers each caller whose nodes have their new roles, and ends the change if its last configuration is
@@ -77,9 +94,9 @@ internal sealed class MembershipChange(
         if (!MayContinue || Configuration.IsJoint)
             return;
         End(
-            caller => caller.IsDone(Configuration.Voters),
+            caller => caller.IsDone(Configuration.Voters) && caller.Returning is null,
             new CommandAnswer.Committed(replica.Ledger.ConfigurationIndex, replica.Ledger.Term, default), turn);
-        IsInProgress = Configuration.Target is not null;
+        IsInProgress = Configuration.Target is not null || _callers.Count > 0;
     }
 
     /// <summary>
@@ -109,12 +126,84 @@ internal sealed class MembershipChange(
     public void Abandon(Turn turn) =>
         End(_ => true, new CommandAnswer.Unknown("the next leader continues the membership change"), turn);
 
+    /// <summary>The member that a request adds or changes, or null.</summary>
+    private static Member? AddedBy(ChangeMembership change) =>
+        change.Members.FirstOrDefault(member => member.Node == change.ChangedNode);
+
+    /// <summary>
+    /// A member with another disk has lost its votes and its entries. So a request to add it removes it first.
+    /// </summary>
+    private Caller CallerOf(ChangeMembers request) =>
+        AddedBy(request.Change) is { } added && peers.GetValueOrDefault(added.Node) is { HasOtherDisk: true }
+        && Reconfiguration.Without(Configuration, added.Node) is { } removal
+            ? new Caller(request.Ticket, removal)
+            {
+                Returning = (added with { Incarnation = 0, Levels = default },
+                    request.Change.Voters.Contains(added.Node)),
+            }
+            : new Caller(request.Ticket, request.Change);
+
+    private ClusterConfiguration Begin(Caller caller)
+    {
+        _callers.Add(caller);
+        IsInProgress = true;
+        return Reconfiguration.Begin(Configuration, caller.Change);
+    }
+
+    /// <summary>The answer to a request that starts no change, or null.</summary>
+    /// <param name="asked">The request.</param>
+    /// <param name="first">The change with which it would begin.</param>
+    /// <param name="now">The time.</param>
+    private CommandAnswer? Verdict(ChangeMembership asked, ChangeMembership first, TimeSpan now)
+    {
+        if (IsOutdated(asked))
+            return new CommandAnswer.MembersChanged(replica.Ledger.ConfigurationIndex);
+        if (!Reconfiguration.MayBegin(Configuration, IsCommitted) || _callers.Count == MaxCallers)
+            return new CommandAnswer.Busy("another membership change is in progress");
+        if ((Reconfiguration.Refuse(Configuration, asked) ?? Reconfiguration.Refuse(Configuration, first)) is { } why)
+            return new CommandAnswer.Refused(why);
+        if (AddedBy(first) is not { Node: var node } || !Reconfiguration.IsDone(Configuration, first))
+            return Reconfiguration.TakesVote(Configuration, first) ? WithoutMajority(first, now) : null;
+        return Responds(node, now) is null && Configuration.Members[node].Incarnation != 0
+            ? new CommandAnswer.Busy($"{node} has not shown yet whether it still has its disk")
+            : new CommandAnswer.Committed(0, replica.Ledger.Term, default);
+    }
+
+    /// <summary>The refusal of a change after which no majority of the voters would respond, or null.</summary>
+    private CommandAnswer? WithoutMajority(ChangeMembership change, TimeSpan now)
+    {
+        // The removal of one voter does not wait for future voters that have not started. Any other change does.
+        var voters = change.Voters.Where(node => change.ChangedNode is null || !IsUnstarted(node))
+            .ToImmutableSortedSet();
+        var result = voters.IsEmpty ? VoteResult.Won : Quorum.Count(voters, Counts);
+        if (result == VoteResult.Won)
+            return null;
+        var silent = string.Join(", ", voters.Where(node => Counts(node) != true));
+        return result == VoteResult.Pending
+            ? new CommandAnswer.Busy($"the change needs a response from {silent}")
+            : new CommandAnswer.Refused(
+                $"the cluster would stop, because no majority of the voters {string.Join(", ", voters)} responds. "
+                + $"Start or remove {silent} first");
+
+        bool? Counts(NodeId node) => IsUnstarted(node) ? true : Responds(node, now);
+    }
+
+    private bool? Responds(NodeId node, TimeSpan now) =>
+        node == replica.Self ? true : peers.GetValueOrDefault(node)?.Responds(now, replica.Settings);
+
+    private bool HasStarted(Member member) =>
+        member.Incarnation != 0 || peers.GetValueOrDefault(member.Node)?.AnsweredAt is not null;
+
+    private bool IsUnstarted(NodeId node) => !Configuration.IsVoter(node)
+        && !(Configuration.Members.TryGetValue(node, out var member) && HasStarted(member));
+
+    private bool HasConfiguration(NodeId node) => node == replica.Self
+        || peers.GetValueOrDefault(node)?.Match >= Math.Max(replica.Ledger.ConfigurationIndex, noOpIndex);
+
     /// <summary>A request for one voter does not wait for members that another request added, and nobody ran.</summary>
-    private ClusterConfiguration? NextForOneNode(SortedList<NodeId, Progress> peers) => _callers
+    private ClusterConfiguration? NextForOneNode() => _callers
         .Select(caller => caller.Change.ChangedNode).OfType<NodeId>()
-        .Select(node => Reconfiguration.Ahead(
-            Configuration, node,
-            member => member.Incarnation != 0 || peers.GetValueOrDefault(member.Node)?.AnsweredAt is not null))
+        .Select(node => Reconfiguration.Ahead(Configuration, node, HasStarted))
         .FirstOrDefault(next => next is not null);
 
     private void End(Predicate<Caller> which, CommandAnswer outcome, Turn turn)
@@ -141,7 +230,7 @@ internal sealed class MembershipChange(
     /// recently, and it lacks only entries that are younger than an election timeout. So the write rate does not
     /// matter. Entries have a time, so this needs no rounds as in the thesis.
     /// </summary>
-    private bool HasCaughtUp(NodeId node, SortedList<NodeId, Progress> peers, TimeSpan now)
+    private bool HasCaughtUp(NodeId node, TimeSpan now)
     {
         if (node == replica.Self)
             return true;
@@ -156,6 +245,9 @@ internal sealed class MembershipChange(
     /// <summary>A request that has no answer yet.</summary>
     private sealed record Caller(long Ticket, ChangeMembership Change)
     {
+        /// <summary>The member that is added with its new disk when this change has removed it, or null.</summary>
+        public (Member Member, bool Votes)? Returning { get; init; }
+
         /// <summary>Whether the members that the request changes have their new roles.</summary>
         public bool IsDone(ImmutableSortedSet<NodeId> voters) => Change.ChangedNode is { } node
             ? voters.Contains(node) == Change.Voters.Contains(node)

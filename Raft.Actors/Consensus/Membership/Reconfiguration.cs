@@ -50,6 +50,7 @@ internal static class Reconfiguration
         !now.IsJoint && order.ChangedNode switch
         {
             { } node => now.Voters.Contains(node) == order.Voters.Contains(node)
+                && VotersOf(now).Contains(node) == order.Voters.Contains(node)
                 && (order.Members.FirstOrDefault(member => member.Node == node) is { } wanted
                     ? Has(now, wanted)
                     : !now.IsMember(node)),
@@ -59,7 +60,11 @@ internal static class Reconfiguration
 
     private static bool Has(ClusterConfiguration now, Member wanted) =>
         now.Members.TryGetValue(wanted.Node, out var known)
-        && known.Address == wanted.Address && known.Priority == wanted.Priority;
+        && known.Place == wanted.Place && known.Priority == wanted.Priority;
+
+    /// <summary>Whether a change takes the vote from a voter that would otherwise keep it.</summary>
+    public static bool TakesVote(ClusterConfiguration now, ChangeMembership change) =>
+        now.Voters.Intersect(VotersOf(now)).Except(change.Voters).Count > 0;
 
     private static ImmutableSortedSet<NodeId> VotersOf(ClusterConfiguration now) =>
         now.Target ?? now.Voters;
@@ -145,7 +150,7 @@ internal static class Reconfiguration
         With(current, [.. current.Members.Values.Select(m => m with
         {
             Address = addresses.Members.GetValueOrDefault(m.Node, m).Address,
-        })]).In(current.Epoch).At(current.Levels);
+        })]).After(current);
 
     private static ClusterConfiguration With(ClusterConfiguration current, IReadOnlyList<Member> members) =>
         ClusterConfiguration.Create(members, current.Voters, current.Outgoing, current.Target, current.Demoted);

@@ -29,6 +29,9 @@ internal sealed class DataAge
             (CurrentAt, _awaited) = (now, null);
     }
 
+    /// <summary>Records that this node leads, and has committed an entry of its term.</summary>
+    public void Led(TimeSpan now) => CurrentAt ??= now;
+
     /// <summary>Whether the staleness is at most <paramref name="most"/>.</summary>
     public bool IsWithin(TimeSpan most, TimeSpan now) => CurrentAt is { } current && now - current <= most;
 }

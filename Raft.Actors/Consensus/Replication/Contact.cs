@@ -35,6 +35,13 @@ internal sealed class Contact
             MovedAt = now + stall;
     }
 
+    /// <summary>
+    /// Whether the follower responds; null if an answer is late, but not yet for an election timeout.
+    /// </summary>
+    public bool? Responds(TimeSpan now, ConsensusSettings settings) =>
+        now - (_owedSince ?? now) <= settings.HeartbeatInterval * 2 || MovedAt > now ? true
+        : now - _owedSince > settings.ElectionTimeoutMax ? false : null;
+
     /// <summary>Whether the follower has owed an answer for so long that it can serve no client.</summary>
     public bool IsCutOff(TimeSpan now, ConsensusSettings settings) => now - _owedSince > CutOffAfter(settings);
 }

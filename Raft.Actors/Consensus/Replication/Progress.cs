@@ -46,6 +46,9 @@ internal sealed class Progress(long next, long firstRound = 0)
     /// <summary>The incarnation of the follower's disk, or 0 if it has not answered yet.</summary>
     public long Incarnation { get; set; }
 
+    /// <summary>Whether its latest answer came from another disk than the member's, and so was ignored.</summary>
+    public bool HasOtherDisk { get; set; }
+
     /// <summary>How the leader replicates to the follower.</summary>
     public ProgressState State { get; private set; } = ProgressState.Probe;
 
@@ -83,9 +86,17 @@ internal sealed class Progress(long next, long firstRound = 0)
     {
         if (AnsweredAt is not { } last || now - last > longestBreak)
             AnsweredSince = now;
-        AnsweredAt = now;
+        (AnsweredAt, HasOtherDisk) = (now, false);
         Contact.Answered();
     }
+
+    /// <summary>Whether the follower responds with the member's disk; null if it is too early to say.</summary>
+    public bool? Responds(TimeSpan now, ConsensusSettings settings) => Contact.Responds(now, settings) switch
+    {
+        _ when HasOtherDisk => false,
+        true when AnsweredAt is null => null,
+        var known => known,
+    };
 
     /// <summary>Whether the leader may send entries now.</summary>
     public bool IsOpen(ConsensusSettings settings) => State switch

@@ -61,7 +61,8 @@ internal static class Quorum
         return values[^Majority(values.Length)];
     }
 
-    private static VoteResult Count(ImmutableSortedSet<NodeId> voters, Func<NodeId, bool?> vote)
+    /// <summary>The result of the known votes of one set of voters.</summary>
+    public static VoteResult Count(ImmutableSortedSet<NodeId> voters, Func<NodeId, bool?> vote)
     {
         if (voters.IsEmpty)
             return VoteResult.Lost;

@@ -138,6 +138,9 @@ internal sealed partial class ClientCalls(
             case CommandAnswer.Refused refused when call.IsInDoubt:
                 Complete(call, new CommandAnswer.Unknown(refused.Reason));
                 break;
+            case RightsChanged when call is { IsInDoubt: true, Request: not ClientRead }:
+                Complete(call, new CommandAnswer.Unknown(RightsChanged.Reason));
+                break;
             case CommandAnswer.NeedsUpgrade refused when call.IsInDoubt:
                 Complete(call, new CommandAnswer.Unknown(refused.Reason));
                 break;
@@ -285,6 +288,7 @@ internal sealed partial class ClientCalls(
                 FrameBytes = settings.FrameBytes,
                 Shards = call.Waiter?.Shard.Count ?? 0,
                 ShardNumber = call.Waiter?.Shard.Number ?? 0,
+                Rights = call.Waiter?.Rights ?? 0,
             });
     }
 
@@ -304,7 +308,7 @@ internal sealed partial class ClientCalls(
             call.MayBeApplied();
         else
             call.Refused(answer);
-        if (call.Waiter is null && answer is CommandAnswer.NotCommitted { Reason: Requests.Removed })
+        if (call.Waiter is null && answer is CommandAnswer.NotCommitted { Reason: Serving.Removed })
         {
             foreach (var waiting in _inOrder.Where(other => other.NeedsNumber))
                 waiting.Refused(answer);        // no leader will ever open their session through this node

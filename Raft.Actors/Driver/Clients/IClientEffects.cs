@@ -23,6 +23,9 @@ internal interface IWaiter
     /// <summary>The shard that the caller takes the group for, from 1; or zeros.</summary>
     (int Number, int Count) Shard => default;
 
+    /// <inheritdoc cref="ClientCall.Rights"/>
+    long Rights => 0;
+
     /// <summary>Gets the answer. Called once.</summary>
     void Complete(ClientAnswer answer);
 }

@@ -30,7 +30,7 @@ internal sealed class MembershipCall(Func<ClusterConfiguration, ChangeMembership
         var order = change(seen.Configuration);
         if (order is null && _doubt is null)
             end = new CommandAnswer.Refused("there is no such member");
-        else if (order is null || Reconfiguration.IsDone(seen.Configuration, order))
+        else if (order is null || (Reconfiguration.IsDone(seen.Configuration, order) && !AddsMember(order)))
         {
             Members = Reconfiguration.Abort(seen.Configuration);
             end = new CommandAnswer.Committed(0, seen.Term, default);
@@ -46,6 +46,9 @@ internal sealed class MembershipCall(Func<ClusterConfiguration, ChangeMembership
             ExpectedConfiguration = seen.Configuration,
         };
     }
+
+    /// <summary>Only the leader knows whether a listed member still has its disk.</summary>
+    private static bool AddsMember(ChangeMembership order) => order.Members.Any(one => one.Node == order.ChangedNode);
 
     /// <summary>Whether another try makes sense after this answer.</summary>
     public bool IsOpen(CommandAnswer answer)

@@ -91,7 +91,7 @@ internal sealed class Scrubber(INodeState node, INodeThread thread, IImageStore 
         {
             Rest();
             if (!thread.Repairs(failure))
-                thread.Warn("The files of the state cannot be verified. Check the disk", failure);
+                thread.WarnOfRepair("The files of the state cannot be verified. Check the disk", failure);
         }
 
         thread.Arm();

@@ -51,7 +51,7 @@ internal sealed class StateRepair(
         if (!_repairs.TryBegin(reason, node.Now))
             return $"{reason}. This node has replaced its state {Repairs.Most} times in {Repairs.Period.TotalMinutes} "
                 + "minutes. Check its disk, and start it again";
-        thread.Warn(
+        thread.WarnOfRepair(
             "This node gives up its state, and gets it again from a leader. Until then it serves no reads and starts "
             + $"no election. The reason: {reason}", null);
         return null;
@@ -106,7 +106,7 @@ internal sealed class StateRepair(
         else if (!lost.LacksState && node.Applier.AppliedIndex >= lost.State!.Committed)
         {
             _isUnderWay = false;
-            thread.Warn("The repair is complete: this node has the state again", null);
+            thread.WarnOfRepair("The repair is complete: this node has the state again", null);
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed class StateRepair(
     private void AwaitSoundLeader(NodeId leader)
     {
         if (_outvotedLeader != leader)
-            thread.Warn(
+            thread.WarnOfRepair(
                 $"The repair waits for a voter with a sound state: that of the leader {leader} differs from the "
                 + $"majority. Start such a voter. If there is none and you accept the state of {leader}, restart "
                 + $"{leader} with raft.on-divergence = report", null);
@@ -162,7 +162,7 @@ internal sealed class StateRepair(
         thread.Background(() => place = images.SetAside(former, isReset), Then(() =>
         {
             _former = null;
-            thread.Warn(
+            thread.WarnOfRepair(
                 place is null
                     ? "The former state is not kept, because the snapshot plug-in has no folder for it"
                     : $"The former state, up to entry {former.Snapshot.Index + former.Tail.Count}, is in {place} "
@@ -196,7 +196,7 @@ internal sealed class StateRepair(
         else
         {
             (_isMoving, _tryAt) = (false, node.Now + RetryDelay);
-            thread.Warn("The former state cannot be put aside. The node tries again", failure);
+            thread.WarnOfRepair("The former state cannot be put aside. The node tries again", failure);
         }
 
         return null;

@@ -29,16 +29,20 @@ internal sealed class RequestServer(
         else if (call.Request is ClientCommand or ClientRead
             && node.Settings.Shard?.RefusalOf(call.Shards) is { } why)
             requests.Answer(caller, new CommandAnswer.Refused(why));
-        else if (node.Comparison.Refusal is { } diverged && call.Request is ClientCommand or ClientRead or GetBackup)
-            requests.Answer(caller, Requests.Refusal(call, diverged));
+        else if (Refusal(call.Request) is { } reason)
+            requests.Answer(caller, Requests.Refusal(call, reason));
+        else if (call.Rights != 0 && node.Role is Leader { IsEstablished: false } && !IsServedByAnyNode(call.Request))
+            requests.Park(call, caller, node.Now);              // its rights may be older than an earlier leader's
         else if (node.Role is Leader || IsServedByAnyNode(call.Request))
             return ServeHere(call, caller);
-        else if (Replica.IsRemoved)
-            requests.Answer(caller, Requests.Refusal(call, Requests.Removed));
+        else if (node.Serving.Has(Hindrances.Removed))
+            requests.Answer(caller, Requests.Refusal(call, Serving.Removed));
         else if (node.Role is not Follower || Replica.Leader is not { } leader)
             requests.Park(call, caller, node.Now);
         else if (call.IsForwarded)
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} is not the leader"));
+        else if (call.Rights != 0 && node.Serving.LacksData && Replica.Levels.Of(leader).Library == 0)
+            requests.Answer(caller, Requests.Refusal(call, "the node has no data yet"));    // nobody would check them
         else if (restorer.IsBusy && call.Request is ClientCommand
             && Replica.Levels.Of(leader).Machine < node.Applier.MachineLevel)
             requests.Answer(caller, Requests.Refusal(call, "a snapshot is replacing this node's state"));
@@ -53,13 +57,34 @@ internal sealed class RequestServer(
     /// <summary>Answers a confirmed read from the state machine.</summary>
     public void AnswerRead(long ticket)
     {
+        if (requests.ReadOf(ticket) is not ({ Query: var query } read, var rights))
+            return;
         var refusal = restorer.IsBusy || node.Applier.AppliedIndex < Replica.Lost.State?.Committed
             ? "a snapshot is replacing this node's state"
+            : read.Consistency == ReadConsistency.Stale && !query.IsEmpty && !Replica.HasReplayed ? Serving.NotReplayed
             : node.Comparison.Refusal;
-        if (requests.QueryOf(ticket) is not { } query || (refusal is null && _slow.Take(ticket, query)))
-            return;
-        var answer = refusal is null ? node.Applier.Answer(query, _slow.Refusal) : new ReadAnswer.Unavailable(refusal);
-        requests.Answer(ticket, answer, node.Now);
+        if (refusal is not null)
+            requests.Answer(ticket, new ReadAnswer.Unavailable(refusal), node.Now);
+        else if (rights != 0 && !node.Machine.HasRights(rights))
+            requests.Answer(ticket, RightsChanged.Instance, node.Now);
+        else if (!_slow.Take(ticket, query))
+            requests.Answer(ticket, node.Applier.Answer(query, _slow.Refusal), node.Now);
+    }
+
+    /// <summary>
+    /// Why the node takes no such request now, or null. The members can always be changed, and a barrier is part of it.
+    /// </summary>
+    private string? Refusal(IClientRequest request)
+    {
+        if (node.Comparison.Refusal is { } diverged && request is ClientCommand or ClientRead or GetBackup)
+            return diverged;
+        if (request is not (ClientCommand
+            or ClientRead { Consistency: not ReadConsistency.Stale, Query.IsEmpty: false }))
+            return null;
+        return node.Serving.Has(Hindrances.Outnumbered) && node.Machine.StopsWhenOutnumbered
+            && node.Gate.Strangers is { } strangers ? NodeStatus.HistoryAlarm(strangers)
+            : node.Role is Leader && node.Ledger.Configuration.AwaitedVoters > 0 ? Serving.AwaitsVoters
+            : null;
     }
 
     private CommandAnswer.NeedsUpgrade NeedsUpgrade(int level) => CommandAnswer.NeedsUpgrade.Of(
@@ -71,7 +96,7 @@ internal sealed class RequestServer(
     private bool IsServedByAnyNode(IClientRequest request) => request switch
     {
         ClientRead read => read.Consistency == ReadConsistency.Stale
-            || (Replica.Leader is { } leader && !IsFasterAt(leader, read)),
+            || (Replica.Leader is { } leader && leader != Replica.Self && !IsFasterAt(leader, read)),
         _ => IsAboutOneNode(request),
     };
 
@@ -80,8 +105,7 @@ internal sealed class RequestServer(
     /// this node, and an earlier version may not know the query.
     /// </summary>
     private bool IsFasterAt(NodeId leader, ClientRead read) =>
-        Replica.AnnouncedCommit > Replica.CommitIndex && !read.Query.IsEmpty
-        && (restorer.IsBusy || !Replica.Data.IsWithin(node.Settings.Consensus.ElectionTimeoutMax, node.Now))
+        node.Serving.IsLagging && !read.Query.IsEmpty
         && Replica.Levels.Of(leader).Machine >= node.Applier.MachineLevel;
 
     private Signal? ServeHere(ClientCall call, ICaller caller)
@@ -90,6 +114,10 @@ internal sealed class RequestServer(
             requests.Limits.Warn("A ShardedClient lists its shards out of order", doubt);
         switch (call.Request)
         {
+            case ClientCommand or OpenSession or ChangeMembership or TransferLeadership
+                when call.Rights != 0 && !node.Machine.HasRights(call.Rights):
+                requests.Answer(caller, RightsChanged.Instance);
+                break;
             case ClientCommand command: return Propose(command, call, caller);
             case OpenSession:
                 var opening = Sessions.OpeningPayload(node.Settings.SessionIdleLimit);

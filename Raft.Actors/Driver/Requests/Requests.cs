@@ -9,9 +9,6 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal sealed class Requests(INodeState node, TurnObserver observer)
 {
-    /// <summary>The reason of a node that is no member.</summary>
-    public const string Removed = "the node was removed from the group: use another node";
-
     private readonly Dictionary<long, Waiter> _waiting = [];
     private readonly LinkedList<Parked> _parked = new();
     private long _lastTicket;
@@ -39,16 +36,15 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
     /// <summary>Gives a request a ticket. The role answers with this ticket.</summary>
     public long Admit(ClientCall call, ICaller caller, TimeSpan now, CommandCost cost = default)
     {
-        var query = call.Request is ClientRead read ? read.Query : default;
-        _waiting[++_lastTicket] = new Waiter(caller, query, now, call.Request is ClientRead, cost);
+        _waiting[++_lastTicket] = new Waiter(caller, call.Request as ClientRead, call.Rights, now, cost);
         Cost += cost;
         observer.Admitted(_lastTicket, call);
         return _lastTicket;
     }
 
-    /// <summary>The query of a waiting read, or null if the ticket is unknown.</summary>
-    public ReadOnlyMemory<byte>? QueryOf(long ticket) =>
-        _waiting.TryGetValue(ticket, out var waiter) ? waiter.Query : null;
+    /// <summary>A waiting read with its <see cref="ClientCall.Rights"/>; no read if the ticket is unknown.</summary>
+    public (ClientRead? Read, long Rights) ReadOf(long ticket) =>
+        _waiting.TryGetValue(ticket, out var waiter) ? (waiter.Read, waiter.Rights) : default;
 
     /// <summary>Answers a request that has no ticket.</summary>
     public void Answer(ICaller caller, ClientAnswer answer)
@@ -76,7 +72,7 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
     public void Park(ClientCall call, ICaller caller, TimeSpan now)
     {
         if (_parked.Count >= node.Settings.Consensus.MaxPendingProposals
-            || _parkedBytes >= node.Memory.PendingBytes || call.IsForwarded)
+            || _parkedBytes >= node.Memory.PendingBytes || (call.IsForwarded && node.Role.Kind != NodeRole.Leader))
         {
             Answer(caller, Refusal(call, "no leader is known"));
             return;
@@ -143,8 +139,10 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
         _ => new NoAnswer(reason),
     };
 
-    private readonly record struct Waiter(
-        ICaller Caller, ReadOnlyMemory<byte> Query, TimeSpan At, bool IsRead, CommandCost Cost);
+    private readonly record struct Waiter(ICaller Caller, ClientRead? Read, long Rights, TimeSpan At, CommandCost Cost)
+    {
+        public bool IsRead => Read is not null;
+    }
 
     private sealed record Parked(ClientCall Call, ICaller Caller, TimeSpan Until);
 }

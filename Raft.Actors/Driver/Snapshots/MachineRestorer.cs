@@ -100,7 +100,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
                 if (deleted is not null)
                     thread.Warn($"{deleted.Message}. No snapshot needs that file, so the node has deleted it", null);
                 if (replaced is not null)
-                    thread.Warn(
+                    thread.WarnOfRepair(
                         $"{replaced.Message}. The node has built that state again from its older snapshot and its "
                         + "log, and takes a new snapshot. Check the disk", null);
                 if (failure is null)

@@ -175,7 +175,7 @@ internal sealed class SnapshotManager
     public Signal? ReplaceDamaged(DamagedFileException damage)
     {
         if (!Kept.IsDamaged)
-            _thread.Warn("The node takes a new snapshot in the place of a damaged one. Check the disk", damage);
+            _thread.WarnOfRepair("The node takes a new snapshot in the place of a damaged one. Check the disk", damage);
         Kept.IsDamaged = true;
         Advance();
         return null;

@@ -95,7 +95,7 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
     {
         null => _position == 0,
         { ChangesSince: { } since, Snapshot: var header } =>
-            Fits(since, ClusterConfiguration.PositionOf(header.Configuration.Epoch, header.Index)),
+            Fits(since, header.Configuration.PositionAt(header.Index)),
         _ => true,
     };
 

@@ -63,6 +63,7 @@ internal sealed class LeaseRenewals(RaftClient client)
         await last.ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
         lock (_gate)
             _waiting = _waiting == leases ? null : _waiting;
+        ICheckedRights.Current = null;          // the command is for many callers
         var command = new ClientCommand(KeyValueCodec.Encode(new KeyValueCommand.Renew(leases)));
         return await client.Submit(command, RequestTimeout, CancellationToken.None).ConfigureAwait(false);
     }

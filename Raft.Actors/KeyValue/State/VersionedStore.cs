@@ -122,13 +122,20 @@ internal sealed partial class VersionedStore
         if (HasHistory && !isOtherEpoch)
             return;
         HasHistory = true;
-        (_replicated, _replicatedBytes) = (0, default);
-        (_revision, Compacted) = (at.Index, at.Index);
-        if (!isOtherEpoch)
-            return;
+        if (isOtherEpoch)
+            BeginEpoch(at.Index);
+        else
+            (_replicated, _replicatedBytes, _revision, Compacted) = (0, default, at.Index, at.Index);
+    }
+
+    /// <summary>Continues at a much higher revision, and counts all before it as compacted.</summary>
+    public void BeginEpoch(long position)
+    {
+        (_replicated, _replicatedBytes, _revision) = (0, default, position);
+        Compacted = HasHistory ? position : Compacted;
         Pins.Clear();
         _changes.Clear();
-        (Oldest, _completeAfter) = (at.Index, at.Index - 1);
+        (Oldest, _completeAfter) = (position, position - 1);
     }
 
     /// <summary>Stores an item in the place of another one, or deletes that.</summary>

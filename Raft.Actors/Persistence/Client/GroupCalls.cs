@@ -1,5 +1,4 @@
 using Raft.Actors.Client;
-using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Persistence.Machine;
 
@@ -80,7 +79,7 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
     /// <summary>
     /// Reads what this process's node has now, without a round trip. Null if it has none, or is busy.
     /// </summary>
-    public async Task<JournalPage?> Peek(JournalQuery query) => client.Link is { IsBehind: false }
+    public async Task<JournalPage?> Peek(JournalQuery query) => client.Link is { Serving.IsLagging: false }
         && await client.Read(query.ToBytes(), ReadConsistency.Stale, TimeSpan.Zero).ConfigureAwait(false)
             is ReadAnswer.Value value ? JournalPage.Read(value.Result) : null;
 
@@ -88,7 +87,7 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
 
     private RaftJournalException Unavailable(string reason) => new(
         JournalProblem.Unavailable,
-        "The journal is not available: " + (reason.Contains(Requests.Removed, StringComparison.Ordinal)
+        "The journal is not available: " + (reason.Contains(Serving.Removed, StringComparison.Ordinal)
             ? "the node of this process was removed from the group. Add it again, or restart the process as a client"
             : $"{reason}. {advice()}"));
 }

@@ -37,6 +37,9 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState, IMeas
 
     public int LevelOf(ReadOnlyMemory<byte> command) => JournalCommand.IsKnown(command) ? 0 : int.MaxValue;
 
+    // Persistent actors on both sides would store different events under the same numbers.
+    bool IStateMachine.StopsWhenOutnumbered => true;
+
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         var operations = JournalCommand.Read(command)

@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using static Raft.Persistence.Machine.JournalOperation;
 using static Raft.Persistence.Machine.JournalOutcome;
 
@@ -26,8 +27,8 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
     }
 
     /// <summary>
-    /// After a restore, projections may have seen offsets that are lost. So the counters jump over all of those. They
-    /// jump by the difference, because imported offsets can have high bits of their own.
+    /// After a restore, projections may have seen offsets that are lost. So the counters jump over all of those, to
+    /// the position that the clock has given the log. Logs of version 0.3.0 have none, and jump by the epochs.
     /// </summary>
     private void EnterEpoch(ref JournalHead head)
     {
@@ -35,7 +36,9 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
         if (epochs > 0)
             (head.LastOffset, head.LastPart, head.Epoch) = (Jump(head.LastOffset), Jump(head.LastPart), context.Epoch);
 
-        long Jump(long counter) => ((counter >> EpochShift) + epochs) << EpochShift;
+        long Jump(long counter) => context.ClockedEpoch is null
+            ? ((counter >> EpochShift) + epochs) << EpochShift
+            : PositionBase.After(counter, context.Index);
     }
 
     private JournalResult Apply(JournalOperation? operation) => operation switch

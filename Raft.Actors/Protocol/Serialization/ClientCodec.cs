@@ -33,6 +33,7 @@ internal static class ClientCodec
         Reason<ReadAnswer.Unavailable>("DU", a => a.Reason, reason => new ReadAnswer.Unavailable(reason)),
         Reason<ReadAnswer.Busy>("DB", a => a.Reason, reason => new ReadAnswer.Busy(reason)),
         Reason<NoAnswer>("NA", a => a.Reason, reason => new NoAnswer(reason)),
+        Format.Message<RightsChanged>("CG", (_, _) => { }, _ => RightsChanged.Instance),
     ];
 
     private static Format Reason<T>(string manifest, Func<T, string> reasonOf, Func<string, T> make)
@@ -93,11 +94,12 @@ internal static class ClientCodec
         to.Fixed64(9, call.History);
         to.Number(10, call.Shards);
         to.Number(11, call.ShardNumber);
+        to.Fixed64(40, call.Rights);
     }
 
     private static ClientCall ReadCall(WireReader from)
     {
-        long call = 0, history = 0;
+        long call = 0, history = 0, rights = 0;
         var (timeoutMs, version, frameBytes, shards, shardNumber) = (0, 0, 0, 0, 0);
         var isForwarded = false;
         string? traceParent = null;
@@ -116,6 +118,7 @@ internal static class ClientCodec
                 case 9: history = from.Fixed64(); break;
                 case 10: shards = from.SmallNumber(); break;
                 case 11: shardNumber = from.SmallNumber(); break;
+                case 40: rights = from.Fixed64(); break;
                 case 4: manifest = from.Text(); break;
                 case 5: body = from.Message(); break;
                 default: from.Skip(); break;
@@ -131,6 +134,7 @@ internal static class ClientCodec
             History = history,
             Shards = shards,
             ShardNumber = shardNumber,
+            Rights = rights,
         };
     }
 

@@ -46,13 +46,14 @@ internal static class EventCodec
         to.Fixed64(3, bootstrap.Incarnation);
         LogCodec.Write(to, 4, bootstrap.Configuration);
         to.NumberOrNull(5, bootstrap.StartIndex);
+        to.Number(40, bootstrap.FirstPosition);
     }
 
     private static NodeBootstrapped ReadNodeBootstrapped(WireReader from)
     {
         var clusterId = "";
         NodeId? node = null;
-        long incarnation = 0;
+        long incarnation = 0, firstPosition = 0;
         long? startIndex = null;
         var configuration = ClusterConfiguration.Empty;
         while (from.Next())
@@ -64,6 +65,7 @@ internal static class EventCodec
                 case 3: incarnation = from.Fixed64(); break;
                 case 4: configuration = LogCodec.ReadConfiguration(from.Message()); break;
                 case 5: startIndex = from.Number(); break;
+                case 40: firstPosition = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
@@ -72,6 +74,7 @@ internal static class EventCodec
             clusterId, node ?? throw new WireException("the node's name is missing"), incarnation, configuration)
         {
             StartIndex = startIndex,
+            FirstPosition = firstPosition,
         };
     }
 

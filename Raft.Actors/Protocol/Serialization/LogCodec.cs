@@ -87,6 +87,9 @@ internal static class LogCodec
         to.Number(6, configuration.Epoch);
         to.Number(7, configuration.Level);
         to.Number(8, configuration.LibraryLevel);
+        to.Number(40, configuration.Base.Index);
+        to.Number(41, configuration.Base.Position);
+        to.Number(42, configuration.AwaitedVoters);
         to.Close(start);
     }
 
@@ -97,7 +100,8 @@ internal static class LogCodec
         List<NodeId> outgoing = [];
         List<NodeId>? target = null;
         long epoch = 0;
-        var (level, library) = (0, 0);
+        var (level, library, awaited) = (0, 0, 0);
+        var start = default(PositionBase);
         List<NodeId> demoted = [];
         while (from.Next())
         {
@@ -111,12 +115,15 @@ internal static class LogCodec
                 case 6: epoch = from.Number(); break;
                 case 7: level = from.SmallNumber(); break;
                 case 8: library = from.SmallNumber(); break;
+                case 40: start = start with { Index = from.Number() }; break;
+                case 41: start = start with { Position = from.Number() }; break;
+                case 42: awaited = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
 
         return ClusterConfiguration.Create(members, voters, outgoing, target, demoted)
-            .In(epoch).At(new(level, library));
+            .In(epoch).At(new(level, library)).From(start, awaited);
     }
 
     public static void Write(WireWriter to, int field, SnapshotHeader header)

@@ -32,6 +32,7 @@ internal static class StatusCodec
         HashCodec.Write(to, status.Divergence);
         to.Number(30, status.IsCutOff ? 1 : 0);
         to.Number(31, status.IsMemoryFull ? 1 : 0);
+        to.Number(40, (long)status.Hindrances);
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -41,6 +42,7 @@ internal static class StatusCodec
         long term = 0, commitIndex = 0, appliedIndex = 0, lastIndex = 0, snapshotIndex = 0;
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
+        var hindrances = Hindrances.None;
         bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
         string? history = null;
         List<NodeId>? otherHistories = null;
@@ -69,6 +71,7 @@ internal static class StatusCodec
                 case 17: (otherHistories ??= []).Add(from.Node()); break;
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
                 case 30: isCutOff = from.Flag(); break;
+                case 40: hindrances = (Hindrances)from.SmallNumber(); break;
                 case 18: areMembersCommitted = from.Flag(); break;
                 case 31: isMemoryFull = from.Flag(); break;
                 default: from.Skip(); break;
@@ -92,6 +95,7 @@ internal static class StatusCodec
             Divergence = divergence,
             AwaitsRepair = awaitsRepair,
             IsCutOff = isCutOff,
+            Hindrances = hindrances,
             AreMembersCommitted = areMembersCommitted,
             IsMemoryFull = isMemoryFull,
             History = history,

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Raft.Actors.Remoting;
+using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Client;
 
@@ -8,6 +8,8 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft add NODE ADDRESS</c>.</summary>
 internal sealed class AddVerb : MembershipVerb
 {
+    private const long SilentMs = 1000;
+
     private readonly Argument<string> _node = new("NODE") { Description = "Its name (raft.node in its configuration)" };
 
     private readonly Argument<string> _address = new("ADDRESS")
@@ -29,7 +31,8 @@ internal sealed class AddVerb : MembershipVerb
     public AddVerb()
         : base(
             "add",
-            "Add a member. It is a learner until it has the log, and then a voter.",
+            "Add a member. It is a learner until it has the log, and then a voter. For a member that has lost its "
+                + "disk, this replaces the disk.",
             "raft add node-4 127.0.0.1:9004             # it runs with --join",
             "raft add node-4 127.0.0.1:9004 --learner   # a copy without a vote",
             "raft add node-4 127.0.0.1:9004 --timeout 1m   # for a long log")
@@ -48,11 +51,30 @@ internal sealed class AddVerb : MembershipVerb
         var member = new MemberBody(node, address, role, line.GetValue(_priority));
         var before = new ClusterView(await cluster.GetStatus(cancel)).Find(node);
         var answer = await cluster.Write(HttpMethod.Post, "/v1/members", BodyOf(member), null, cancel);
+        if (answer.Ok && before is not null && HostNames.PlaceOf(before.Address) == HostNames.PlaceOf(address)
+            && role == "voter" && await IsSilent(cluster, node, cancel))
+        {
+            WriteError(line, $"{node} is a voter already, but does not respond. Start it. If it has lost its disk, "
+                + "run this command again then");
+            return ExitCode.Unavailable;
+        }
+
         if (answer.Problem.Outcome != "unknown"
             || await Progress(cluster, node, before, cancel) is not { } progress)
             return Report(line, answer, output => output.WriteLine($"{node} added as {role}"));
         WriteError(line, progress);
         return ExitCode.Unknown;
+    }
+
+    /// <summary>
+    /// Whether the leader has not heard from a member for a while, and the member is not ready either.
+    /// </summary>
+    private static async Task<bool> IsSilent(ClusterClient cluster, string node, CancellationToken cancel)
+    {
+        var view = await cluster.GetMemberStatus(cancel);
+        var leader = view.Nodes.FirstOrDefault(one => one.Status?.Role == "leader")?.Status;
+        return leader?.Peers.FirstOrDefault(peer => peer.Node == node) is { LastHeardMs: null or > SilentMs }
+            && !view.Nodes.Any(one => one.Status is { Problem: null, Leader: not null } own && own.Node == node);
     }
 
     /// <summary>The progress of the change, from the leader; null if it is not known.</summary>

@@ -41,11 +41,15 @@ internal sealed class StatusVerb : ClientVerb
                 WriteError(line, $"autopilot: {autopilot}");
             foreach (var node in view.Nodes.Where(node => node.Status?.Alarm is not null))
                 WriteError(line, $"{node.Name}: {node.Status!.Alarm}");
+            // Without a leader all nodes have the same problem, and the last line explains it.
+            foreach (var node in view.Nodes.Where(
+                node => node.Status is { Problem: not null, Alarm: null, Leader: not null }))
+                WriteError(line, $"{node.Name}: {node.Status!.Problem}");
             foreach (var node in view.VotersWithoutData)
                 WriteError(line, view.OtherAddress(node) is { } other
                     ? $"{node} has no data: {other}"
-                    : $"{node} has no data. If its disk was lost, the others ignore it: remove it, and then add it "
-                        + "again. If most disks were lost, see raft recover");
+                    : $"{node} has no data. If its disk was lost, the others ignore it until you add it again. "
+                        + "If most disks were lost, see raft recover");
             if (view.WhyNoLeader() is not { } why)
                 return ExitCode.Done;
             WriteError(line, why);

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using Raft.Actors.Consensus;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
@@ -61,6 +63,31 @@ internal sealed class OfflineOptions
             ? throw new UsageException($"--members {text}: {problem}")
             : [.. bodies.Select(member => new Member(new NodeId(member.Node), member.Address))];
     }
+
+    /// <summary>The option of a restore and of a recovery that waits for no other node.</summary>
+    public static Option<bool> Alone() =>
+        new("--alone") { Description = "Make the node a cluster of one, which serves without the others" };
+
+    /// <summary>The members of <c>--members</c>, or null without that option.</summary>
+    /// <exception cref="UsageException">The node could not start with them.</exception>
+    public static IReadOnlyList<Member>? Named(string? text, bool alone, NodePlan plan) => text switch
+    {
+        null => null,
+        _ when alone => throw new UsageException("use either --members or --alone"),
+        _ => Members(text) is var members && members.Any(member => member.Node == plan.Raft.Node)
+            ? members
+            : throw new UsageException($"--members: {plan.Host.Node} must be one of them, because it has the data"),
+    };
+
+    /// <summary>The members of a restored or recovered cluster, as text.</summary>
+    public static string Describe(NewMembers next) => string.Join(", ", next.Members.Select(member => member.Node))
+        + (next.AwaitedVoters > next.Members.Count ? $" and {next.AwaitedVoters - 1} that autopilot adds" : "");
+
+    /// <summary>What the operator does after a restore or a recovery; null for a cluster of one.</summary>
+    public static string? NextStep(NodePlan plan, NewMembers next) => next is { Members.Count: 1, AwaitedVoters: 0 }
+        ? null
+        : $"start {plan.Host.Node}, and then the others with empty data folders"
+            + (plan.Autopilot is not null || plan.Raft.Consensus.Founders == Founders.All ? "" : " and --join");
 
     /// <summary>What the journal stores with a change: the verb, the user, the time and the reason.</summary>
     public static string Note(string verb, string? why)

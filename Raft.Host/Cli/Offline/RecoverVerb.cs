@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Raft.Actors.Consensus;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
@@ -16,7 +17,7 @@ internal sealed class RecoverVerb : Verb
 
     private readonly Option<string> _members = new("--members")
     {
-        Description = "The members of the new cluster, with this node",
+        Description = "Other members than the settings expect, with this node. It then serves at once",
         HelpName = "NODE=ADDRESS,…",
     };
 
@@ -32,6 +33,8 @@ internal sealed class RecoverVerb : Verb
         Description = "The reason; the journal stores it",
         HelpName = "TEXT",
     };
+
+    private readonly Option<bool> _alone = OfflineOptions.Alone();
     private readonly Option<bool> _yes = new("--yes") { Description = "Do not ask for confirmation" };
 
     private readonly Option<bool> _json = new("--json") { Description = "Print the result in JSON" };
@@ -41,27 +44,26 @@ internal sealed class RecoverVerb : Verb
             "recover",
             "Start a new cluster from one surviving node. For a cluster that lost its majority permanently. The node "
                 + "must be stopped. Entries that only the lost nodes had are lost.",
-            "raft recover --config hocon/node-3.conf --data data --members node-3=127.0.0.1:9003",
-            "raft recover --config hocon/node-3.conf --members node-3=127.0.0.1:9003,node-6=127.0.0.1:9006   # node-6 "
-                + "starts empty, with --join",
+            "raft recover --config hocon/node-3.conf --data data           # then start the others with empty folders",
+            "raft recover --config hocon/node-3.conf --data data --alone   # a cluster of one",
             "raft recover --config hocon/node-3.conf --skip 4711   # on every node, while none of them runs")
     {
         _offline.AddTo(this);
-        foreach (var option in new Option[] { _members, _skip, _note, _yes, _json })
+        foreach (var option in new Option[] { _alone, _members, _skip, _note, _yes, _json })
             Add(option);
     }
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         var plan = _offline.Plan(line);
-        if ((line.GetValue(_members) is null) == (line.GetValue(_skip) is null))
-            throw new UsageException("use either --members, after the loss of a majority, or --skip INDEX");
+        var alone = line.GetValue(_alone);
+        var named = OfflineOptions.Named(line.GetValue(_members), alone, plan);
         if (line.GetValue(_skip) is { } index)
-            return await Skip(line, plan, index);
-        var members = OfflineOptions.Members(line.GetValue(_members)!);
-        if (members.All(member => member.Node != plan.Raft.Node))
-            throw new UsageException(
-                $"--members: {plan.Host.Node} must be one of them, because the new cluster continues its log");
+        {
+            return named is null && !alone
+                ? await Skip(line, plan, index)
+                : throw new UsageException("--skip changes no members: leave out --members and --alone");
+        }
 
         await using var offline = OfflineSystem.Open(plan);
         var report = await offline.Node.Read(_ => { });
@@ -71,6 +73,7 @@ internal sealed class RecoverVerb : Verb
             return ExitCode.NotFound;
         }
 
+        var members = named is null ? Expected(offline, report.Ledger, alone) : new NewMembers(named);
         Warn(line, plan, report.Ledger, members);
         if (offline.Node.OutvotedAt(report.Ledger) is > 0 and var outvoted)
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
@@ -79,6 +82,18 @@ internal sealed class RecoverVerb : Verb
         if (!line.GetValue(_yes) && !IsSure(line, plan.Host.Node))
             throw new UsageException($"nothing was changed: type {plan.Host.Node}, or use --yes");
         return await Recover(line, offline, members);
+    }
+
+    private static NewMembers Expected(OfflineSystem offline, Ledger ledger, bool alone)
+    {
+        try
+        {
+            return offline.Node.Expected(ledger.Configuration, alone).AsLearners();
+        }
+        catch (InvalidDataException refused)
+        {
+            throw new UsageException(refused.Message);
+        }
     }
 
     private async Task<int> Skip(ParseResult line, NodePlan plan, long index)
@@ -99,25 +114,24 @@ internal sealed class RecoverVerb : Verb
         return ExitCode.Done;
     }
 
-    private async Task<int> Recover(ParseResult line, OfflineSystem offline, IReadOnlyList<Member> members)
+    private async Task<int> Recover(ParseResult line, OfflineSystem offline, NewMembers next)
     {
         try
         {
             var (node, note) = (offline.Plan.Host.Node, OfflineOptions.Note("recover", line.GetValue(_note)));
-            var done = await offline.Node.Recover(members, note);
+            var done = await offline.Node.Recover(_ => next, note);
             line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
                 ? new JsonObject
                 {
                     ["node"] = node,
                     ["term"] = done.Ledger.Term,
                     ["lastIndex"] = done.Ledger.Log.LastIndex,
-                    ["members"] = new JsonArray([.. members.Select(member => JsonValue.Create(member.Node.Value))]),
+                    ["members"] = new JsonArray([.. next.Members.Select(one => JsonValue.Create(one.Node.Value))]),
                 }.ToJsonString()
                 : $"{node} is the first node of the new cluster: term {done.Ledger.Term}, "
                     + $"log up to {done.Ledger.Log.LastIndex}. Start it.");
-            if (members.Count > 1)
-                WriteError(line, "start the others with empty data folders and "
-                    + $"--join: {Names(members.Where(m => m.Node.Value != node))}");
+            if (OfflineOptions.NextStep(offline.Plan, next) is { } step)
+                WriteError(line, step);
             return ExitCode.Done;
         }
         catch (InvalidDataException refused)
@@ -126,7 +140,7 @@ internal sealed class RecoverVerb : Verb
         }
     }
 
-    private static void Warn(ParseResult line, NodePlan plan, Ledger ledger, IReadOnlyList<Member> members)
+    private static void Warn(ParseResult line, NodePlan plan, Ledger ledger, NewMembers members)
     {
         var error = line.InvocationConfiguration.Error;
         var node = plan.Host.Node;
@@ -139,7 +153,7 @@ internal sealed class RecoverVerb : Verb
             Entries that {node} has become committed, also those that were not committed before.
             Never do this while a majority of these nodes can start again: {Names(ledger.Configuration.Voters)}.
             Never start one of these nodes again with its old data, or there are two clusters: {Names(lost)}.
-            The new cluster: {Names(members)}.
+            The new cluster: {OfflineOptions.Describe(members)}.
             """));
     }
 
@@ -148,8 +162,6 @@ internal sealed class RecoverVerb : Verb
         line.InvocationConfiguration.Error.Write($"Type {node} to continue: ");
         return Console.In.ReadLine()?.Trim() == node;
     }
-
-    private static string Names(IEnumerable<Member> members) => Names(members.Select(member => member.Node));
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);
 }

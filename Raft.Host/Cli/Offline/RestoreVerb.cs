@@ -20,33 +20,33 @@ internal sealed class RestoreVerb : Verb
 
     private readonly Option<string?> _members = new("--members")
     {
-        Description = "The new cluster's members, the same for all its nodes (default: raft.members, but not with "
-            + "autopilot or raft.join)",
+        Description = "Other members than the settings expect, the same wherever you restore",
         HelpName = "NODE=ADDRESS,…",
     };
 
     private readonly Option<DateTimeOffset?> _at = new("--at")
     {
-        Description = "The time of the restore, in UTC and the same for all its nodes. It keeps nodes, sessions and "
-            + "locks of an earlier restore of this backup apart",
+        Description = "No longer needed. Restored nodes with different times ignore each other",
         HelpName = "TIME",
         CustomParser = TimeOf,
     };
 
+    private readonly Option<bool> _alone = OfflineOptions.Alone();
     private readonly Option<bool> _json = new("--json") { Description = "Print the result in JSON" };
 
     public RestoreVerb()
         : base(
             "restore",
             "Restore a backup or a snapshot of etcd on a stopped node. The node's data folder must be empty. "
-                + "Restore the same file on every node of the new cluster before you start one.",
-            "raft restore monday.raft --config hocon/node-1.conf --data data --at 2026-02-02T11:30:00",
-            "raft restore monday.raft --config hocon/node-1.conf --data data --members node-1=127.0.0.1:9001",
+                + "Restore one node, and start the others with empty folders.",
+            "raft restore monday.raft --config hocon/node-1.conf --data data",
+            "raft restore monday.raft --config hocon/node-1.conf --data data --alone   # a cluster of one",
             "raft restore etcd.db --config hocon/node-1.conf --data data   # a file of etcdctl snapshot save")
     {
         _backup.AddTo(this);
         _offline.AddTo(this);
         Add(_json);
+        Add(_alone);
         Add(_members);
         Add(_at);
     }
@@ -56,27 +56,26 @@ internal sealed class RestoreVerb : Verb
 
     private async Task<int> Restore(ParseResult line, Backup backup)
     {
-        var (plan, members) = Target(line, backup.Configuration);
-        await Write(plan, BackupContents.UsersOf(backup).NeedsTokens, node => line.GetValue(_at) is { } time
-            ? node.Restore(backup, members, time)
-            : node.Restore(backup, members));
+        var plan = _offline.Plan(line);
+        var members = await Write(
+            line, plan, backup.Snapshot, RestoredImage.CopyOf(backup), BackupContents.UsersOf(backup).NeedsTokens);
         var saved = backup.Configuration.Members.Values;
-        if (line.GetValue(_members) is null && !members.Select(one => one.Node).ToHashSet().SetEquals(
-            saved.Select(one => one.Node)))
-            WriteError(line, $"the backup is of a cluster of {Names(saved)}, and raft.members has {Names(members)}. "
-                + "If that is not what you want, empty the data folder and restore with --members");
+        if (line.GetValue(_members) is null && !line.GetValue(_alone) && plan.Autopilot is null
+            && !members.Members.Select(one => one.Node).ToHashSet().SetEquals(saved.Select(one => one.Node)))
+            WriteError(line, $"the backup is of a cluster of {Names(saved)}, and raft.members has "
+                + $"{Names(members.Members)}. If that is not what you want, empty the data folder and correct it");
         return Report(line, plan, members, backup.Index, $"everything up to {backup.Index}");
     }
 
     private async Task<int> Restore(ParseResult line, EtcdSnapshot snapshot)
     {
-        var (plan, members) = Target(line, null);
+        var plan = _offline.Plan(line);
         var secret = plan.Raft.Secret;
         if (snapshot.ProblemWith(plan.Raft) is { } problem)
             throw new InvalidDataException(problem);
-        await Write(plan, snapshot.Users.NeedsTokens, node => node.Restore(
-            snapshot.Record(plan.Raft), (image, header) => snapshot.WriteImage(image, header, secret), members,
-            line.GetValue(_at)));
+        var members = await Write(
+            line, plan, snapshot.Record(plan.Raft), (image, header) => snapshot.WriteImage(image, header, secret),
+            snapshot.Users.NeedsTokens);
         if (snapshot.WarningFor(plan.Raft) is { } warning)
             WriteError(line, warning);
         if (secret is null && snapshot.Users.HasPasswords)
@@ -85,37 +84,20 @@ internal sealed class RestoreVerb : Verb
         return Report(line, plan, members, snapshot.Keys.Revision, $"etcd's {BackupContents.Of(snapshot).InWords()}");
     }
 
-    private (NodePlan Plan, IReadOnlyList<Member> Members) Target(ParseResult line, ClusterConfiguration? saved)
+    private async Task<NewMembers> Write(
+        ParseResult line, NodePlan plan, LedgerSnapshot record, Action<Stream, SnapshotHeader> image, bool needsTokens)
     {
-        var plan = _offline.Plan(line);
-        var members = line.GetValue(_members) is { } named ? OfflineOptions.Members(named) : Listed(plan, saved);
-        return members.Any(member => member.Node == plan.Raft.Node)
-            ? (plan, members)
-            : throw new UsageException(
-                $"{plan.Host.Node} is not one of the new members: add it to raft.members or --members");
-    }
-
-    /// <summary>The members in the settings, unless each node is likely to have other ones there.</summary>
-    private static List<Member> Listed(NodePlan plan, ClusterConfiguration? saved)
-    {
-        var listed = plan.Raft.InitialConfiguration.Members;
-        if (listed.Count >= (plan.Autopilot?.BootstrapExpect ?? 1))
-            return [.. listed.Values];
-        throw new UsageException(
-            $"with {(plan.Autopilot is null ? "raft.join = on" : "autopilot")}, raft.members need not list the whole "
-            + "cluster. Give the restore on each node the same --members NODE=ADDRESS,…"
-            + (saved is null ? "" : " The backup has "
-                + string.Join(',', saved.Members.Values.Select(member => $"{member.Node}={member.Address}"))));
-    }
-
-    private static async Task Write(NodePlan plan, bool needsTokens, Func<OfflineNode, Task> restore)
-    {
+        var named = OfflineOptions.Named(line.GetValue(_members), line.GetValue(_alone), plan);
         await using var offline = OfflineSystem.Make(plan);
         try
         {
-            await restore(offline.Node);
+            var members = named is null
+                ? offline.Node.Expected(record.Snapshot.Configuration, line.GetValue(_alone))
+                : offline.Node.Named(named);
+            await offline.Node.Restore(record, image, members, line.GetValue(_at));
             if (needsTokens)
                 offline.RequireTokens();
+            return members;
         }
         catch (Exception refused) when (refused is InvalidDataException or IOException)
         {
@@ -123,8 +105,9 @@ internal sealed class RestoreVerb : Verb
         }
     }
 
-    private int Report(ParseResult line, NodePlan plan, IReadOnlyList<Member> members, long index, string what)
+    private int Report(ParseResult line, NodePlan plan, NewMembers next, long index, string what)
     {
+        var members = next.Members;
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
             ? new JsonObject
             {
@@ -132,10 +115,9 @@ internal sealed class RestoreVerb : Verb
                 ["index"] = index,
                 ["members"] = new JsonArray([.. members.Select(member => JsonValue.Create(member.Node.Value))]),
             }.ToJsonString()
-            : $"{plan.Host.Node} holds {what}, for a cluster of {Names(members)}");
-        if (members.Count > 1)
-            WriteError(line, "restore this file on all of them before you start one: "
-                + "nodes that start empty form a cluster without the data");
+            : $"{plan.Host.Node} holds {what}, for a cluster of {OfflineOptions.Describe(next)}");
+        if (OfflineOptions.NextStep(plan, next) is { } step)
+            WriteError(line, step);
         return ExitCode.Done;
     }
 

@@ -143,7 +143,7 @@ internal sealed class ClusterCalls(EtcdCalls calls, ClientUrls clients, string p
     {
         var url = UrlOf(peerAddresses);
         var address = AddressOf(url);
-        if (now.Members.Values.Any(member => member.Address == address))
+        if (now.Members.Values.Any(member => member.Place == HostNames.PlaceOf(address)))
             throw EtcdError.MemberExists;
         var name = url.UserInfo.Length > 0 ? url.UserInfo : url.AbsolutePath.Trim('/');
         if (name.Length == 0 && IPAddress.TryParse(url.Host, out _)

@@ -14,9 +14,9 @@ internal sealed class HealthCalls(NodeMonitor monitor, StoreService service) : H
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private Serving Now => monitor.ReachesLeader && service.NotServing() is null && service.Identities.Problem is null
-        ? Serving.Serving
-        : Serving.NotServing;
+    private Serving Now =>
+        service.Serving.WithAnyLag.IsReady && service.NotServing() is null
+        && service.Identities.Problem is null ? Serving.Serving : Serving.NotServing;
 
     public override Task<HealthCheckResponse> Check(HealthCheckRequest request, ServerCallContext context) =>
         request.Service.Length == 0

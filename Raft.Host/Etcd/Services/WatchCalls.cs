@@ -100,8 +100,7 @@ internal sealed class WatchStream(
             var after = request.StartRevision > 0 ? request.StartRevision - 1 : (long?)null;
             watch = await calls.Service.Watch(session, id, filter, after, calls.Timeout(context));
         }
-        catch (RefusalException refused)
-            when (refused.Kind is not (Refusal.Starting or Refusal.Diverged or Refusal.Removed))
+        catch (RefusalException refused) when (!refused.IsOfThisNode)
         {
             calls.Service.Limits.Refused(refused.Limit);
             await Refuse(EtcdError.TextOf(EtcdError.Of(refused)));

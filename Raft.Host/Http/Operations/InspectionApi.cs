@@ -109,8 +109,11 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
         context.Response.ContentType = "application/octet-stream";
         if (RequestReader.Target(context).IsHead)
             return;
-        await Answer(context, async cancel =>
+        var caller = Server.Callers.Of(context);
+        caller.KeepOpen().Hold(Store.Demand.Admin);
+        await Answer(context, async _ =>
         {
+            var cancel = caller.Cancel;
             if (await node.CatchUp(freshness, timeout, cancel) is { } behind)
                 throw new TimeoutException(behind);
             using var backup = await TakeBackup(timeout, cancel);

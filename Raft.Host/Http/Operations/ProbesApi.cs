@@ -50,27 +50,28 @@ internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Ident
             reason is null ? """{"health":"true"}""" : $$"""{"health":"false","reason":"{{reason}}"}""");
     }
 
-    private string? Problem(NodeStatus? now) =>
-        node.IsRemoved ? "The node was removed from the cluster." : readiness.Problem(now) ?? identities.Problem;
+    private string? Problem(NodeStatus? now) => readiness.Problem(now) ?? identities.Problem;
 
     /// <summary>Why the node is not healthy, or null. Only its own alarms count: the others serve on.</summary>
     private string? ReasonOf(NodeStatus? now, IQueryCollection query)
     {
         if (now is null)
             return "NO STATUS";
-        if (node.IsRemoved)
+        if (now.Serving.Has(Hindrances.Removed))
             return "REMOVED";
         if (now.SizeAlarm() is not null && !query["exclude"].Contains(AlarmBody.NoSpace))
             return $"ALARM {AlarmBody.NoSpace}";
-        if (now is { Divergence.StopsServing: true } or { AwaitsRepair: true }
+        if (now.Serving.Has(Hindrances.Diverged | Hindrances.Repairing)
             && !query["exclude"].Contains(AlarmBody.Corrupt))
             return $"ALARM {AlarmBody.Corrupt}";
         // Probes of liveness ask in this way. A restart does not bring a leader back.
         if (query["serializable"] == "true")
             return null;
-        if (now.Leader is null || now.IsCutOff)
+        if (now.Serving.Has(Hindrances.NoLeader | Hindrances.CutOff))
             return "RAFT NO LEADER";
-        return identities.Problem is null ? null : "NOT CAUGHT UP";
+        // The alarms above are left, if the probe excludes them.
+        var others = ~(Hindrances.Diverged | Hindrances.Repairing);
+        return !now.Serving.WithAnyLag.Has(others) && identities.Problem is null ? null : "NOT CAUGHT UP";
     }
 
     private static Task Write(HttpContext context, HealthBody body) =>

@@ -54,16 +54,8 @@ public sealed class Readiness(int maxApplyLag)
             return "The node stops.";
         if (now is null)
             return NoStatus;
-        if (now.Divergence is { StopsServing: true } diverged)
-            return diverged.ToString();
-        if (now.AwaitsRepair)
-            return now.Alarm();
-        if (now.Leader is null)
-            return now.OtherHistories is null ? "No leader is known." : $"No leader is known. {now.Alarm()}";
-        if (now.IsCutOff)
-            return NodeStatus.CutOffProblem;
-        if (now is { AppliedIndex: 0, AnnouncedCommit: > 0 })
-            return "The node has no data yet.";
+        if (now.Problem() is { } problem)
+            return problem;
         return now.ApplyLag() <= maxApplyLag ? null : string.Create(
             CultureInfo.InvariantCulture,
             $"{now.ApplyLag()} committed entries are not applied yet, and raft.host.max-apply-lag is {maxApplyLag}.");

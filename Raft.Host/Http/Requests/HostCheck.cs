@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
-using Raft.Actors.Remoting;
+using Raft.Actors.Protocol;
 using Raft.Host.Server;
 
 namespace Raft.Host.Http;

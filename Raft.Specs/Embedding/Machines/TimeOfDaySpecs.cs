@@ -1,4 +1,3 @@
-using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;

@@ -1,6 +1,5 @@
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 using Raft.Testing;
 
 namespace Raft.Specs.Embedding.Machines;

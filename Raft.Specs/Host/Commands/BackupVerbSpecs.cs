@@ -82,9 +82,10 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
 
         foreach (var (hasTime, writes) in new[] { (firstHasTime, 500), (secondHasTime, 5) })
         {
+            time = time.AddMinutes(40);
             var restored = RecoveryEvents.Restore(
-                monday, "raft-demo", monday.Bootstrap.Node, 6, [.. Members.Members.Values], time = time.AddMinutes(40),
-                hasTime);
+                monday, monday.Bootstrap with { Incarnation = 6 }, new([.. Members.Members.Values]), time,
+                hasTime ? time : null);
 
             latest.AddRange((await SaveThree(restored with { History = new JoinedHistory(writes, 0) }, writes))[1..]);
             Assert.Equal(latest.Order(), Kept());

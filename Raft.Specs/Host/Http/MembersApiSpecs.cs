@@ -114,7 +114,7 @@ public sealed class MembersApiSpecs : HttpFixture
 
         const string known = """{"node":"node-3","address":"127.0.0.1:9003","role":"voter"}""";
         Assert.Equal(200, (await Post("/v1/members", known)).Status);
-        Assert.Equal(2, Operations.Orders.Count);
+        Assert.Equal(3, Operations.Orders.Count);       // only the leader knows whether node-3 has its disk
     }
 
     [Theory]

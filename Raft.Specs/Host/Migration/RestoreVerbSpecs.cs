@@ -101,13 +101,12 @@ public sealed class RestoreVerbSpecs : IDisposable
         var done = await Restore(Path.Combine(Released, "backup.raft"), "--set", "raft.members.node-9=127.0.0.1:9009");
 
         Assert.Equal(0, done.Code);
-        Assert.Contains("restore with --members", done.Error, StringComparison.Ordinal);
+        Assert.Contains("empty the data folder and correct it", done.Error, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("cluster-1.conf", "", "the same --members")]
-    [InlineData("cluster-2.conf", "", "the same --members")]
-    [InlineData("node-1.conf", "--set raft.join=on", "the same --members")]
+    [InlineData("cluster-1.conf", "", null)]
+    [InlineData("node-1.conf", "--set raft.join=on", null)]
     [InlineData("cluster-2.conf", "--members node-2=127.0.0.1:9002", "would be a cluster of its own")]
     [InlineData("cluster-2.conf", "--set raft.autopilot.bootstrap-expect=1", "would be a cluster of its own")]
     [InlineData("cluster-1.conf", "--set raft.autopilot.bootstrap-expect=1", null)]
@@ -129,6 +128,17 @@ public sealed class RestoreVerbSpecs : IDisposable
             Assert.Equal(refusal is null ? 0 : 2, done.Code);
             Assert.Contains(refusal ?? "for a cluster of node-1", done.Output + done.Error, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task With_autopilot_a_restored_node_awaits_the_expected_voters()
+    {
+        var done = await Cli.Run(
+            "restore", Path.Combine(Released, "backup.raft"), "--data", Data,
+            "--config", Path.Combine(Repository.Root, "hocon", "cluster-2.conf"));
+
+        Assert.Equal(0, done.Code);
+        Assert.Contains("and 2 that autopilot adds", done.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -188,7 +188,7 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         await the.Write("a", 2, "lost", "too");
         await StopAll();
 
-        await Journaled.Restore(Settings("b"), path, [new Member(new("node-1"), "localhost:1")]);
+        await Journaled.Restore(Settings("b"), path);
 
         the = await Start(Settings("b"));
         await the.Write("a", 2, "new");

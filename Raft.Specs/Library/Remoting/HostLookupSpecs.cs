@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
 
 namespace Raft.Specs.Library.Remoting;

@@ -15,7 +15,8 @@ public sealed class EpochSpecs
         var lost = ClusterConfiguration.PositionOf(ledger.Epoch!.Value, 1_000_000);
         var another = ClusterConfiguration.EpochAfter(ledger.Epoch.Value, 99);
 
-        foreach (var happened in RecoveryEvents.Of(ledger, Me, [new Member(Me, "host1:1")], "the rack burned"))
+        foreach (var happened in RecoveryEvents.Of(ledger, Me, new([new Member(Me, "host1:1")]),
+            "the rack burned", default))
             ledger.Apply(happened);
 
         Assert.Equal(4, ledger.Log.LastIndex);
@@ -27,7 +28,8 @@ public sealed class EpochSpecs
     public void A_change_of_members_stays_in_its_epoch()
     {
         var ledger = Given.Node(term: 3, log: [1, 2, 3]).Ledger;
-        foreach (var happened in RecoveryEvents.Of(ledger, Me, [new Member(Me, "host1:1")], "the rack burned"))
+        foreach (var happened in RecoveryEvents.Of(ledger, Me, new([new Member(Me, "host1:1")]),
+            "the rack burned", default))
             ledger.Apply(happened);
         var epoch = ledger.Epoch;
         Role role = new Follower(

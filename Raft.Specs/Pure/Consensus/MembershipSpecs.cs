@@ -169,14 +169,15 @@ public sealed class MembershipSpecs
     public void The_leader_of_two_nodes_removes_itself_and_the_other_one_continues_alone()
     {
         var leader = Leader(term: 0, log: [], voters: 2);
-        Done(leader.Receive(Other, Holds(1)));
+        var now = Start + Ms(5100);
+        Done(leader.Receive(Other, Holds(1), now));
         Role role = Done(
-            leader.On(new ChangeMembers(1, new([Voters(2).Members[Other]], [Other])), Now));
+            leader.On(new ChangeMembers(1, new([Voters(2).Members[Other]], [Other])), now));
 
         // The joint configuration needs both majorities. The final configuration follows it and needs only the new
         // majority.
-        for (var index = 2L; role is Leader; index++)
-            role = Done(role.Receive(Other, Holds(index), Now));
+        for (var index = 2L; role is Leader && index < 10; index++)
+            role = Done(role.Receive(Other, Holds(index), now));
 
         Assert.Equal([Other], role.Replica.Ledger.Configuration.Voters);
         Assert.IsType<Follower>(role);

@@ -155,12 +155,14 @@ public sealed class ReconfigurationSpecs
     {
         Change(4, [Me, Other, Third, Fourth], only: Fourth);
         Commit();
+        Commit(Third);
         Done(_leader.On(new ChangeMembers(++_ticket, Reconfiguration.Without(Members, Me)!), Now));
         Commit();
         Commit(Third);
         Commit();
         Commit(Third);
-        var turn = Commit();
+        Commit();
+        var turn = Commit(Third);
 
         Assert.IsType<Follower>(turn.Role);
         Assert.False(Members.IsMember(Me));
@@ -185,12 +187,14 @@ public sealed class ReconfigurationSpecs
     [Fact]
     public void A_leader_that_becomes_a_learner_steps_down()
     {
+        Commit(Third);
         Change(3, [Other, Third]);
         Commit();
         Commit(Third);
         Commit();
         Commit(Third);
-        var turn = Commit();
+        Commit();
+        var turn = Commit(Third);
 
         Assert.IsType<Follower>(turn.Role);
         Assert.True(Members.IsMember(Me));

@@ -16,7 +16,8 @@ public sealed class LibraryLevelSpecs
     {
         var backup = (LedgerSnapshot)RaftCodec.Decode("LS", RaftCodec.Encode(SnapshotAt(Raised)));
 
-        var restored = RecoveryEvents.Restore(backup, "c", Me.Node, 2, [Me], DateTimeOffset.UnixEpoch, isShared: false);
+        var restored = RecoveryEvents.Restore(backup, new("c", Me.Node, 2, ClusterConfiguration.Empty),
+            new([Me]), default);
 
         Assert.Equal(Raised, restored.Snapshot.Configuration.Levels);
     }
@@ -28,7 +29,7 @@ public sealed class LibraryLevelSpecs
         ledger.Apply(SnapshotAt(Raised));
 
         ledger.Apply(RecoveryEvents.Move(ledger, [Me with { Address = "h:2" }], ""));
-        foreach (var happened in RecoveryEvents.Of(ledger, Me.Node, [Me], ""))
+        foreach (var happened in RecoveryEvents.Of(ledger, Me.Node, new([Me]), "", default))
             ledger.Apply(happened);
 
         Assert.Equal(Raised, ledger.Configuration.Levels);

@@ -31,7 +31,8 @@ public sealed class RecoveredClusterSpecs
         foreach (var node in cluster.All)
             node.Crash();
         survivor.Disk.Write(
-            RecoveryEvents.Of(ledger, survivor.Id, [.. ledger.Configuration.Members.Values], "two disks broke"));
+            RecoveryEvents.Of(ledger, survivor.Id, new([.. ledger.Configuration.Members.Values]),
+                "two disks broke", default));
         survivor.FailingSaves = failingSaves;
         cluster.Restart(survivor);
         Assert.Same(survivor, cluster.Elect());

@@ -1,5 +1,4 @@
 using Raft.Actors.Consensus;
-using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -38,7 +37,7 @@ public sealed class UnfitNodeSpecs
         _cluster.Ask(_leader, Reconfiguration.Without(_leader.Replica.Ledger.Configuration, _other.Id)!);
         Pass();
 
-        Assert.Equal(new CommandAnswer.NotCommitted(Requests.Removed), Ask(OpenSession.Instance));
+        Assert.Equal(new CommandAnswer.NotCommitted(Serving.Removed), Ask(OpenSession.Instance));
     }
 
     private ClientAnswer? Ask(IClientRequest request)

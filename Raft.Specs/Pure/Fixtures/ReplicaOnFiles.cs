@@ -37,6 +37,8 @@ internal abstract class ReplicaOnFiles(
 
     long IDurableStateMachine.LastChange => machine.LastChange;
 
+    bool IStateMachine.HasRights(long version) => version == registers.Rights;
+
     void IDurableStateMachine.Shrink() => machine.Shrink();
 
     byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes) => machine.Scrub(from, maxBytes);

@@ -36,12 +36,14 @@ internal sealed record JournalModel
 
     private long LastOffset { get; init; }
 
+    private int Epoch { get; init; }
+
     /// <summary>Checks the result of a command, and returns the state after it.</summary>
     public JournalModel After(CommandContext context, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)
     {
         var operations = JournalCommand.Read(command)!;
         return operations.Zip(JournalResult.Read(result, operations.Count)).Aggregate(
-            this with { LastOffset = Math.Max(LastOffset, (long)context.Epoch << 40) },
+            this with { LastOffset = Math.Max(LastOffset, FloorAt(context)), Epoch = context.Epoch },
             (model, one) => model.After(one.First, one.Second, context.ClockMs));
     }
 
@@ -94,6 +96,10 @@ internal sealed record JournalModel
         if (!holds)
             throw new CheckFailed($"the journal has {problem} for {subject}");
     }
+
+    /// <summary>Positions never repeat, and neither do offsets if each epoch's begin with a position.</summary>
+    private long FloorAt(CommandContext context) => context.Epoch == Epoch ? 0
+        : context.ClockedEpoch is null ? (long)context.Epoch << 40 : context.Index;
 
     private bool IsDeleted(JournalEvent one) => one.Number <= DeletedTo[one.Id.Length];
 

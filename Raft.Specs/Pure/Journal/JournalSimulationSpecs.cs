@@ -12,7 +12,7 @@ public sealed class JournalSimulationSpecs
     {
         var seen = new HashSet<string>();
 
-        foreach (var seed in Enumerable.Range(1, SpecRun.Size(quick: 5, all: 80)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.Size(quick: 12, all: 80)))
         {
             var failure = SimulationRun.Run(SimulatedJournal.In(SimulationPlan.Draw(seed), seen)).Failure;
             Assert.True(failure is null, $"./raft simulate --journal --seed {seed}: {failure}");

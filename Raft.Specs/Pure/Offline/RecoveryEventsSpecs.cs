@@ -20,7 +20,7 @@ public sealed class RecoveryEventsSpecs
         var ledger = Survivor();
         var epoch = ledger.Configuration.Epoch;
 
-        var events = RecoveryEvents.Of(ledger, Me, Members, "two disks broke");
+        var events = RecoveryEvents.Of(ledger, Me, new(Members), "two disks broke", default);
         foreach (var happened in events)
             ledger.Apply(happened);
 
@@ -51,8 +51,8 @@ public sealed class RecoveryEventsSpecs
     [Fact]
     public void Neither_an_empty_journal_nor_another_node_can_be_recovered()
     {
-        Assert.Throws<InvalidDataException>(() => RecoveryEvents.Of(new Ledger(), Me, Members, ""));
-        Assert.Throws<InvalidDataException>(() => RecoveryEvents.Of(Survivor(), Me, Members[1..], ""));
+        Assert.Throws<InvalidDataException>(() => RecoveryEvents.Of(new Ledger(), Me, new(Members), "", default));
+        Assert.Throws<InvalidDataException>(() => RecoveryEvents.Of(Survivor(), Me, new(Members[1..]), "", default));
     }
 
     [Fact]
@@ -97,25 +97,28 @@ public sealed class RecoveryEventsSpecs
             PreviousPosition = 40,
         };
 
-        var restored = RecoveryEvents.Restore(backup, "new", Me, 77, Members[..1], Time, isShared: false);
+        var restored = RecoveryEvents.Restore(backup, Disk(77), new(Members[..1]), Time);
 
         Assert.Equal("voters(n1)", restored.Snapshot.Configuration.ToString());
         Assert.True(restored.Snapshot.Configuration.Epoch > taken.Configuration.Epoch);
         Assert.Equal(taken, restored.Snapshot with { Configuration = taken.Configuration });
         Assert.Equal(
             new NodeBootstrapped("new", Me, 77, restored.Snapshot.Configuration) { StartIndex = backup.Snapshot.Index },
-            restored.Bootstrap);
+            restored.Bootstrap with { FirstPosition = 0 });
+        Assert.Equal(PositionBase.OfTime(Time), restored.Bootstrap.FirstPosition);
         Assert.Equal((null, 0, 0), (restored.VotedFor, restored.PreviousImage, restored.PreviousPosition));
         Assert.Empty(restored.Tail);
         // All nodes of the new cluster must come to the same epoch.
         Assert.Equal(
             restored.Snapshot.Configuration.Epoch,
-            RecoveryEvents.Restore(backup, "new", Me, 78, Members[..1], Time.AddMinutes(1), isShared: false)
+            RecoveryEvents.Restore(backup, Disk(78), new(Members[..1]), Time.AddMinutes(1))
                 .Snapshot.Configuration.Epoch);
     }
 
     private static string Refusal(EntryLog log, long index) =>
         Assert.Throws<InvalidDataException>(() => RecoveryEvents.Skip(log, index, "")).Message;
+
+    private static NodeBootstrapped Disk(long incarnation) => new("new", Me, incarnation, ClusterConfiguration.Empty);
 
     private static Ledger Survivor()
     {

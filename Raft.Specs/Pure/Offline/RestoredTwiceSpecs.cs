@@ -30,7 +30,7 @@ public sealed class RestoredTwiceSpecs
     public void Restores_with_other_members_have_other_epochs()
     {
         static long EpochOf(Member[] members) =>
-            RecoveryEvents.Restore(Backup, "c", Me, 1, members, Tuesday, false).Snapshot.Configuration.Epoch;
+            RecoveryEvents.Restore(Backup, Disk(Me), new(members), Tuesday).Snapshot.Configuration.Epoch;
 
         Assert.NotEqual(EpochOf(Members), EpochOf(Members[..1]));
         Assert.Equal(EpochOf(Members), EpochOf([Members[2], Members[0], Members[1]]));
@@ -39,14 +39,25 @@ public sealed class RestoredTwiceSpecs
     [Fact]
     public void Sessions_and_fencing_tokens_of_the_first_restore_do_not_return()
     {
-        var first = Restored(Me, Tuesday, true);
-        var last = ClusterConfiguration.PositionOf(first.Epoch!.Value, first.Log.LastIndex + 1_000_000);
+        var (backups, last, time) = (new List<LedgerSnapshot> { Backup }, 0L, Tuesday);
+        var random = new Random(1);
 
-        foreach (var later in new[] { TimeSpan.FromSeconds(1), TimeSpan.FromHours(20), TimeSpan.FromDays(40) })
+        for (var restores = 0; restores < 100; restores++)
         {
-            var second = Restored(Me, Tuesday + later, true);
-            Assert.True(ClusterConfiguration.PositionOf(second.Epoch!.Value, second.Log.BaseIndex) > last);
+            time += random.GetItems([TimeSpan.FromSeconds(1), TimeSpan.FromHours(20), TimeSpan.FromDays(40)], 1)[0];
+            var (first, next) = RunAlone(backups[random.Next(backups.Count)], time);
+            Assert.InRange(first, last + 1, 1L << 53);
+            last = next.Snapshot.Configuration.PositionAt(next.Snapshot.Index);
+            backups.Add(next);
         }
+    }
+
+    [Fact]
+    public void After_a_clock_that_went_back_positions_still_follow_those_of_the_backup()
+    {
+        var (first, backup) = RunAlone(Backup, Tuesday);
+
+        Assert.True(RunAlone(backup, Tuesday.AddDays(-3)).First > first + 1_000_000);
     }
 
     /// <summary>Without a common time both restores have the same epoch, and the terms tell the logs apart.</summary>
@@ -65,6 +76,24 @@ public sealed class RestoredTwiceSpecs
         Assert.Throws<InvariantViolation>(() => Follower(first).On(HeartbeatOf(second), Start));
     }
 
+    private static NodeBootstrapped Disk(NodeId self) =>
+        new("c", self, Random.Shared.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
+
+    /// <summary>Restores a group of one, and returns its backup after a million entries.</summary>
+    private static (long First, LedgerSnapshot Backup) RunAlone(LedgerSnapshot backup, DateTimeOffset time)
+    {
+        var ledger = new Ledger();
+        ledger.Apply(RecoveryEvents.Restore(backup, Disk(Me), new(Members[..1]), time));
+        new Follower(new Replica(Me, new(), ledger, new Random(1), TimeSpan.Zero), Start)
+            .On(CampaignNow.Instance, Start);
+        var (index, members) = (backup.Snapshot.Index, ledger.Configuration);
+        var later = backup with
+        {
+            Snapshot = backup.Snapshot with { Index = index + 1_000_000, Configuration = members },
+        };
+        return (members.PositionAt(index + 1), later);
+    }
+
     private static Follower Follower(Ledger ledger) => new(
         new Replica(Third, new ConsensusSettings(), ledger, new Random(1), Start - TimeSpan.FromMinutes(1)), Start);
 
@@ -80,8 +109,7 @@ public sealed class RestoredTwiceSpecs
     private static Ledger Restored(NodeId self, DateTimeOffset time, bool isShared)
     {
         var ledger = new Ledger();
-        ledger.Apply(RecoveryEvents.Restore(
-            Backup, "c", self, Random.Shared.NextInt64(1, long.MaxValue), Members, time, isShared));
+        ledger.Apply(RecoveryEvents.Restore(Backup, Disk(self), new(Members), time, isShared ? time : null));
         ledger.Apply(new TermStarted(ledger.Term + 1));
         var index = ledger.Log.LastIndex + 1;
         ledger.Apply(new EntriesAppended(index - 1, [Entry(index, ledger.Term)]));

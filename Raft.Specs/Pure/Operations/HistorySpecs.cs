@@ -39,8 +39,11 @@ public sealed class HistorySpecs
     public void A_leader_learns_of_a_conflict_with_a_node_that_does_not_list_it()
     {
         Start(Three[..1], file: Three[..1]);
-
+        Three[0].Stop();
         Start(Three[1..]);
+
+        Three[0].Start();
+        Pass();
 
         Assert.Equal([Three[0].Id], Three[1..].Single(one => one.Node.Role is Leader).Status.OtherHistories);
     }
@@ -96,7 +99,7 @@ public sealed class HistorySpecs
         {
             var runbook = new Runbook(_site);
             var (file, _) = runbook.TakeBackup(Three[0])!.Value;
-            Three.ForEach(server => runbook.Restore(server, file, Three, hasTime: false));
+            Three.ForEach(server => runbook.Restore(server, file, _ => new([.. Three.Select(one => one.Member)])));
             Start(Three);
         }
 

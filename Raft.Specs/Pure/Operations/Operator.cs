@@ -1,3 +1,4 @@
+using Raft.Actors.Consensus;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
@@ -24,7 +25,12 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
     {
         var first = site.Servers.Take(site.Pick([site.Has(Subject.Autopilot) ? 2 : 1, 2, 3, 3, 3, 5])).ToList();
         _files.Add(first);
-        first.ForEach(server => StartWith(server, first));
+        foreach (var server in site.Shuffled(first))
+        {
+            StartWith(server, first);
+            site.Run(site.Pick([1, 1, 1500]));
+        }
+
         for (var crashes = site.Random.Next(3); crashes > 0; crashes--)
         {
             site.Cluster.RunUntil(() => site.Cluster.Leader is not null, Site.Ms(2000));
@@ -56,6 +62,9 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
             Subject.Remove => Remove(),
             Subject.Backup => Backup(),
             Subject.Restore => Restore(),
+            Subject.RestoreOne => RestoreOne(),
+            Subject.RestoreEach => RestoreEach(),
+            Subject.RemoveBesideOutage => RemoveBesideOutage(),
             Subject.Recover => Recover(),
             Subject.Reset => Reset(),
             Subject.Move => Move(),
@@ -133,23 +142,128 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
 
     private bool Restore()
     {
-        if (_backups.Count == 0 && !Backup())
+        if (BeginRestore() is not { } file)
             return false;
-        UpgradeAll();
-        runbook.Abandon();
-        var ((file, last), hasTime) = (site.Pick(_backups), site.Coin());
+        var hasTime = site.Coin();
         var members = site.Shuffled(site.Servers)[..site.Pick([1, 3, 3])];
         foreach (var server in members)
         {
             // The last of three may get a wrong list of members.
             server.IsStray = members.IndexOf(server) == 2 && site.Coin();
-            runbook.Restore(server, file, server.IsStray ? [server] : members, hasTime);
+            List<Server> named = server.IsStray ? [server] : members;
+            runbook.Restore(server, file, _ => new([.. named.Select(one => one.Member)]), hasTime);
         }
 
-        site.Promised = last;
         members.ForEach(server => server.Start());
         site.Await("the restored cluster", () => members.All(server => server.Ledger.History is not null));
         StraysReturn();
+        return true;
+    }
+
+    /// <summary>
+    /// One node is restored, and the others start empty. Its leader may fail while the last one joins.
+    /// </summary>
+    private bool RestoreOne()
+    {
+        if (BeginRestore() is not { } file)
+            return false;
+        var members = site.Shuffled(site.Servers)[..3];
+        runbook.Restore(members[0], file, before => runbook.Expected(members[0], members, before));
+        members[0].IsStray = false;
+        members[0].Start();
+        ExpectNoWrite(members[..1]);
+        var late = members[2];
+        StartEmptyBeside(members[1], members);
+        if (!site.Has(Subject.Autopilot))
+            AwaitWrite("a write on the restored majority");
+        StartEmptyBeside(late, members);
+        if (!site.Has(Subject.Autopilot) && site.Leader is { } leader
+            && site.Cluster.RunUntil(() => late.IsRunning && late.Ledger.History is not null, Site.Ms(2000)))
+        {
+            leader.Node.Crash();
+            AwaitWrite("a leader of the other two restored nodes");
+        }
+
+        AwaitJoin(members);
+        return true;
+    }
+
+    /// <summary>Each node is restored, each at its own time. That gives one group, or none that serves.</summary>
+    private bool RestoreEach()
+    {
+        if (BeginRestore() is not { } file)
+            return false;
+        var members = site.Shuffled(site.Servers)[..3];
+        foreach (var server in members)
+        {
+            runbook.Restore(server, file, before => runbook.Expected(server, members, before));
+            server.IsStray = site.Has(Subject.Autopilot) && server != members[0];
+            site.Run(20);
+        }
+
+        members.ForEach(server => server.Start());
+        if (!site.Has(Subject.Autopilot))
+            return true;
+        ExpectNoWrite(members);
+        members[1..].ForEach(server => StartEmptyBeside(server, members));
+        AwaitJoin(members);
+        return true;
+    }
+
+    /// <summary>Stops all nodes, and returns the file of the backup to restore; or null if there is none.</summary>
+    private byte[]? BeginRestore()
+    {
+        if (_backups.Count == 0 && !Backup())
+            return null;
+        UpgradeAll();
+        runbook.Abandon();
+        (var file, site.Promised) = site.Pick(_backups);
+        return file;
+    }
+
+    private void StartEmptyBeside(Server server, List<Server> file)
+    {
+        server.Wipe();
+        server.IsStray = false;
+        // Only files with raft.founders = all are safe without --join.
+        server.File = site.Has(Subject.AllFounders) && !site.Has(Subject.Autopilot)
+            ? Site.FileOf(file)
+            : ClusterConfiguration.Empty;
+        server.Start();
+    }
+
+    /// <summary>
+    /// A restore ends when the others have joined. Until then, enough of them could bootstrap a group.
+    /// </summary>
+    private void AwaitJoin(List<Server> members) => site.Cluster.RunUntil(
+        () => members.All(server => !server.IsRunning || server.Ledger.History is not null), Site.Ms(2000));
+
+    private void ExpectNoWrite(List<Server> restored)
+    {
+        var last = site.Promised;
+        site.Run(1500);
+        if (restored.Find(server => server.IsRunning && server.State != last) is { } alone)
+            throw new CheckFailed($"{alone.Id} was restored, and takes writes without a majority of the members");
+    }
+
+    private void AwaitWrite(string what)
+    {
+        var promised = site.Promised;
+        site.Await(what, () => site.Promised != promised);
+    }
+
+    /// <summary>A voter is down, and the operator removes another one. The cluster must go on.</summary>
+    private bool RemoveBesideOutage()
+    {
+        if (site.Servers.Any(one => one.IsWrong || one.Node.IsOld) || Voters is not [var down, var removed, _, ..])
+            return false;
+        down.Node.Crash();
+        site.Run(site.Pick([20, 1500]));
+        site.Await("a leader", () => site.Leader is not null);
+        site.Cluster.Say($"raft remove {removed.Id}, while {down.Id} is down");
+        if (Reconfiguration.Without(site.Leader!.Ledger.Configuration, removed.Id) is { } removal)
+            site.Ask(site.Leader, removal);
+        AwaitWrite($"a write after the removal of {removed.Id}");
         return true;
     }
 
@@ -263,7 +377,8 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
     {
         UpgradeAll();
         var others = Members.Except(empty).ToList();
-        if (site.Random.Next(3) > 0)
+        var areOthersDown = site.Random.Next(3) > 0;
+        if (areOthersDown)
             others.ForEach(server => server.Node.Crash());
         foreach (var server in empty)
         {
@@ -275,6 +390,10 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
         }
 
         site.Run(site.Pick([1000, 6000]));
+        var mustAsk = !site.Has(Subject.Autopilot) && (site.Has(Subject.AllFounders) || !areOthersDown);
+        if (mustAsk && file.Except(empty).Any(others.Contains)
+            && empty.Find(one => one.Node.Role is Leader) is { } founder)
+            throw new CheckFailed($"{founder.Id} has founded a second cluster beside a listed member with data");
         others.ForEach(server => server.Start());
     }
 

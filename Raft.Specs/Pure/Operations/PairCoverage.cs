@@ -28,9 +28,9 @@ internal sealed class PairCoverage
 
     /// <summary>The lines of a triangular table. Its columns have the numbers of its rows.</summary>
     public IEnumerable<string> Table() => All
-        .Select(row => $"{(int)row + 1,2} {row,-12}" + string.Concat(All.Where(column => column < row)
+        .Select(row => $"{(int)row + 1,2} {row,-18}" + string.Concat(All.Where(column => column < row)
             .Select(column => IsPossible(column, row) ? $" {_runs[(int)column, (int)row],4}" : "    -")))
-        .Append(new string(' ', 15) + string.Concat(All[..^1].Select(column => $" {(int)column + 1,4}")));
+        .Append(new string(' ', 21) + string.Concat(All[..^1].Select(column => $" {(int)column + 1,4}")));
 
     // With autopilot, no file lists the members.
     private static bool IsPossible(Subject one, Subject other) =>

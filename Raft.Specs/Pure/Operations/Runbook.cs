@@ -18,6 +18,9 @@ internal sealed class Runbook(Site site)
     /// <summary>Whether a mistake may have cost the majority. Otherwise the cluster must elect a leader.</summary>
     public bool MayLackMajority { get; set; }
 
+    // The time of day runs fast, so that some restores lie days apart.
+    private DateTimeOffset Now => Today + (site.Cluster.Now * 5000);
+
     /// <summary>
     /// Puts the cluster in order: all members run with their disks, and have every promised write. An outvoted node
     /// stays as it is.
@@ -49,7 +52,8 @@ internal sealed class Runbook(Site site)
         var members = site.Leader!.Ledger.Configuration;
         foreach (var stray in site.Servers.Where(server => server.IsStray && members.IsMember(server.Id)).ToList())
         {
-            Remove(stray);
+            if (site.Coin())
+                Remove(stray);
             Add(stray, votes: true);
         }
 
@@ -69,7 +73,8 @@ internal sealed class Runbook(Site site)
             server.Wipe();
         (server.File, server.IsStray) = (ClusterConfiguration.Empty, false);
         server.Start();
-        Change($"adding {server.Id}", now => now.IsMember(server.Id)
+        Change($"adding {server.Id}", now => now.Members.GetValueOrDefault(server.Id)?.Incarnation is { } disk
+            && (disk == 0 || disk == server.Node.Disk.ReadLedger().Bootstrap?.Incarnation)
             ? null
             : Reconfiguration.With(now, server.Member, votes && !site.Has(Subject.Autopilot)));
     }
@@ -98,16 +103,28 @@ internal sealed class Runbook(Site site)
     }
 
     /// <summary>Empties the data folder of a node, and restores a backup into it.</summary>
-    public void Restore(Server server, byte[] file, IReadOnlyList<Server> members, bool hasTime)
+    /// <param name="server">The node.</param>
+    /// <param name="file">The backup.</param>
+    /// <param name="members">Gets the members of the backup, and returns the new ones.</param>
+    /// <param name="hasTime">Whether the command has <c>--at</c>.</param>
+    public void Restore(
+        Server server, byte[] file, Func<ClusterConfiguration, NewMembers> members, bool hasTime = false)
     {
-        site.Cluster.Say($"raft restore on {server.Id} with {Site.FileOf(members)}");
+        site.Cluster.Say($"raft restore on {server.Id}");
         server.Wipe();
         using var backup = Backup.Open(new MemoryStream(file));
+        var disk = new NodeBootstrapped(
+            "simulated", server.Id, site.Random.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
+        var now = Now + Site.Ms(site.Random.Next(500));
         var snapshot = RecoveryEvents.Restore(
-            backup.Snapshot, "simulated", server.Id, site.Random.NextInt64(1, long.MaxValue),
-            [.. members.Select(member => member.Member)], Today + (site.Cluster.Now * 1000), hasTime);
+            backup.Snapshot, disk, members(backup.Configuration), now, hasTime ? Now : null);
         server.Node.Disk.Restore(RestoredImage.Write(server.Node.Disk, snapshot, RestoredImage.CopyOf(backup)));
     }
+
+    /// <summary>The members that the settings of a node expect, if its file lists these.</summary>
+    public NewMembers Expected(Server server, IEnumerable<Server> file, ClusterConfiguration before) => NewMembers.Of(
+        new NodeSettings { Node = server.Id, ClusterId = "simulated", InitialConfiguration = Site.FileOf(file) },
+        site.Has(Subject.Autopilot) ? SiteAutopilot.Expected : null, before, alone: false);
 
     /// <summary>Stops all nodes, and begins a new history with the data of one. All others are stray then.</summary>
     public void Recover(Server survivor)
@@ -116,7 +133,10 @@ internal sealed class Runbook(Site site)
         Abandon();
         var members = Members.Members.Keys.Union([survivor.Id]).Select(node => site[node].Member);
         var disk = survivor.Node.Disk;
-        disk.Write(RecoveryEvents.Of(disk.ReadLedger(), survivor.Id, [.. members], "", site.Random.NextInt64()));
+        // Autopilot may remove the members that a recovery names, so there the operator names them for serving at once.
+        var next =
+            site.Has(Subject.Autopilot) || site.Coin() ? new([.. members]) : new NewMembers([.. members]).AsLearners();
+        disk.Write(RecoveryEvents.Of(disk.ReadLedger(), survivor.Id, next, "", Now, site.Random.NextInt64()));
         (survivor.IsStray, site.Promised) = (false, survivor.Reached);
         survivor.Start();
     }

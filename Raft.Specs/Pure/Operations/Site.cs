@@ -21,6 +21,7 @@ internal sealed class Site
             HeartbeatInterval = Ms(60),
             ElectionTimeoutMin = Ms(200),
             ElectionTimeoutMax = Ms(400),
+            Founders = Has(Subject.AllFounders) ? Founders.All : Founders.Majority,
             MaxBatchEntries = Pick([2, 16, 1024]),
             MaxUncommittedBatches = Pick([1, 4]),
             SnapshotChunkBytes = Pick([200, 1 << 16]),
@@ -51,6 +52,9 @@ internal sealed class Site
 
     /// <summary>The last acknowledged write of the history to keep, unless a command has given it up.</summary>
     public Write Promised { get; set; }
+
+    /// <summary>The highest position that a client of the history to keep has got.</summary>
+    public long LastPosition { get; set; }
 
     /// <summary>The leader of the history to keep, once it has committed an entry of its term and serves.</summary>
     public Server? Leader => Servers
@@ -96,10 +100,10 @@ internal sealed class Site
     }
 
     /// <summary>Sends a request to a node. Returns its answer, or null if none comes soon.</summary>
-    public ClientAnswer? Ask(Server server, IClientRequest request)
+    public ClientAnswer? Ask(Server server, IClientRequest request, long rights = 0)
     {
         ClientAnswer? answer = null;
-        server.Node.Ask(new ClientCall(1, request, 0), given => answer = given);
+        server.Node.Ask(new ClientCall(1, request, 0) { Rights = rights }, given => answer = given);
         Cluster.RunUntil(() => answer is not null, Ms(1000));
         return answer;
     }

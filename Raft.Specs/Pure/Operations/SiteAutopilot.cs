@@ -9,6 +9,9 @@ internal sealed class SiteAutopilot(Site site)
 {
     private static readonly TimeSpan Interval = Site.Ms(150);
 
+    /// <summary>What the settings of autopilot tell the offline tools.</summary>
+    public static readonly ExpectedVoters Expected = new(2, 5, null);
+
     private readonly Dictionary<Server, (long Life, AutopilotDriver Driver)> _drivers = [];
 
     public void Start() => site.Cluster.After(Interval, () =>
@@ -24,6 +27,8 @@ internal sealed class SiteAutopilot(Site site)
                 driver.ClusterMembers.RecordAnswer(other.Member.Address, status);
             }
 
+            if (driver.Strangers(own) is [_, ..] strangers)
+                server.Node.Tell(new StrangersSeen(strangers));
             CarryOut(server, driver.Decide(own, site.Cluster.Now));
         }
 
@@ -48,7 +53,7 @@ internal sealed class SiteAutopilot(Site site)
         var settings = new AutopilotSettings
         {
             Founder = site.Servers[0].Member.Address,
-            BootstrapExpect = 2,
+            BootstrapExpect = Expected.Least,
             Interval = Interval,
             Stabilisation = Site.Ms(400),
             DeadServer = Site.Ms(2500),

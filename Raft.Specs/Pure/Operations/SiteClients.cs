@@ -5,7 +5,8 @@ namespace Raft.Specs.Pure.Operations;
 
 /// <summary>
 /// Writes and reads through all running nodes, also through stray ones. The answers of all nodes that claim the same
-/// history must be linearizable: each includes all that was answered before its call.
+/// history must be linearizable: each includes all that was answered before its call. Positions must ascend, also from
+/// one history to the next. Some calls name the rights that their node has, and must not succeed with older ones.
 /// </summary>
 internal sealed class SiteClients(Site site)
 {
@@ -35,15 +36,22 @@ internal sealed class SiteClients(Site site)
             ? new ClientRead(new[] { (byte)key }, ReadConsistency.Linearizable)
             : new ClientCommand(new RegisterCommand(number, number, key, number)
                 .ToBytes((site.Cluster.User?.Command(_random) ?? default).Span));
-        server.Node.Ask(new ClientCall(1, request, 0), answer =>
+        var (position, rights) = (site.LastPosition, _random.Next(4) == 0 ? server.Node.Machine.Rights : 0);
+        server.Node.Ask(new ClientCall(1, request, 0) { Rights = rights }, answer =>
         {
             if (answer is not (CommandAnswer.Committed or ReadAnswer.Value))
                 return;
             var seen = answer is ReadAnswer.Value value ? Read(key, value) : site.Writes[number];
             if (history != 0)
                 _answered[history] = Follow(floor, seen, _answered.GetValueOrDefault(history, floor), server);
-            if (isKept && !server.IsStray && epoch is not null && epoch == server.Ledger.Epoch)
-                site.Promised = Follow(kept, seen, site.Promised, server);
+            if (rights != 0 && rights <= floor.Registers[0].Version)
+                throw new CheckFailed($"{server.Id} has served a client with rights that {floor} had replaced");
+            if (!isKept || server.IsStray || epoch is null || epoch != server.Ledger.Epoch)
+                return;
+            site.Promised = Follow(kept, seen, site.Promised, server);
+            if (answer is CommandAnswer.Committed { Index: var given })
+                site.LastPosition = given > position ? Math.Max(given, site.LastPosition)
+                    : throw new CheckFailed($"{server.Id} gives {seen} the position {given}, after {position}");
         });
     }
 

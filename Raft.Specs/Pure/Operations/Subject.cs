@@ -11,12 +11,14 @@ internal enum Subject
     Comparison,
     Learners,
     MixedLevels,
+    AllFounders,
 
     // Operations and faults
     Add,
     Remove,
     Backup,
     Restore,
+    RestoreOne,
     Recover,
     Reset,
     Move,
@@ -29,4 +31,6 @@ internal enum Subject
     WipeMajority,
     EditMembers,
     OldFile,
+    RemoveBesideOutage,
+    RestoreEach,
 }

@@ -58,7 +58,11 @@ internal sealed class Samples(int seed)
         [typeof(InstallSnapshot)] = s => new InstallSnapshot(
             s.Number(), s.Header(), s.Number(), s.Bytes(), (uint)s.Number(), s.Number()),
         [typeof(SnapshotReply)] = s => new SnapshotReply(s.Number(), s.Number(), s.Number(), s.Coin(), s.Number()),
-        [typeof(NodeBootstrapped)] = s => s.Bootstrap() with { StartIndex = s.Coin() ? s.Number() : null },
+        [typeof(NodeBootstrapped)] = s => s.Bootstrap() with
+        {
+            StartIndex = s.Coin() ? s.Number() : null,
+            FirstPosition = s.Number(),
+        },
         [typeof(ReplicaDeleted)] = s => new ReplicaDeleted(s.Configuration()),
         [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
         [typeof(TermStarted)] = s => new TermStarted(s.Number()),
@@ -112,6 +116,7 @@ internal sealed class Samples(int seed)
             FrameBytes = s._random.Next(),
             History = s.Number(),
             ShardNumber = s._random.Next(40),
+            Rights = s.Number(),
             Shards = s._random.Next(40),
         },
         [typeof(AnswerOffer)] = s => new AnswerOffer(s.Number(), s.Text(), s.Bytes(), s.Number(), s._random.Next()),
@@ -144,6 +149,7 @@ internal sealed class Samples(int seed)
         [typeof(ReadAnswer.Unavailable)] = s => new ReadAnswer.Unavailable(s.Text()),
         [typeof(ReadAnswer.Busy)] = s => new ReadAnswer.Busy(s.Text()),
         [typeof(NoAnswer)] = s => new NoAnswer(s.Text()),
+        [typeof(RightsChanged)] = _ => RightsChanged.Instance,
         [typeof(ChangeMembership)] = s =>
             new ChangeMembership([.. s.Configuration().Members.Values], [s.Node(), s.Node()])
             {
@@ -239,7 +245,7 @@ internal sealed class Samples(int seed)
             Coin() ? names.Skip(_random.Next(names.Count)) : null,
             Coin() ? names.Where(_ => Coin()) : null,
             names.Where(_ => _random.Next(8) == 0))
-            .At(new(_random.Next(3), _random.Next(2)));
+            .At(new(_random.Next(3), _random.Next(2))).From(new(Number(), Number()), _random.Next(6));
     }
 
     private SnapshotHeader Header() =>
@@ -304,6 +310,7 @@ internal sealed class Samples(int seed)
         MaxStateBytes = Coin() ? Number() : null,
         AwaitsRepair = Coin(),
         IsCutOff = Coin(),
+        Hindrances = (Hindrances)_random.Next(1 << 14),
         AreMembersCommitted = Coin() || Coin(),
         History = Coin() ? $"{Number():x16}" : null,
         OtherHistories = Coin() ? [Node(), Node()] : null,

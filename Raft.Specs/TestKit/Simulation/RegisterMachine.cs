@@ -77,6 +77,11 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
     /// <summary>Null unless this is the newer of two versions, and has only the registers.</summary>
     public RegisterStamps? Stamps { get; } = user is null && level > 0 ? new RegisterStamps() : null;
 
+    /// <summary>The first register stands for the rights of clients, and each write to it changes them.</summary>
+    public long Rights => _registers[0].Version + 1;
+
+    bool IStateMachine.HasRights(long version) => version == Rights;
+
     public int Level => level ?? NewLevel;
 
     /// <summary>The registers count as much as some dozens of entries, so that an archive is worth its files.</summary>

@@ -102,8 +102,8 @@ internal sealed class SimulatedDisk : MemoryImages
     }
 
     private bool FitsState(LedgerSnapshot snapshot) => snapshot.ChangesSince is not { } since || since == 0
-        || (LosesState is null && (Registers.Position == since || Registers.Position == ClusterConfiguration.PositionOf(
-            snapshot.Snapshot.Configuration.Epoch, snapshot.Snapshot.Index)));
+        || (LosesState is null && (Registers.Position == since
+            || Registers.Position == snapshot.Snapshot.Configuration.PositionAt(snapshot.Snapshot.Index)));
 
     /// <summary>A node recovers from this disk.</summary>
     public void Recover(NodeDriver driver)

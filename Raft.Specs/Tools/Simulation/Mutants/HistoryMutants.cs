@@ -19,7 +19,7 @@ internal static class HistoryMutants
     [
         new("takes the entries of another history", nameof(PeerGate), Judges, Passes("AppendEntries")),
         new("takes the snapshot of another history", nameof(PeerGate), Judges, Passes("InstallSnapshot")),
-        new("follows the history of another epoch", nameof(PeerGate), " || Ledger.IsOtherEpoch(received.Epoch)", ""),
+        new("follows the history of another epoch", nameof(PeerGate), "Ledger.IsOtherEpoch(received.Epoch)", "false"),
         new("answers a refused read twice during a write", nameof(NodeDriver), "return isRead;", "return false;"),
     ];
 
@@ -32,7 +32,7 @@ internal static class HistoryMutants
             "isSilent ? null", "_followers.Count == 0 ? null"),
         new("an empty node leads a history", nameof(Replica), "&& !History.IsTooShort(Ledger.Log.LastIndex)", ""),
         new("a node of a history votes for an empty one", nameof(Role),
-            "replica.History.IsTooShort(request.LastLogIndex)", "request.Term < 0"),
+            "replica.History.IsTooShort(request.LastLogIndex, epoch)", "request.Term < 0"),
         new("takes a command from another history", nameof(PeerGate), "own == call.History", "own != 0"),
         new("old data joins any history", nameof(PeerGate), "!HasNoCommonDisk(received, claim)", "true"),
         new("an empty disk has the epoch of a first history", nameof(Ledger), "? null : Epoch;", "? 0 : Epoch;"),

@@ -8,7 +8,7 @@ internal static partial class MutantList
 {
     public static IReadOnlyList<Mutant> All =>
     [
-        .. OfTheConsensus, .. OfTheDriver, .. OfTheHashes, .. HistoryMutants.All,
+        .. OfTheConsensus, .. OfTheDriver, .. OfTheHashes, .. HistoryMutants.All, .. LifeMutants.All,
         .. ForSpecs.Select(mutant => mutant with { IsForSpecs = true }),
         .. ContactMutants.All,
         .. GroupsMutants.All,
@@ -31,11 +31,9 @@ internal static partial class MutantList
             "if (_hasNewTermOrVote || _areRequestsSent)",
             "if (_areRequestsSent)", "sofa-jraft#1245"),
         new("counts votes of another term", nameof(Candidate),
-            "if (reply.PreVote != IsPreVote || reply.Asked != _votes.Term)",
-            "if (reply.PreVote != IsPreVote)", "openraft#1220") { Seed = 29 },
+            " || reply.Asked != _votes.Term || ", " || ", "openraft#1220") { Seed = 29 },
         new("counts a pre-vote as a vote", nameof(Candidate),
-            "if (reply.PreVote != IsPreVote || reply.Asked != _votes.Term)",
-            "if (reply.Asked != _votes.Term)"),
+            "if (reply.PreVote != IsPreVote || reply.Asked != _votes.Term", "if (reply.Asked != _votes.Term"),
         new("votes whatever the candidate's log", nameof(Role),
             "if (EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), promised))",
             "if (request.Term > 0)"),
@@ -92,7 +90,7 @@ internal static partial class MutantList
             "Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax",
             "Settings.CheckQuorum && silence < TimeSpan.Zero", "hashicorp/raft, pull request 683"),
         new("begins its office without an entry of its own", nameof(Leader),
-            "leader.Append([replica.History.FirstEntry(leader._clock.NewEntry(EntryKind.NoOp, turn.Now))], turn);",
+            "leader.Append(replica.History.FirstEntries(leader._clock.NewEntry(EntryKind.NoOp, turn.Now)), turn);",
             ""),
         new("begins its office without knowing its followers", nameof(Replication),
             "        AddMembers(Log.LastIndex + 1, firstRound: 0);\n",
@@ -184,7 +182,7 @@ internal static partial class MutantList
             "!Reconfiguration.MayBegin(Configuration, IsCommitted)",
             "(IsCommitted && !IsCommitted)"),
         new("a removed leader goes on", nameof(Leader),
-            "if (Ledger.Configuration.IsVoter(Replica.Self))", "if (Ledger.Term > 0)", "etcd#10563"),
+            "isVoter = Ledger.Configuration.IsVoter(Replica.Self);", "isVoter = true;", "etcd#10563"),
         new("lets newcomers vote before they have caught up", nameof(MembershipChange),
             "progress.Match == 0 || progress.Match < log.BaseIndex\n"
                 + "            || progress.AnsweredAt is not { } answered || now - answered >= most)\n"

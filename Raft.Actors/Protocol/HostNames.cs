@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Raft.Actors.Remoting;
+namespace Raft.Actors.Protocol;
 
 /// <summary>A host has many spellings. Each use of it needs one of them.</summary>
 internal static class HostNames
@@ -19,6 +19,12 @@ internal static class HostNames
     /// <summary>The same for <c>host:port</c>.</summary>
     public static string WithPortInAkka(string address) =>
         address.LastIndexOf(':') is > 0 and var colon ? InAkka(address[..colon]) + address[colon..] : address;
+
+    /// <summary>
+    /// The <c>host:port</c> of a member's or an actor system's address, in one spelling. Addresses are compared by it.
+    /// </summary>
+    public static string PlaceOf(string address) =>
+        WithPortInAkka(address[(address.LastIndexOf('@') + 1)..].TrimEnd('/'));
 
     /// <summary>A name in ASCII and small letters. A final dot stays: it turns off the search domains.</summary>
     public static string InDns(string host)

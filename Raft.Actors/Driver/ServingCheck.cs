@@ -1,0 +1,55 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>Collects the facts for <see cref="Serving"/> after each turn.</summary>
+internal sealed class ServingCheck(INodeState node)
+{
+    private static readonly TimeSpan LeastPatience = TimeSpan.FromSeconds(3);
+
+    private TimeSpan? _leaderlessSince;
+
+    /// <summary>What the node may serve, as of its last turn.</summary>
+    public Serving Latest { get; private set; } = Serving.Starting;
+
+    /// <summary>Looks at the node again.</summary>
+    public void Update()
+    {
+        var (replica, now, settings) = (node.Role.Replica, node.Now, node.Settings.Consensus);
+        _leaderlessSince = replica.Leader is null ? _leaderlessSince ?? now : null;
+        var leaderless = now - _leaderlessSince;
+        // A count of entries would not do: under load a healthy follower lacks thousands.
+        var isBehind = replica.Installing || (replica.AnnouncedCommit > replica.CommitIndex && node.Role is not Leader
+            && !replica.Data.IsWithin(settings.ElectionTimeoutMax, now));
+        Latest = new Serving(
+            If(node.Comparison.Divergence is { StopsServing: true }, Hindrances.Diverged)
+            | If(replica.Lost.LacksState, Hindrances.Repairing)
+            | If(replica.IsRemoved, Hindrances.Removed)
+            | If(replica.History.IsOnOtherDisk, Hindrances.OtherDisk)
+            | If(node.Gate.Strangers is { } strangers && IsOutnumbered(strangers), Hindrances.Outnumbered)
+            | If(node.Ledger.Configuration.AwaitedVoters > 0, Hindrances.AwaitsVoters)
+            | If(replica.Founding.KnowsHistory, Hindrances.AwaitsHistory)
+            | If(replica is { Leader: null, Founding.Forbids: true }, Hindrances.AwaitsFounders)
+            | If(leaderless is not null, Hindrances.NoLeader)
+            | If(leaderless >= LeastPatience && leaderless >= Contact.CutOffAfter(settings), Hindrances.NoLeaderForLong)
+            | If(node.Role.IsCutOff(now), Hindrances.CutOff)
+            | If(isBehind, Hindrances.Behind)
+            | If(!replica.HasReplayed, Hindrances.NotReplayed)
+            | If(node.Ledger.History is { Awaited: > 0 }, Hindrances.Incomplete));
+    }
+
+    private static Hindrances If(bool holds, Hindrances hindrance) => holds ? hindrance : Hindrances.None;
+
+    /// <summary>
+    /// Whether this side lacks a majority of the voters of both sides. It has at least a majority of its own, or it
+    /// has no leader anyway. A stranger with this node's name is one more voter.
+    /// </summary>
+    private bool IsOutnumbered(IReadOnlyList<NodeId> strangers)
+    {
+        var voters = node.Ledger.Configuration.Voters;
+        var added = strangers.Count(one => one == node.Settings.Node || !voters.Contains(one));
+        var ours = Math.Max(Quorum.Majority(voters.Count), voters.Count - (strangers.Count - added));
+        return ours < Quorum.Majority(voters.Count + added);
+    }
+}

@@ -1,0 +1,30 @@
+namespace Raft.Actors.Protocol;
+
+/// <summary>
+/// Where the positions of a restored or recovered history begin. Nothing in a backup says which positions were given
+/// out after it, perhaps by an earlier restore. So they continue from the time of day, which no restore takes back.
+/// </summary>
+/// <param name="Index">The index of the history's first entry.</param>
+/// <param name="Position">The position of that entry, or 0 if the positions follow from the epoch.</param>
+internal readonly record struct PositionBase(long Index, long Position)
+{
+    /// <summary>The first day that has positions.</summary>
+    public static readonly DateTimeOffset FirstDay = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    // A day has the room of an epoch. So positions stay below 2^53, which JavaScript reads exactly, until 2048.
+    private const int DayShift = 40;
+
+    // 2^23 a second, rounded up: version 0.3.0 has restored with that.
+    private const long PerMillisecond = 8389;
+
+    /// <summary>The position of a time. It outruns any cluster with fewer than eight million writes a second.</summary>
+    public static long OfTime(DateTimeOffset time) => time - FirstDay is { Ticks: > 0 } since
+        ? ((since.Days + 1L) << DayShift) + ((((long)since.TotalMilliseconds % 86_400_000) + 1000) * PerMillisecond)
+        : 1;
+
+    /// <summary>Where a counter continues: at the position of the time, unless it is beyond that already.</summary>
+    /// <param name="last">Its last known value. Later ones may be lost.</param>
+    /// <param name="ofTime">The position of the time.</param>
+    public static long After(long last, long ofTime) =>
+        last < ofTime ? ofTime : (((last >> DayShift) + 1) << DayShift) + (ofTime & ((1L << DayShift) - 1));
+}

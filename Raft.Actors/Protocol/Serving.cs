@@ -1,0 +1,117 @@
+namespace Raft.Actors.Protocol;
+
+/// <summary>The facts that keep a node from serving. Their numbers are sent in its status.</summary>
+[Flags]
+internal enum Hindrances
+{
+    None = 0,
+
+    /// <summary>A majority has outvoted its state.</summary>
+    Diverged = 1 << 0,
+
+    /// <summary>It has given up a damaged state, and waits for that of a leader.</summary>
+    Repairing = 1 << 1,
+
+    /// <summary>It knows that it is no member any more.</summary>
+    Removed = 1 << 2,
+
+    /// <summary>The leader knows it with another disk, and sends it no data.</summary>
+    OtherDisk = 1 << 3,
+
+    /// <summary>It hears another history, and its own voters are no majority of the voters of both.</summary>
+    Outnumbered = 1 << 4,
+
+    /// <summary>It was restored or recovered, and too few members have joined.</summary>
+    AwaitsVoters = 1 << 5,
+
+    /// <summary>It is empty, and a listed member has the data of a cluster.</summary>
+    AwaitsHistory = 1 << 6,
+
+    /// <summary>It is empty, and founds a cluster only when all listed members have said that they are too.</summary>
+    AwaitsFounders = 1 << 7,
+
+    /// <summary>It knows no leader now.</summary>
+    NoLeader = 1 << 8,
+
+    /// <summary>It has known no leader for longer than an election takes.</summary>
+    NoLeaderForLong = 1 << 9,
+
+    /// <summary>A follower lacks a recent round trip to its leader, or a leader one to a majority.</summary>
+    CutOff = 1 << 10,
+
+    /// <summary>It has not applied what its leader had committed an election timeout ago.</summary>
+    Behind = 1 << 11,
+
+    /// <summary>Since its start it has neither applied its own log nor caught up with a leader.</summary>
+    NotReplayed = 1 << 12,
+
+    /// <summary>Its disk has never had all that was committed when it joined.</summary>
+    Incomplete = 1 << 13,
+}
+
+/// <summary>
+/// What a node may serve. This is the only rule for that: probes, health checks, the status, watches, stale reads and
+/// forwarding all ask it.
+/// </summary>
+/// <param name="Hindrances">The facts.</param>
+internal readonly record struct Serving(Hindrances Hindrances)
+{
+    /// <summary>The reason of a node that is no member.</summary>
+    public const string Removed = "the node was removed from the group: use another node";
+
+    /// <summary>The problem of a node that only lacks a leader.</summary>
+    public const string NoLeader = "No leader is known.";
+
+    /// <summary>The reason of a node that has not applied its data.</summary>
+    public const string NotReplayed = "the node has not replayed its data since its start, and needs a leader for that";
+
+    /// <summary>The reason of a restored node that is alone.</summary>
+    public const string AwaitsVoters = "the node was restored or recovered, and waits until a majority of the members "
+        + "has joined it. Start the others with empty data folders, or repeat the command and tell it to run alone";
+
+    /// <summary>A node that has not read its disk yet.</summary>
+    public static Serving Starting { get; } = new(Hindrances.NoLeader | Hindrances.NotReplayed);
+
+    /// <summary>Whether new clients should come to this node.</summary>
+    public bool IsReady => Hindrances == Hindrances.None;
+
+    /// <summary>Whether it gets no more changes, so that its watches must end. An election is no reason.</summary>
+    public bool IsStalled => Has(Hindrances.Diverged | Hindrances.Repairing | Hindrances.Removed | Hindrances.OtherDisk
+        | Hindrances.NoLeaderForLong | Hindrances.CutOff);
+
+    /// <summary>Whether a read would wait for this node's state, so that the leader should answer it.</summary>
+    public bool IsLagging => Has(Hindrances.Behind | Hindrances.OtherDisk | Hindrances.Repairing);
+
+    /// <summary>Whether its state says nothing about the group's, not even who may use it.</summary>
+    public bool LacksData => Has(Hindrances.Incomplete | Hindrances.OtherDisk);
+
+    /// <summary>Whether it has one of these hindrances.</summary>
+    public bool Has(Hindrances any) => (Hindrances & any) != 0;
+
+    /// <summary>The same node without its lag, for the store: that has a setting for the lag of a ready node.</summary>
+    public Serving WithAnyLag => new(Hindrances & ~Hindrances.Behind);
+
+    /// <summary>Why the node is not ready and what to do, in sentences; null if it is ready.</summary>
+    /// <param name="divergence">The members whose states differ, or null.</param>
+    /// <param name="otherHistories">The nodes of other histories that it hears, or null.</param>
+    public string? Problem(Divergence? divergence, IReadOnlyList<NodeId>? otherHistories)
+    {
+        var others = otherHistories is null ? "" : $" {NodeStatus.HistoryAlarm(otherHistories)}";
+        return IsReady ? null
+            : Has(Hindrances.Diverged) ? divergence?.ToString() ?? "The state of the node differs from the majority."
+            : Has(Hindrances.Repairing) ? NodeStatus.RepairAlarm
+            : Has(Hindrances.Removed) ? "The node was removed from the cluster. Use another node, or add it again."
+            : Has(Hindrances.OtherDisk) ? "The node has lost its disk, so the others ignore it. Add it again: "
+                + "raft add, or Members.AddVoter."
+            : Has(Hindrances.AwaitsHistory) ? "No leader is known. The node is empty, and founds no cluster because "
+                + "another member has the data of one. If no majority has that data any more, see raft recover."
+            : Has(Hindrances.AwaitsFounders) ? "No leader is known. The node is empty, and founds a cluster when all "
+                + "of raft.members run and are empty too (raft.founders)."
+            : Has(Hindrances.NoLeader) ? NoLeader + others
+            : Has(Hindrances.Outnumbered) ? $"The voters of this node's history are no majority.{others}"
+            : Has(Hindrances.AwaitsVoters) ? $"T{AwaitsVoters[1..]}."
+            : Has(Hindrances.CutOff) ? NodeStatus.CutOffProblem
+            : Has(Hindrances.Behind) ? "The node is catching up with its leader."
+            : "The node has no data yet.";
+    }
+}

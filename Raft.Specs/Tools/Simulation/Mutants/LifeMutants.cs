@@ -1,0 +1,48 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
+using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
+
+namespace Raft.Specs.Simulation.Mutants;
+
+/// <summary>Bugs in the founding of a cluster, in changes of its members, and in restores.</summary>
+internal static class LifeMutants
+{
+    public static IEnumerable<Mutant> All =>
+    [
+        .. ForTheOperator.Select(mutant => mutant with { IsForOperator = true }),
+        .. ForSpecs.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(MemberLifeSpecs) }),
+    ];
+
+    private static IEnumerable<Mutant> ForTheOperator =>
+    [
+        new("a removal stops the cluster", nameof(MembershipChange),
+            "Quorum.Count(next.Voters, node => HasConfiguration(node)) != VoteResult.Won", "next.Voters.IsEmpty"),
+        new("an empty voter takes a restored log for too short", nameof(Role),
+            "IsTooShort(request.LastLogIndex, epoch)", "IsTooShort(request.LastLogIndex)"),
+        new("a second restore repeats positions and offsets", nameof(RecoveryEvents),
+            "PositionBase.OfTime(now)", "0"),
+        new("a restored node serves alone", nameof(RequestServer),
+            "node.Ledger.Configuration.AwaitedVoters > 0", "node.Ledger.Configuration.AwaitedVoters < 0"),
+        new("empty nodes found a cluster beside a member with data", nameof(Founding),
+            "_withHistory.Add(received.From);", ""),
+        new("a command is served with old rights", nameof(RequestServer),
+            "when call.Rights != 0 && !node.Machine.HasRights(call.Rights)", "when call.Rights < 0"),
+        new("a read is served with old rights", nameof(RequestServer),
+            "rights != 0 && !node.Machine.HasRights(rights)", "rights < 0"),
+    ];
+
+    private static IEnumerable<Mutant> ForSpecs =>
+    [
+        new("a removal without a majority is accepted", nameof(MembershipChange),
+            "Reconfiguration.TakesVote(Configuration, first)", "first.Voters.Count == 0"),
+        new("a lost disk is added without effect", nameof(MembershipChange),
+            "{ HasOtherDisk: true }", "{ Match: < 0 }"),
+        new("a majority founds although all must", nameof(Founding), "== Founders.All", "== null"),
+        new("a stale read misses the node's own log", nameof(RequestServer), "!Replica.HasReplayed", "rights < 0"),
+        new("a node with a lost disk keeps its watches", nameof(ServingCheck),
+            "replica.History.IsOnOtherDisk", "false"),
+        new("addresses are compared as text", nameof(Member), "HostNames.PlaceOf(Address)", "Address"),
+    ];
+}
