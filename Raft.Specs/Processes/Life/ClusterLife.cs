@@ -1,0 +1,155 @@
+namespace Raft.Specs.Processes.Life;
+
+/// <summary>What happens to a cluster over the years, and what the manual tells its operator to do.</summary>
+internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
+{
+    private int[] _members = [1, 2, 3];
+
+    public static async Task Run(LivingCluster cluster, int[] order)
+    {
+        await using var machines = cluster;
+        await using var writer = new RecordingWriter(cluster);
+        var life = new ClusterLife(cluster, writer);
+        await life.Found(order);
+        await life.LoseADisk(order[0]);
+        await life.ReplaceAMachine();
+        await life.RemoveAMemberWhileAnotherIsDown();
+        await life.RestoreTwice();
+        await life.LoseAMajority();
+    }
+
+    private async Task Found(int[] order)
+    {
+        Array.ForEach(_members, node => cluster.Configure(node, _members));
+        cluster.Start(order[..2]);
+        await IsUnready(order[0], "raft.founders");
+        await IsUnready(order[1], "raft.founders");
+        Assert.Empty(writer.Positions);
+
+        cluster.Start(order[2]);
+        await IsWhole();
+    }
+
+    private async Task LoseADisk(int node)
+    {
+        await cluster.Kill(node);
+        cluster.Wipe(node);
+        cluster.Start(node);
+        await IsUnready(node, "lost its disk");
+        await writer.Continues();
+
+        await Succeeds("the disk is replaced", () => cluster.Add(_members.First(other => other != node), node));
+        await IsWhole();
+    }
+
+    private async Task ReplaceAMachine()
+    {
+        await cluster.Kill(3);
+        await writer.Continues();
+        await Succeeds("node-3 is removed", () => cluster.Remove(1, 3));
+        _members = [1, 2, 4];
+        cluster.Configure(4, _members, joins: true);
+        cluster.Start(4);
+
+        await Succeeds("node-4 is added", () => cluster.Add(2, 4));
+        await IsWhole();
+    }
+
+    private async Task RemoveAMemberWhileAnotherIsDown()
+    {
+        await cluster.Kill(4);
+        // A leader takes a voter for silent after an election timeout, which these writes outlast.
+        for (var round = 0; round < 4; round++)
+            await writer.Continues();
+
+        await cluster.Until(
+            "the removal is refused",
+            () => cluster.Remove(1, 2),
+            removal => removal.IsDone
+                ? throw new InvalidOperationException("node-2 was removed")
+                : removal.Text.Contains("Start or remove node-4 first", StringComparison.Ordinal));
+
+        await writer.Continues();
+        cluster.Start(4);
+        await IsWhole();
+    }
+
+    private async Task RestoreTwice()
+    {
+        var (file, saved) = (Path.Combine(cluster.Folder, "backup"), writer.Owed);
+        await Succeeds("the backup is taken", () => cluster.Backup(1, file));
+        Array.ForEach(_members, node => cluster.Configure(node, _members));
+        await LoseAll();
+        await cluster.Restore(2, file);
+        await ContinueFrom(2);
+
+        // This time the operator slips, and restores each node.
+        await LoseAll();
+        foreach (var node in _members)
+            await cluster.Restore(node, file);
+        cluster.Start(_members);
+        await IsWhole();
+
+        async Task LoseAll()
+        {
+            await writer.Continues();
+            await cluster.Kill(_members);
+            cluster.Wipe(_members);
+            writer.ReturnTo(saved);
+        }
+    }
+
+    private async Task LoseAMajority()
+    {
+        var kept = writer.Owed;
+        await IsWhole();
+        await cluster.Kill(1, 2);
+        cluster.Wipe(1, 2);
+        cluster.Start(1);
+        await IsUnready(1, "founds no cluster");
+        await cluster.Kill(1, 4);
+        cluster.Wipe(1);
+        writer.ReturnTo(kept);
+
+        await cluster.Recover(4);
+        await ContinueFrom(4);
+    }
+
+    private async Task ContinueFrom(int node)
+    {
+        var owed = writer.Owed;
+        cluster.Start(node);
+        await IsUnready(node, "No leader is known");
+        Assert.False((await cluster.Write(node, "alone")).IsDone);
+        Assert.Equal(owed, writer.Owed);
+
+        cluster.Start([.. _members.Except([node])]);
+        await IsWhole();
+    }
+
+    /// <summary>Each member is ready and has every acknowledged write once, and no position has repeated.</summary>
+    private async Task IsWhole()
+    {
+        await writer.Continues();
+        foreach (var node in _members)
+        {
+            await Succeeds($"node-{node} is ready", () => cluster.Ready(node));
+            var owed = writer.Owed;
+            var content = (await Succeeds($"node-{node} is read", () => cluster.Content(node))).Text.Split(',');
+            Assert.Empty(owed.Except(content));
+            Assert.Distinct(content);
+        }
+
+        var positions = writer.Positions;
+        Assert.Equal(positions.Distinct().Order(), positions);
+    }
+
+    private Task<Response> IsUnready(int node, string reason) => cluster.Until(
+        $"node-{node} is not ready, and says '{reason}'",
+        () => cluster.Ready(node),
+        ready => !ready.IsDone && ready.Text.Contains(reason, StringComparison.Ordinal));
+
+    // An election can delay any request.
+    private Task<Response> Succeeds(string what, Func<Task<Response>> ask) =>
+        cluster.Until(what, ask, response => response.IsDone);
+}
