@@ -117,7 +117,7 @@ internal sealed class ValueComparer
         var isOfDotNet = IsOfDotNet(one);
         var hasEquals = one.GetMethod(nameof(Equals), [typeof(object)])!.DeclaringType != typeof(object);
         return new Shape(
-            IsAtom: one.IsEnum || typeof(ISurrogated).IsAssignableFrom(one)
+            IsAtom: one.IsEnum || one == typeof(RaftBytes) || typeof(ISurrogated).IsAssignableFrom(one)
                 || (isOfDotNet && !one.IsGenericType && hasEquals),
             IsRecord: one.IsValueType || one.GetMethod("<Clone>$") is not null,
             IsMutable: !one.IsValueType && (isOfDotNet
