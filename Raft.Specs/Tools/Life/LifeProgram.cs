@@ -41,8 +41,8 @@ internal sealed class LifeProgram(ActorSystem system, bool isJournal)
         builder.Services.AddAkka("shop", akka =>
             _ = isJournal ? akka.WithRaftPersistence(section) : akka.WithRaftGroup<Notes>(Group, section));
         await using var app = builder.Build();
-        app.MapPost("/{verb}", (string verb, string[] word, ActorSystem system, HealthCheckService health) =>
-            new LifeProgram(system, isJournal).Answer(verb, word, health));
+        app.MapPost("/{verb}", (string verb, HttpRequest request, ActorSystem system, HealthCheckService health) =>
+            new LifeProgram(system, isJournal).Answer(verb, request.Query["word"].ToArray()!, health));
         await app.StartAsync();
         await Task.Run(Console.In.ReadToEnd);
         await app.StopAsync();
