@@ -78,6 +78,19 @@ internal static class DurableFile
         SyncFolderOf(file.Name);
     }
 
+    /// <summary>
+    /// Makes all that a file shows durable. After a failed fsync, Linux takes the pages for written, so that a second
+    /// one does nothing unless they are written again. Nobody may write the file meanwhile.
+    /// </summary>
+    public static void Rewrite(string path)
+    {
+        using var file = OwnFile.Open(path, FileMode.Open, FileShare.ReadWrite | FileShare.Delete);
+        var buffer = new byte[64 << 10];
+        for (long at = 0, read; (read = RandomAccess.Read(file.SafeFileHandle, buffer, at)) > 0; at += read)
+            RandomAccess.Write(file.SafeFileHandle, buffer.AsSpan(0, (int)read), at);
+        Complete(file);
+    }
+
     /// <summary>Puts a closed file, whose content is durable, in the place of another one in its folder.</summary>
     public static void Replace(string path, string next)
     {

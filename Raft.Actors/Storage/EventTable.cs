@@ -18,11 +18,11 @@ internal sealed class EventTable : IDisposable
 
     // The journal runs its checkpoints between writes. SQLite's own would delay the answer of a write, so it comes only
     // after much larger transactions.
-    private const int CheckpointBytes = 4 << 20, MostLogPages = 3000;
+    private const int CheckpointBytes = 4 << 20, MostLogBytes = 12 << 20;
 
-    // A transaction with more pages writes some early. If one of them changes again, its commit rewrites all frames.
-    // SQLite takes a multiple of 256 for "off".
-    private const int MostUnwrittenPages = 2000;
+    // A larger transaction writes some pages early. If one changes again, its commit rewrites all frames.
+    // SQLite takes a multiple of 256 pages for "off".
+    private const int MostUnwrittenBytes = 8_000 << 10;
 
     private const string Insertion = """
         INSERT INTO event_journal (persistence_id, sequence_nr, timestamp, is_deleted, manifest, payload, serializer_id)
@@ -54,7 +54,7 @@ internal sealed class EventTable : IDisposable
     private readonly SqliteConnection _file;
     private readonly SqliteCommand _begin;
     private readonly SqliteCommand _commit;
-    private readonly BufferedFiles? _buffered;
+    private readonly int _pageBytes;
     private sqlite3_stmt? _insert;              // ADO.NET would need the payload in an array of its own
 
     /// <summary>Opens the journal's file.</summary>
@@ -70,13 +70,13 @@ internal sealed class EventTable : IDisposable
         // lock.
         _begin = _file.Prepare("BEGIN IMMEDIATE", 0);
         _commit = _file.Prepare("COMMIT", 0);
-        _file.Run($"PRAGMA cache_spill = {MostUnwrittenPages}");
-        if ((_buffered = BufferedFiles.Over(_file.Handle!)) is not null)
-            _file.LimitLog(MostLogPages);
+        _pageBytes = _file.PageBytes();
+        _file.Run($"PRAGMA cache_spill = {MostUnwrittenBytes / _pageBytes}");
+        _file.LimitLog(MostLogBytes);
     }
 
-    /// <summary>Whether the last transaction has filled the write-ahead log.</summary>
-    public bool NeedsCheckpoint => _buffered?.LogBytes >= CheckpointBytes;
+    /// <summary>Whether the transactions since the last checkpoint have filled the write-ahead log.</summary>
+    public bool NeedsCheckpoint => (long)WrittenPages(reset: false) * _pageBytes >= CheckpointBytes;
 
     /// <summary>Starts a transaction.</summary>
     public void Begin() => _begin.ExecuteNonQuery();
@@ -100,13 +100,16 @@ internal sealed class EventTable : IDisposable
 
     /// <summary>
     /// Copies the write-ahead log into the database. A failure loses nothing, and the next checkpoint writes the same
-    /// pages again. FULL takes the writer's lock, which <see cref="BufferedFiles"/> needs. It waits for no reader.
+    /// pages again. It waits for no reader.
     /// </summary>
     /// <returns>The reason of a failure, or null.</returns>
     public string? Checkpoint()
     {
-        var code = raw.sqlite3_wal_checkpoint_v2(_file.Handle, "main", raw.SQLITE_CHECKPOINT_FULL, out _, out _);
-        return code is raw.SQLITE_OK or raw.SQLITE_BUSY ? null : raw.sqlite3_errstr(code).utf8_to_string();
+        var code = raw.sqlite3_wal_checkpoint_v2(_file.Handle, "main", raw.SQLITE_CHECKPOINT_PASSIVE, out _, out _);
+        if (code is not (raw.SQLITE_OK or raw.SQLITE_BUSY))
+            return raw.sqlite3_errstr(code).utf8_to_string();
+        WrittenPages(reset: true);
+        return null;
     }
 
     /// <summary>The highest sequence number that an actor has used, or 0 if there is none.</summary>
@@ -181,6 +184,13 @@ internal sealed class EventTable : IDisposable
         Check(raw.sqlite3_bind_int(_insert, 6, serializerId));
         Check(raw.sqlite3_step(_insert));
         Check(raw.sqlite3_reset(_insert));
+    }
+
+    private int WrittenPages(bool reset)
+    {
+        const int Written = raw.SQLITE_DBSTATUS_CACHE_WRITE;
+        Check(raw.sqlite3_db_status(_file.Handle, Written, out var pages, out _, reset ? 1 : 0));
+        return pages;
     }
 
     private void Check(int code) => SqliteException.ThrowExceptionForRC(code, _file.Handle);

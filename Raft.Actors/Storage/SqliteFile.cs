@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Storage;
@@ -12,25 +13,32 @@ internal static class SqliteFile
     /// <summary>The endings of the files that SQLite keeps beside a database.</summary>
     public static readonly string[] Companions = ["-wal", "-shm", "-journal"];
 
-    private const int PageBytes = 4096;
-    private const int LogPages = 1000, LogBytesOfPage = 4400;
+    private const int UsualPageBytes = 4096, UsualLogBytes = 4_000 << 10;
 
     private const int NotOpened = 14;           // SQLITE_CANTOPEN
     private const int NoSuchColumn = 1, ReadOnly = 8, Damaged = 11, NoDatabase = 26;
-    private const int LeastPages = 512;         // 2 MiB
-    private const int PagesPerStep = 2048;
+    private const int LeastUnusedBytes = 2 << 20, BytesPerStep = 8 << 20;
 
-    /// <summary>The first statements on every database that we write: journals, snapshots and states.</summary>
-    /// <remarks>
-    /// FULL: a commit waits for its fsync, also the one that creates the file. fullfsync: only then does macOS write
-    /// the cache of its disk. The checkpoint comes before any write: after a failed fsync the system shows a log that
-    /// is not on the disk, and only a copy makes it durable. The rest is the format of a new file. INCREMENTAL lets it
-    /// return single pages. WAL makes a commit one append, and lets readers see the last commit meanwhile.
-    /// </remarks>
-    /// <param name="pageBytes">The size of a page in a new file.</param>
-    public static string Setup(int pageBytes) =>
-        "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA wal_checkpoint(TRUNCATE); "
-        + $"PRAGMA page_size = {pageBytes}; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;";
+    /// <summary>Prepares a new connection to any database that we write: a journal, the snapshots or a state.</summary>
+    /// <param name="file">The path of the database.</param>
+    /// <param name="pageBytes">The size of a page, if the file is new.</param>
+    /// <param name="run">Executes statements on the connection.</param>
+    public static void SetUp(string file, int pageBytes, Action<string> run)
+    {
+        // A commit waits for its fsync, also the one that creates the file. macOS needs fullfsync for that.
+        run("PRAGMA synchronous = FULL; PRAGMA fullfsync = ON");
+        if (new FileInfo(file + "-wal") is { Exists: true, Length: > 0 } log)
+        {
+            // The last connection did not close. If its fsync failed, the system shows a commit that the disk lacks,
+            // and a checkpoint of that commit could not be repeated after a power failure. The lock keeps writers out.
+            run("BEGIN IMMEDIATE");
+            DurableFile.Rewrite(log.FullName);
+            run("ROLLBACK; PRAGMA wal_checkpoint(TRUNCATE)");
+        }
+
+        // INCREMENTAL lets the file return single pages. In WAL mode a commit is one append, and blocks no reader.
+        run($"PRAGMA page_size = {pageBytes}; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL");
+    }
 
     /// <summary>Deletes a database. Its log goes last, because without it the file has an older content.</summary>
     public static void Delete(string file)
@@ -93,7 +101,7 @@ internal static class SqliteFile
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
     /// <param name="section">The default path of these settings, for error messages.</param>
     /// <param name="tables">SQL that creates missing tables.</param>
-    /// <param name="logPages">The usual size of the write-ahead log.</param>
+    /// <param name="logBytes">The usual size of the write-ahead log.</param>
     /// <param name="file">Another file than that of the settings, or null.</param>
     /// <exception cref="ConfigurationException">
     /// The connection string is missing or not valid, or its file cannot be opened.
@@ -101,9 +109,10 @@ internal static class SqliteFile
     /// <exception cref="SqliteException">The file is not a database.</exception>
     /// <exception cref="InvalidDataException">The file or its write-ahead log is damaged.</exception>
     public static SqliteConnection Open(
-        Config config, string section, string tables, int logPages = LogPages, string? file = null)
+        Config config, string section, string tables, int logBytes = UsualLogBytes, string? file = null)
     {
         var settings = Read(config, section);
+        var pageBytes = PageBytesOf(config, section);
         settings.DataSource = file ?? settings.DataSource;
         WriteAheadLog.Check(settings.DataSource);
         // A pool would keep the file open after the plug-in has stopped.
@@ -111,8 +120,8 @@ internal static class SqliteFile
         try
         {
             connection.Open();
-            connection.Run(Setup(PageBytes));
-            connection.LimitLog(logPages);
+            SetUp(connection.DataSource, pageBytes, connection.Run);
+            connection.LimitLog(logBytes);
             connection.Verify();
             connection.Run(tables);
             connection.Rebuild();
@@ -131,12 +140,15 @@ internal static class SqliteFile
     }
 
     /// <summary>
-    /// Makes the commit that fills this number of pages run a checkpoint, after which the log starts again. Only a
+    /// Makes the commit that fills this number of bytes run a checkpoint, after which the log starts again. Only a
     /// larger transaction makes its file longer, and without a limit the file would stay so. A commit is faster if it
     /// does not make the file longer.
     /// </summary>
-    public static void LimitLog(this SqliteConnection connection, int pages) =>
-        connection.Run($"PRAGMA wal_autocheckpoint = {pages}; PRAGMA journal_size_limit = {pages * LogBytesOfPage}");
+    public static void LimitLog(this SqliteConnection connection, int bytes) => connection.Run(
+        $"PRAGMA wal_autocheckpoint = {bytes / connection.PageBytes()}; PRAGMA journal_size_limit = {bytes / 13 * 14}");
+
+    /// <summary>The size of the file's pages.</summary>
+    public static int PageBytes(this SqliteConnection connection) => (int)connection.Number("page_size");
 
     /// <summary>
     /// Whether the content of a file can have caused a failure to read it. A flipped bit can also rename a column,
@@ -158,7 +170,7 @@ internal static class SqliteFile
         if (unused == 0 || !canShrink)
             return false;
         using var command = connection.CreateCommand();
-        command.CommandText = $"PRAGMA incremental_vacuum({Math.Min(unused, PagesPerStep)})";
+        command.CommandText = $"PRAGMA incremental_vacuum({Math.Min(unused, BytesPerStep / connection.PageBytes())})";
         using (var pages = command.ExecuteReader())
         {
             while (pages.Read())
@@ -207,16 +219,27 @@ internal static class SqliteFile
     /// </summary>
     private static (long Unused, bool CanShrink) Pages(this SqliteConnection connection)
     {
-        var unused = Number("freelist_count");
-        var isWorthIt = unused > LeastPages && unused > Number("page_count") * 3 / 5;
-        return (isWorthIt ? unused : 0, Number("auto_vacuum") != 0);
+        var unused = connection.Number("freelist_count");
+        var isWorthIt = unused * connection.PageBytes() > LeastUnusedBytes
+            && unused > connection.Number("page_count") * 3 / 5;
+        return (isWorthIt ? unused : 0, connection.Number("auto_vacuum") != 0);
+    }
 
-        long Number(string pragma)
-        {
-            using var command = connection.CreateCommand();
-            command.CommandText = $"PRAGMA {pragma}";
-            return (long)command.ExecuteScalar()!;
-        }
+    private static long Number(this SqliteConnection connection, string pragma)
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = $"PRAGMA {pragma}";
+        return (long)command.ExecuteScalar()!;
+    }
+
+    private static int PageBytesOf(Config config, string section)
+    {
+        const string Key = "page-size";
+        if (!config.HasPath(Key))
+            return UsualPageBytes;
+        var reader = new SettingsReader(config, section);
+        var bytes = (int)reader.Size(Key, 4 << 10, 64 << 10);
+        return int.IsPow2(bytes) ? bytes : throw reader.Bad(Key, "must be 4KiB, 8KiB, 16KiB, 32KiB or 64KiB");
     }
 
     /// <summary>Executes a statement without parameters.</summary>

@@ -130,7 +130,7 @@ public sealed partial class SqliteSnapshotStore
         var next = file + DurableFile.Unfinished;
         SqliteFile.Delete(next);
         DurableFile.Create(next);
-        using (var created = SqliteFile.Open(_config, Section, Names.In(Create), LogPages, next))
+        using (var created = SqliteFile.Open(_config, Section, Names.In(Create), LogBytes, next))
         {
             created.Run("BEGIN");
             rows.ForEach(row => Insert(created, row));

@@ -18,7 +18,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     private const string Section = "raft.snapshots";
 
     // Less than the journal has: no client waits for these writes.
-    private const int LogPages = 100;
+    private const int LogBytes = 400 << 10;
 
     private const string Create = """
         CREATE TABLE IF NOT EXISTS snapshot (
@@ -50,7 +50,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
         {
             if (_file is not null)
                 return _file;
-            _file = SqliteFile.Open(_config, Section, Names.In(Create), LogPages);
+            _file = SqliteFile.Open(_config, Section, Names.In(Create), LogBytes);
             Review();
             return _file;
         }

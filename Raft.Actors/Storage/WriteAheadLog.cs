@@ -15,9 +15,7 @@ namespace Raft.Actors.Storage;
 /// </remarks>
 internal static class WriteAheadLog
 {
-    public const int FrameHeaderSize = 24;
-
-    private const int HeaderSize = 32, SectorSize = 512;
+    private const int HeaderSize = 32, FrameHeaderSize = 24, SectorSize = 512;
     private const uint Magic = 0x377f0682;
 
     /// <summary>Checks the log of a database that no process has open.</summary>

@@ -3,7 +3,7 @@ using static Raft.Actors.Storage.State.SqliteStructures;
 namespace Raft.Actors.Storage.State;
 
 /// <summary>The usual functions of a kind of file, and a table in which those of a layer replace them.</summary>
-internal class FileMethods
+internal sealed class FileMethods
 {
     private const int Functions = 18;
 

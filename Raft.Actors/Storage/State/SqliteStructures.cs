@@ -18,9 +18,6 @@ internal static class SqliteStructures
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     public delegate int TruncateCall(nint file, long length);
 
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    public delegate int SyncCall(nint file, int flags);
-
     /// <summary>Whether a file is open, and its table has all functions of this version.</summary>
     public static bool HasAllFunctions(nint file) =>
         file != 0 && Marshal.ReadIntPtr(file) is not 0 and var table && Marshal.ReadInt32(table) >= StructureVersion;
@@ -35,15 +32,11 @@ internal static class SqliteStructures
         return copy;
     }
 
-    /// <summary>A function in a structure.</summary>
-    public static T FunctionOf<T>(nint structure, int word) =>
-        Marshal.GetDelegateForFunctionPointer<T>(Marshal.ReadIntPtr(structure, word * nint.Size));
-
     /// <summary>Replaces a function in a structure, and returns the one that was there.</summary>
     public static T Swap<T>(nint structure, int word, T function)
         where T : Delegate
     {
-        var before = FunctionOf<T>(structure, word);
+        var before = Marshal.GetDelegateForFunctionPointer<T>(Marshal.ReadIntPtr(structure, word * nint.Size));
         Marshal.WriteIntPtr(structure, word * nint.Size, Marshal.GetFunctionPointerForDelegate(function));
         return before;
     }

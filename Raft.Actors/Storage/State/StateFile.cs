@@ -50,7 +50,7 @@ internal sealed class StateFile : IDisposable
         var writer = new Database(path, WriterCacheBytes, new DatabaseChecksums());
         try
         {
-            writer.Run(SqliteFile.Setup(PageBytes));
+            SqliteFile.SetUp(path, PageBytes, writer.Run);
             writer.Run("PRAGMA wal_autocheckpoint = 0");        // Commit empties the log itself
             writer.Run($"BEGIN; {tables}; {HeadTable} COMMIT");
             writer.Checksums.Begin((int)writer.Number("PRAGMA page_size"));

@@ -56,7 +56,7 @@ public sealed class DamageSpecs : IAsyncLifetime
     {
         await WriteAndStop();
         var page = _node.Rows("SELECT rootpage FROM sqlite_master WHERE name = 'sqlite_autoindex_event_journal_1'");
-        var (bytes, start) = (File.ReadAllBytes(_node.Journal), (int.Parse(page[0]) - 1) * 4096);
+        var (bytes, start) = (File.ReadAllBytes(_node.Journal), (int.Parse(page[0]) - 1) * 8192);
         bytes[start + bytes.AsSpan(start).IndexOf("raft-disk"u8)] ^= 1;         // a page is filled from its end
         File.WriteAllBytes(_node.Journal, bytes);
 

@@ -26,7 +26,6 @@ internal sealed class FaultyDisk : IDisposable
     private static readonly DeleteFile RealDelete;
     private static readonly ConcurrentDictionary<nint, nint> Methods = [];      // the real ones and ours
     private static TransferCall _realWrite = null!;
-    private static TransferCall _realRead = null!;
     private static TruncateCall _realTruncate = null!;
 
     private readonly Dictionary<string, StoredFile> _files = new(StringComparer.Ordinal);
@@ -64,9 +63,6 @@ internal sealed class FaultyDisk : IDisposable
 
     /// <summary>How many syncs fail, from 0 to 1.</summary>
     public double FailingSyncs { get; set; }
-
-    /// <summary>The number of calls that have read.</summary>
-    public int Reads { get; private set; }
 
     /// <summary>The number of calls that have written, or tried to.</summary>
     public int Writes { get; private set; }
@@ -124,7 +120,7 @@ internal sealed class FaultyDisk : IDisposable
         return Ok;
     }
 
-    /// <summary>The methods of a file of SQLite, with four of ours.</summary>
+    /// <summary>The methods of a file of SQLite, with three of ours.</summary>
     private static nint Replace(nint real)
     {
         const int size = 152;
@@ -132,20 +128,12 @@ internal sealed class FaultyDisk : IDisposable
         Marshal.Copy(real, bytes, 0, size);
         var mine = Marshal.AllocHGlobal(size);
         Marshal.Copy(bytes, 0, mine, size);
-        _realRead = Marshal.GetDelegateForFunctionPointer<TransferCall>(Marshal.ReadIntPtr(real, 16));
         _realWrite = Marshal.GetDelegateForFunctionPointer<TransferCall>(Marshal.ReadIntPtr(real, 24));
         _realTruncate = Marshal.GetDelegateForFunctionPointer<TruncateCall>(Marshal.ReadIntPtr(real, 32));
-        Marshal.WriteIntPtr(mine, 16, PointerTo<TransferCall>(OnRead));
         Marshal.WriteIntPtr(mine, 24, PointerTo<TransferCall>(OnWrite));
         Marshal.WriteIntPtr(mine, 32, PointerTo<TruncateCall>(OnTruncate));
         Marshal.WriteIntPtr(mine, 40, PointerTo<SyncCall>(OnSync));
         return mine;
-    }
-
-    private static int OnRead(nint file, nint data, int count, long offset)
-    {
-        Open[file].Disk.Reads++;
-        return _realRead(file, data, count, offset);
     }
 
     private static int OnWrite(nint file, nint data, int count, long offset)
@@ -220,6 +208,9 @@ internal sealed class FaultyDisk : IDisposable
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate int DeleteFile(nint vfs, nint name, int isSynced);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate int SyncCall(nint file, int flags);
 
     /// <summary>The durable bytes of a file, and the writes since its last sync.</summary>
     private sealed class StoredFile(FaultyDisk disk, MemoryStream durable)

@@ -70,9 +70,22 @@ public sealed class FileSizeSpecs : IDisposable
         Assert.InRange(new FileInfo(Place).Length, 5 * MiB, 10 * MiB);
     }
 
-    private SqliteConnection Open() => SqliteFile.Open(
+    [Fact]
+    public void Only_a_new_file_takes_the_size_of_its_pages_from_the_settings()
+    {
+        Open("page-size = 16KiB").Dispose();
+        using var file = Open("page-size = 4KiB");
+        Fill(file, 20);
+        Fill(file, 1);
+
+        Assert.Equal(16 << 10, file.PageBytes());
+        Assert.InRange(new FileInfo(Place + "-wal").Length, 1 * MiB, 5 * MiB);
+        Assert.Contains("raft.journal.page-size", Record.Exception(() => Open("page-size = 12KiB")).Message);
+    }
+
+    private SqliteConnection Open(string more = "") => SqliteFile.Open(
         Akka.Configuration.ConfigurationFactory.ParseString(
-            $"connection-string = \"{SqliteFile.ConnectionTo(Place)}\""),
+            $"connection-string = \"{SqliteFile.ConnectionTo(Place)}\"\n{more}"),
         "raft.journal", "CREATE TABLE IF NOT EXISTS t (x)");
 
     private static void Fill(SqliteConnection file, int megabytes)

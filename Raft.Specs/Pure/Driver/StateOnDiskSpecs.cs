@@ -80,6 +80,21 @@ public sealed class StateOnDiskSpecs
     }
 
     [Fact]
+    public void The_image_of_a_record_that_may_still_be_on_the_disk_stays_until_the_next_try()
+    {
+        Node.Disk.SmallBytes = 1;
+        Write(_cluster, Node, 1);
+        Node.FailingSaves = 1;
+        TakeSnapshot(Node);
+        var doubtful = Assert.Single(Node.Disk.Images);
+
+        Write(_cluster, Node, 2);
+        TakeSnapshot(Node);
+
+        Assert.NotEqual(doubtful, Assert.Single(Node.Disk.Images));
+    }
+
+    [Fact]
     public void A_node_with_more_memory_after_a_restart_has_the_state_in_memory_again()
     {
         Write(_cluster, Node, 1, 2);

@@ -70,6 +70,7 @@ internal static class Measurements
         Plain("rates", "Write and read 100,000 keys, beside an earlier release.", () => Judge(_ => KeyRates.Run())),
         Plain("hashing", "Write with and without the comparison of states.", () => Judge(_ => KeyRates.RunHashing())),
         Named("etcd", "Run three nodes beside three members of etcd.", "PART", BesideEtcd.Names, BesideEtcd.Run),
+        Named("page-size", "Write to journals with several sizes of pages.", "SIZE", [], PageSizes.Run),
         Named("embedded", "Write without HTTP, also beside other libraries.", "LIBRARY", ["dotnext", "kommander"],
             EmbeddedWrites.Run),
         Named("released", "Upgrade from released versions, and run their clients.", "VERSION",

@@ -8,20 +8,19 @@ using Raft.Actors.Storage;
 
 namespace Raft.Specs.Library.Storage;
 
-/// <summary>The journal joins the calls for large events, and no failure or other connection loses one.</summary>
-public sealed class BufferedFileSpecs() : TestKit(ConfigurationFactory.ParseString(
+/// <summary>The journal runs its own checkpoints, and no failure or other connection loses an event.</summary>
+public sealed class CheckpointSpecs() : TestKit(ConfigurationFactory.ParseString(
     "akka { loglevel = WARNING, stdout-loglevel = OFF }").WithFallback(RaftSettings.DefaultConfig()))
 {
-    private const int MiB = 1 << 20, PageBytes = 4096;
+    private const int MiB = 1 << 20;
 
     // The limit for a busy machine.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public void A_large_event_needs_few_calls_and_its_commit_does_not_wait_for_the_checkpoint()
+    public void The_commit_of_a_large_event_does_not_wait_for_the_checkpoint()
     {
         using var journal = new Journal(this);
-        var before = journal.Disk.Writes + journal.Disk.Reads;
 
         journal.Store(5 * MiB);
         Assert.True(journal.Table.NeedsCheckpoint);
@@ -29,7 +28,6 @@ public sealed class BufferedFileSpecs() : TestKit(ConfigurationFactory.ParseStri
         journal.Table.Checkpoint();
 
         Assert.InRange(new FileInfo(journal.Place).Length, 5 * MiB, 6 * MiB);
-        Assert.InRange(journal.Disk.Writes + journal.Disk.Reads - before, 1, 5 * MiB / PageBytes / 6);
         journal.Store(0);
         Assert.False(journal.Table.NeedsCheckpoint);
         journal.ExpectAllAfterPowerFailure();
@@ -121,51 +119,6 @@ public sealed class BufferedFileSpecs() : TestKit(ConfigurationFactory.ParseStri
         Assert.Equal(journal.Stored, Journal.Read(journal.Table));
     }
 
-    [Fact]
-    public void A_transaction_reads_its_own_pages_while_they_wait()
-    {
-        using var journal = new Journal(this);
-        using var file = SqliteFile.Open(journal.Config, "raft.journal", "CREATE TABLE t (x)");
-        Assert.NotNull(BufferedFiles.Over(file.Handle!));
-        var bytes = new Random(1).GetItems<byte>([1, 2, 3], 100_000);
-        using var write = file.Prepare("INSERT INTO t VALUES (@0)", 1);
-        using var read = file.Prepare("SELECT x FROM t", 0);
-
-        file.Run("PRAGMA cache_size = 5; BEGIN");
-        write.With(bytes).ExecuteNonQuery();
-
-        Assert.Equal(bytes, read.ExecuteScalar());
-    }
-
-    [Fact]
-    public void Pages_of_an_aborted_transaction_do_not_replace_a_later_commit()
-    {
-        using var journal = new Journal(this);
-        using var aborted = SqliteFile.Open(journal.Config, "raft.journal", "CREATE TABLE t (x)");
-        Assert.NotNull(BufferedFiles.Over(aborted.Handle!));
-
-        // It exceeds the cache, so SQLite writes pages before the end. With an empty log the rollback reads none.
-        aborted.Run("PRAGMA wal_checkpoint(TRUNCATE)");
-        aborted.Run("BEGIN; INSERT INTO t VALUES (zeroblob(2500000)); ROLLBACK");
-        journal.Store(MiB);
-        aborted.Run("PRAGMA wal_checkpoint(FULL)");
-
-        Assert.Equal(journal.Stored, Journal.Read(journal.Table));
-    }
-
-    [Theory]
-    [InlineData("Data Source=:memory:")]
-    [InlineData("Data Source=file:FOLDER/journal.db?psow=0")]
-    public void Other_kinds_of_files_get_no_buffers(string connection)
-    {
-        using var folder = TempFolder.Create("buffered");
-        var config = ConfigurationFactory.ParseString(
-            $"connection-string = \"{connection.Replace("FOLDER", folder).Replace('\\', '/')}\"");
-        using var file = SqliteFile.Open(config, "raft.journal", "CREATE TABLE t (x)");
-
-        Assert.Null(BufferedFiles.Over(file.Handle!));
-    }
-
     /// <summary>Repeats some work until each write after its call of the action has failed once.</summary>
     private void WithEachFailingWrite(Action<Journal, Action> work)
     {
@@ -182,11 +135,11 @@ public sealed class BufferedFileSpecs() : TestKit(ConfigurationFactory.ParseStri
 
     private sealed class Journal : IDisposable
     {
-        private readonly TempFolder _folder = TempFolder.Create("buffered");
-        private readonly BufferedFileSpecs _specs;
+        private readonly TempFolder _folder = TempFolder.Create("checkpoint");
+        private readonly CheckpointSpecs _specs;
         private readonly Random _random = new(1);
 
-        public Journal(BufferedFileSpecs specs)
+        public Journal(CheckpointSpecs specs)
         {
             (_specs, Disk) = (specs, new FaultyDisk(_folder, seed: 1));
             Table = Open();
