@@ -1,6 +1,7 @@
 using Raft.Host.Cli;
 using Raft.Specs.Chaos;
 using Raft.Specs.Chaos.Fuzz;
+using Raft.Specs.Chaos.Power;
 using Raft.Specs.Life;
 using Raft.Specs.Measure;
 using Raft.Specs.Released;
@@ -22,6 +23,7 @@ internal static class Program
         [GroupsMember.Verb, .. var rest] => GroupsMember.Run(rest),
         [JournalProcess.Verb, var file] => await JournalProcess.Run(file),
         [LifeProgram.Verb, var file, var use] => await LifeProgram.Run(file, use),
+        [PowerRun.Verb, .. var rest] => await PowerRun.Work(rest),
         [SplitMember.Verb, .. var rest] => SplitMember.Run(rest),
         [UserProgram.Verb, .. var rest] => UserProgram.Run(rest),
         _ => await ToolVerb.Run(Verbs(), args),

@@ -13,6 +13,7 @@ public sealed class ToolVerbSpecs
     [InlineData("trace faults 7 lines fifo")]
     [InlineData("simulate --seeds 2 --minutes 0.5 --without crash,Transfer --store --record f --mutants --mutant a,b")]
     [InlineData("chaos --minutes 0.1 --nodes 5 --seed 0 --history f --splits 1 --restarts 2 --operations 3")]
+    [InlineData("chaos --power-failures 10 --scenarios init,backup --without-fsync")]
     [InlineData("check-history --html page.html chaos.jsonl")]
     [InlineData("measure store --entries 1 --value-bytes 2 --memory 0 --program f")]
     [InlineData("measure groups --groups 5")]

@@ -1,5 +1,7 @@
+using Raft.Host.Configuration;
 using Raft.Host.Output;
 using Raft.Specs.Chaos.Operator;
+using Raft.Specs.Chaos.Power;
 using Raft.Specs.Verbs;
 using Spectre.Console;
 
@@ -20,14 +22,29 @@ internal static class ChaosVerb
         var splits = verb.Number("--splits", "K", "Instead, split an Akka.Cluster with a Raft lease K times", 1, 1000);
         var restarts = verb.Number("--restarts", "R", "Instead, restart each node R times, under load", 1, 1000);
         var steps = verb.Number("--operations", "P", "Instead, run P operations and mistakes of an operator", 1, 1000);
-        return verb.Runs(line => Run(new ChaosPlan(
+        var states = verb.Number("--power-failures", "N", "Instead, check N states after power failures", 1, 1 << 20);
+        var only = verb.Text("--scenarios", "NAME,NAME…", "With --power-failures: only these");
+        var control = verb.Flag("--without-fsync", "With --power-failures: ignore each fsync, which must fail");
+        return verb.Runs(line => states(line) is { } count
+            ? FailPower(new PowerRun(count, seed(line), only(line) ?? "", control(line)))
+            : Run(PlanOf(line)));
+
+        ChaosPlan PlanOf(System.CommandLine.ParseResult line) => new(
             TimeSpan.FromMinutes(minutes(line)), nodes(line), seed(line),
             history(line) is { Length: > 0 } file ? Path.GetFullPath(file) : null)
         {
             Splits = splits(line) ?? 0,
             Restarts = restarts(line) ?? 0,
             Operations = steps(line) ?? 0,
-        }));
+        };
+    }
+
+    private static int FailPower(PowerRun run)
+    {
+        var names = PowerRun.Scenarios.Select(one => one.Name).ToList();
+        return run.Only.Split(',', StringSplitOptions.RemoveEmptyEntries).Except(names).FirstOrDefault() is { } unknown
+            ? throw new UsageException($"--scenarios {unknown}: must be one of {string.Join(", ", names)}")
+            : LongRun.Run("chaos", stop => run.Run(Console.WriteLine, stop));
     }
 
     private static int Run(ChaosPlan plan) => LongRun.Run("chaos", stop => plan switch
