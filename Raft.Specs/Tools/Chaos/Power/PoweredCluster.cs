@@ -31,8 +31,9 @@ internal sealed partial class PoweredCluster(
     /// <summary>Whether it begins with the writes of a backup, which only its first node has.</summary>
     public bool IsRestored { get; set; }
 
-    /// <summary>The option that names the running nodes of a store.</summary>
-    public string[] Urls => ["--nodes", string.Join(',', _running.Values.Cast<StoreNode>().Select(node => node.Url))];
+    /// <summary>The options of a command for the running nodes of a store.</summary>
+    public string[] Urls =>
+        ["--timeout", "60s", "--nodes", string.Join(',', _running.Values.Cast<StoreNode>().Select(node => node.Url))];
 
     /// <summary>The lines of the running nodes.</summary>
     public IEnumerable<string> Lines => _running.Values.SelectMany(node => node.Lines);
