@@ -3,7 +3,9 @@ rem A short way to everything in a clone on Windows: raft demo, raft test, raft 
 rem Without delayed expansion, which would remove the exclamation marks of values.
 setlocal EnableExtensions DisableDelayedExpansion
 set "HERE=%~dp0"
+rem The program prints commands with this name. PowerShell needs the folder before it, and cmd accepts that.
 set "RAFT_COMMAND=raft"
+if /i "%CD%\"=="%HERE%" set "RAFT_COMMAND=.\raft"
 set "DOTNET_NOLOGO=1"
 set "DOTNET_CLI_TELEMETRY_OPTOUT=1"
 
@@ -72,9 +74,9 @@ exit /b %ERRORLEVEL%
 rem The stamp has the start time of the last successful build. If a source is newer, the project is built again.
 :build
 set "STAMP=%HERE%%1\obj\raft.stamp"
-if exist "%STAMP%" (
+if exist "%STAMP%" if exist "%HERE%%1\bin\Release\net10.0\*.deps.json" (
   powershell -NoProfile -Command ^
-    "$at = (Get-Item '%STAMP%').LastWriteTimeUtc; Set-Location '%HERE%';" ^
+    "$at = (Get-Item -LiteralPath $env:STAMP).LastWriteTimeUtc; Set-Location -LiteralPath $env:HERE;" ^
     "$newer = Get-ChildItem Raft.Host, Raft.Actors, Raft.Specs, hocon, Directory.*, global.json -Recurse |" ^
     "  Where-Object { $_.LastWriteTimeUtc -gt $at -and $_.FullName -notmatch '\\(bin|obj|TestResults)(\\|$)' -and" ^
     "    -not $_.PSIsContainer } | Select-Object -First 1; exit [int]($null -ne $newer)" && exit /b 0

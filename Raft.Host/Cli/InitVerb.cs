@@ -5,6 +5,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
 using Raft.Host.Init;
+using Raft.Host.Output;
 
 namespace Raft.Host.Cli;
 
@@ -239,8 +240,8 @@ internal sealed class InitVerb : Verb
 
     // The nodes get a data folder of their own, because data/ may have the nodes of a demo.
     private static string StartOf(string folder, PlannedNode node) =>
-        $"{CommandLine.ProgramName} node --config {Path.Combine(folder, node.Name)}.conf "
-        + $"--data {Path.Combine(folder, "data")}";
+        $"{CommandLine.ProgramName} node --config {ShellHint.Word(Path.Combine(folder, $"{node.Name}.conf"))} "
+        + $"--data {ShellHint.Word(Path.Combine(folder, "data"))}";
 
     private static void TellChanged(TextWriter output, string folder, IReadOnlyList<string> changed)
     {
@@ -267,7 +268,8 @@ internal sealed class InitVerb : Verb
         }
         output.WriteLine("Copy to each machine its own folder:");
         foreach (var node in nodes)
-            output.WriteLine($"  scp -r {Path.Combine(folder, ClusterFiles.Machines, node.Name)} {node.Host}:raft");
+            output.WriteLine(
+                $"  scp -r {ShellHint.Word(Path.Combine(folder, ClusterFiles.Machines, node.Name))} {node.Host}:raft");
         output.WriteLine();
         output.WriteLine("And start its node there:");
         foreach (var node in nodes)
@@ -329,12 +331,12 @@ internal sealed class InitVerb : Verb
         TellStart(output, folder, nodes);
         output.WriteLine();
         output.WriteLine("For the other commands, set:");
-        output.WriteLine($"  export {ClientVerb.NodesVariable}={urls}");
+        output.WriteLine("  " + ShellHint.Set(ClientVerb.NodesVariable, urls));
         if (!certificates)
             return;
         output.WriteLine(
-            $"  export {AccessOptions.AuthorityVariable}={Path.Combine(folder, "certificates", "ca.pem")}");
-        output.WriteLine($"  export {AccessOptions.TokenFileVariable}={Path.Combine(folder, "admin.token")}");
+            "  " + ShellHint.Set(AccessOptions.AuthorityVariable, Path.Combine(folder, "certificates", "ca.pem")));
+        output.WriteLine("  " + ShellHint.Set(AccessOptions.TokenFileVariable, Path.Combine(folder, "admin.token")));
         output.WriteLine();
         output.WriteLine(
             $"Clients without a token, such as Kubernetes, use the files in {Path.Combine(folder, "clients")}.");

@@ -16,7 +16,7 @@ internal sealed class ControllerVerb : Verb
             "controller",
             "Control nodes over UDP, as a course's controller does. "
                 + "Nodes listen for it if raft.host.controller.enabled is on.",
-            "export RAFT_CONTROLLER=Node1=127.0.0.1:5555,Node2=127.0.0.1:5556",
+            ShellHint.Set("RAFT_CONTROLLER", "Node1=127.0.0.1:5555,Node2=127.0.0.1:5556"),
             "raft controller leader-info",
             "raft controller store k1 v1     # finds the leader",
             "raft controller retrieve",

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Raft.Host.Demo;
+using Raft.Host.Output;
 using Spectre.Console;
 
 namespace Raft.Host.Cli;
@@ -82,8 +83,7 @@ internal sealed class DemoScreen : IDemoOutput
         if (nodes is not [{ HttpPort: 8001 }, _, _])
         {
             var addresses = string.Join(',', nodes.Select(node => node.Address.ToString().TrimEnd('/')));
-            var set = OperatingSystem.IsWindows() ? "set" : "export";
-            _console.MarkupLine($"  [bold]{set} {ClientVerb.NodesVariable}={addresses}[/]");
+            _console.MarkupLine($"  [bold]{Markup.Escape(ShellHint.Set(ClientVerb.NodesVariable, addresses))}[/]");
         }
 
         List<(string Command, string Remark)> hints =
@@ -120,8 +120,5 @@ internal sealed class DemoScreen : IDemoOutput
             : "started in another terminal";
 
     private string Order(string order, string node) =>
-        $"{_raft} demo {order} {node}" + (_data == "data" ? "" : $" --data {Quote(_data)}");
-
-    private static string Quote(string argument) =>
-        argument.Contains(' ', StringComparison.Ordinal) ? $"'{argument}'" : argument;
+        $"{_raft} demo {order} {node}" + (_data == "data" ? "" : $" --data {ShellHint.Word(_data)}");
 }

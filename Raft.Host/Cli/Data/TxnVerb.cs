@@ -24,9 +24,9 @@ internal sealed class TxnVerb : ClientVerb
         : base(
             "txn",
             "Change several keys together, or none of them. Exit code 1 if a condition does not hold.",
-            "raft txn 'put ana 3' 'put bob 5'                       # both or none",
-            "raft txn 'if ana = 4' 'put ana 3' 'put bob 5'          # only if ana is 4",
-            "raft txn 'if lock missing' 'put-ttl 30s lock me' else 'get lock'")
+            "raft txn \"put ana 3\" \"put bob 5\"                       # both or none",
+            "raft txn \"if ana = 4\" \"put ana 3\" \"put bob 5\"          # only if ana is 4",
+            "raft txn \"if lock missing\" \"put-ttl 30s lock me\" else \"get lock\"")
     {
         Add(_statements);
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Raft.Host.Nodes;
+using Raft.Host.Output;
 using Raft.Host.Security;
 using Raft.Specs.Processes;
 
@@ -15,7 +16,7 @@ public sealed class InitVerbSpecs : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [CertificateFact]
     public async Task Nodes_on_several_hosts_share_ports_and_have_certificates_tokens_and_a_secret()
     {
         var result = await Init(
@@ -30,7 +31,8 @@ public sealed class InitVerbSpecs : IDisposable
             common.conf db.conf node-1.conf node-2.conf read.token secret tokens write.token
             """.ReplaceLineEndings(" "),
             string.Join(' ', Written().Where(file => !file.StartsWith("machines/", StringComparison.Ordinal))));
-        Assert.Contains("export RAFT_NODES=https://10.0.0.1:8001,https://10.0.0.2:8001,https://db-3.example.com:8001\n",
+        Assert.Contains(
+            ShellHint.Set("RAFT_NODES", "https://10.0.0.1:8001,https://10.0.0.2:8001,https://db-3.example.com:8001"),
             result.Output, StringComparison.Ordinal);
         // The node reads it in the same way, except for the ports, which are on other machines.
         var plan = NodePlan.MakeOffline([Path.Combine(Out, "db.conf")], [], null);
@@ -40,7 +42,7 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.Equal("https://10.0.0.2:8001", plan.Host.DashboardNodes["node-2"]);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task Each_machine_has_a_folder_with_what_it_needs_and_no_other_key()
     {
         var result = await Init("--nodes", "10.0.0.1,10.0.0.2", "--with-certificates");
@@ -63,7 +65,7 @@ public sealed class InitVerbSpecs : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_renewed_certificate_replaces_the_old_one_and_has_the_names_of_the_configuration()
     {
         await Init("--nodes", "10.0.0.1,10.0.0.2", "--with-certificates", "--also-named", "raft.example.com");
@@ -87,7 +89,7 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.Equal(after.SerialNumber, copy.SerialNumber);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_renewed_authority_still_vouches_for_the_certificates_that_it_signed()
     {
         await Init("--nodes", "10.0.0.1,10.0.0.2", "--with-certificates");
@@ -102,7 +104,7 @@ public sealed class InitVerbSpecs : IDisposable
                 [Path.Combine(Out, "machines", node, $"{node}.conf")], [], null).Config);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_client_gets_a_certificate_that_no_node_accepts_from_a_peer()
     {
         await Init("--nodes", "1", "--with-certificates");
@@ -123,7 +125,7 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.NotEqual(first.SerialNumber, second.SerialNumber);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task Only_a_node_of_the_folder_can_be_renewed()
     {
         await Init("--nodes", "2", "--with-certificates");
@@ -179,7 +181,7 @@ public sealed class InitVerbSpecs : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_certificate_has_only_the_name_of_its_node_and_is_signed_by_the_authority_of_the_cluster()
     {
         await Init("--nodes", "10.0.0.1,b.example.com", "--with-certificates");
@@ -221,8 +223,6 @@ public sealed class InitVerbSpecs : IDisposable
         + "must be a host such as 10.0.0.1 or db-1.example.com; ports are --http-port and --peer-port")]
     [InlineData("--nodes 3 --http-port 8001 --peer-port 8003",
         "--http-port and --peer-port: the two ranges of ports overlap; change one of them")]
-    [InlineData("--nodes ca=127.0.0.1 --with-certificates",
-        "ca: is the name of the CA's files; use another name")]
     [InlineData("--nodes 2 --also-named a:1", "--also-named a:1: must be a host such as raft.example.com")]
     [InlineData("--nodes 3 --name a/b", "--name a/b: must be 1 to 64 letters, digits, '-', '_' or '.'")]
     [InlineData("--nodes 10.0.0.1", "--nodes 10.0.0.1: other machines can reach this host: add --with-certificates, "
@@ -232,6 +232,10 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.Equal(new Cli(2, "", $"raft: {problem}\n"), await Init(line.Split(' ')));
         Assert.False(Directory.Exists(Out));
     }
+
+    [CertificateFact]
+    public Task No_node_gets_the_name_of_the_authority() => Invalid_arguments_are_refused_and_nothing_is_written(
+        "--nodes ca=127.0.0.1 --with-certificates", "ca: is the name of the CA's files; use another name");
 
     [Fact]
     public async Task An_open_node_needs_a_setting_that_accepts_it_and_logs_a_warning()
