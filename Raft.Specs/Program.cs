@@ -19,6 +19,7 @@ internal static class Program
         [SocketFilter.Verb, .. var rest] => SocketFilter.Run(rest),
         [Chaos.SplitMember.Verb, .. var rest] => Chaos.SplitMember.Run(rest),
         [WholeProcessSpecs.Verb, .. var rest] => WholeProcessSpecs.Run(rest),
+        [DirectRun.Verb, .. var rest] => DirectRun.Run(rest),
         _ => await ToolVerb.Run(Verbs(), args),
     };
 }

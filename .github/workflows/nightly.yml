@@ -103,3 +103,13 @@ jobs:
         with:
           name: history-${{ strategy.job-index }}
           path: history.jsonl
+
+  wine:
+    name: the quick specs as Windows programs
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: ./.github/actions/as-root
+        with:
+          command: .ci/wine --quick

@@ -44,7 +44,7 @@ internal sealed class LoopbackGroup : IAsyncDisposable
                   }
                 }
                 """)
-            .WithFallback(settings?.Invoke(Path.Combine(_folder, $"{node}")) ?? Config.Empty)
+            .WithFallback(settings?.Invoke($"{_folder}/{node}") ?? Config.Empty)
             .WithFallback(EmbeddedNode.Configure(_folder, node, ports))
             .WithFallback(RaftSettings.DefaultConfig())))];
         _groups = [.. Enumerable.Range(0, Size).Select(Start)];

@@ -30,7 +30,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
 
     public PeerTransportSpecs() => _authority = new Authority(_folder);
 
-    [Theory]
+    [CertificateTheory]
     [InlineData(false, "")]
     [InlineData(false, "byte-order = big-endian")]
     [InlineData(false, "hostname = localhost")]
@@ -60,7 +60,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         }
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task Messages_that_wait_are_sent_before_the_connection_closes()
     {
         var end = await Start("send-buffer-size = 32KiB, receive-buffer-size = 32KiB");
@@ -75,7 +75,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.IsType<Disassociated>(await Next(receiver.Events));
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData(FrameBytes + 1)]
     [InlineData(-1)]
     public async Task A_frame_above_the_limit_closes_the_connection_before_its_bytes_arrive(int length)
@@ -92,7 +92,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.Contains($"sent a frame of {(uint)length} bytes", await Next(end.Errors), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("host", "for another host")]
     [InlineData("authority", "that is not signed by this cluster's CA")]
     [InlineData("use", "that is not valid for servers and for clients")]
@@ -113,7 +113,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.True((await client.Transport.Associate(client.Address)).Write(ByteString.CopyFrom(1)));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_failed_connection_says_why()
     {
         var (end, port) = (await Start(), FreePort.Next());
@@ -124,7 +124,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.Contains($"127.0.0.1:{port} refused the connection", failure.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_client_with_a_certificate_of_another_CA_is_not_passed_to_Akka()
     {
         using var foreign = new Authority(_folder, "foreign");
@@ -138,7 +138,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.False(server.Accepted.Reader.TryRead(out _));
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_silent_client_is_disconnected_at_the_time_limit_and_not_passed_to_Akka(bool hasTls)
@@ -150,7 +150,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.False(end.Accepted.Reader.TryRead(out _));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task Above_the_limit_of_silent_connections_the_oldest_is_closed()
     {
         var (closed, speaks) = (0, new TaskCompletionSource());
@@ -166,7 +166,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.Equal(1, closed);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task An_error_in_the_node_is_logged_and_closes_the_connection()
     {
         var end = await Start();
@@ -179,7 +179,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.Equal(0, await peer.ReceiveAsync(new byte[1]).WaitAsync(MaxWait));
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_restarted_peer_is_accepted_also_if_its_old_connection_is_only_silent(bool isClosed)
@@ -201,7 +201,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         Assert.False(end.Errors.Reader.TryRead(out _));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_stopped_transport_closes_its_connections_and_accepts_none()
     {
         var (client, server) = (await Start(), await Start());
@@ -215,7 +215,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<InvalidAssociationException>(() => client.Transport.Associate(server.Address));
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("port = 1", true)]
     [InlineData("enable-ssl = on", false)]
     [InlineData("log-transport = on", false)]
@@ -223,7 +223,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     public void A_node_keeps_another_transport_if_its_settings_need_that(string settings, bool isOwn) => Assert.Equal(
         isOwn, PeerTcpTransport.SettingsFor(ConfigurationFactory.ParseString(settings), hasTls: false).Length > 0);
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("log-transport = off", 0)]
     [InlineData("log-transport = on, transport-class = Other", 2)]
     public void With_TLS_a_node_warns_about_settings_that_need_another_transport(string settings, int warnings)

@@ -34,7 +34,7 @@ public sealed class SecuredClusterSpecs : IDisposable
         _folder.Dispose();
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task Three_nodes_with_certificates_a_secret_and_tokens_elect_a_leader_and_serve()
     {
         await using var cluster = new Nodes(_folder, 3, node => Secured(_authority, node));
@@ -50,7 +50,7 @@ public sealed class SecuredClusterSpecs : IDisposable
         Assert.DoesNotContain("correct horse", cluster.Logged(), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_node_with_a_certificate_of_another_authority_never_joins()
     {
         using var other = new Authority(_folder, "other");
@@ -66,7 +66,7 @@ public sealed class SecuredClusterSpecs : IDisposable
         Assert.DoesNotContain("node-3 leads", cluster.Logged(3), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_node_with_another_secret_never_joins_and_is_logged_in_one_line()
     {
         await using var cluster = new Nodes(
@@ -88,7 +88,7 @@ public sealed class SecuredClusterSpecs : IDisposable
         Assert.Single(cluster.Logged(1).Split('\n'), logged => logged.Contains(peer, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_client_over_remoting_needs_the_secret_too()
     {
         await using var cluster = new Nodes(_folder, 1, _ => "raft.secret.file = secret");
@@ -110,7 +110,7 @@ public sealed class SecuredClusterSpecs : IDisposable
         }
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_new_certificate_is_shown_to_peers_without_a_restart()
     {
         await using var cluster = new Nodes(_folder, 1, node => Secured(_authority, node));

@@ -21,7 +21,7 @@ public sealed class CertificateCheckSpecs : IDisposable
         _folder.Dispose();
     }
 
-    [Fact]
+    [CertificateFact]
     public void An_authority_that_another_one_signed_is_enough_and_the_other_one_gains_no_trust()
     {
         using var issuing = new Authority(_folder, "issuing", _root);
@@ -35,7 +35,7 @@ public sealed class CertificateCheckSpecs : IDisposable
         Assert.Equal("is not signed by this cluster's CA", Problem(_root.Sign("server").Certificate, issuing));
     }
 
-    [Fact]
+    [CertificateFact]
     public void An_authority_with_the_same_name_and_another_key_is_not_trusted()
     {
         var elsewhere = Directory.CreateDirectory(Path.Combine(_folder, "elsewhere")).FullName;
@@ -44,7 +44,7 @@ public sealed class CertificateCheckSpecs : IDisposable
         Assert.Equal("is not signed by this cluster's CA", Problem(other.Sign("node").Certificate, _root));
     }
 
-    [Fact]
+    [CertificateFact]
     public void The_reason_names_the_day_on_which_a_certificate_ended_or_begins()
     {
         _root.Days = (-20, -10);
@@ -57,7 +57,7 @@ public sealed class CertificateCheckSpecs : IDisposable
             Problem(_root.Sign("new").Certificate, _root), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_client_says_when_the_certificate_of_a_node_ended(bool knowsAuthority)
@@ -77,7 +77,7 @@ public sealed class CertificateCheckSpecs : IDisposable
             answer.Problem.Detail);
     }
 
-    [Fact]
+    [CertificateFact]
     public void A_node_warns_each_day_from_30_days_before_the_end_of_a_certificate()
     {
         var clock = new FakeTimeProvider(new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero));

@@ -16,7 +16,7 @@ public sealed class HttpsSpecs : IDisposable
         _folder.Dispose();
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_verb_with_the_right_authority_reads_and_writes()
     {
         await using var server = await Serve("127.0.0.1");
@@ -26,7 +26,7 @@ public sealed class HttpsSpecs : IDisposable
         Assert.Equal(new Cli(0, "4\n", ""), await Run(server, "get", "ana", "--ca", _authority.File));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task An_untrusted_certificate_is_reported_immediately()
     {
         await using var server = await Serve("127.0.0.1");
@@ -39,7 +39,7 @@ public sealed class HttpsSpecs : IDisposable
         Assert.Contains("--ca", result.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_request_with_HTTP_to_a_node_with_HTTPS_immediately_shows_the_right_address()
     {
         await using var server = await Serve("127.0.0.1");
@@ -52,7 +52,7 @@ public sealed class HttpsSpecs : IDisposable
         Assert.True(clock.Elapsed < TimeSpan.FromSeconds(50));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_certificate_of_another_authority_is_refused()
     {
         await using var server = await Serve("127.0.0.1");
@@ -62,7 +62,7 @@ public sealed class HttpsSpecs : IDisposable
         Assert.Empty(server.Store.Timeouts);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_certificate_for_another_host_is_refused()
     {
         await using var server = await Serve("10.9.8.7");
@@ -75,7 +75,7 @@ public sealed class HttpsSpecs : IDisposable
         Assert.Empty(server.Store.Timeouts);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task HTTP_on_the_port_of_HTTPS_is_refused()
     {
         await using var server = await Serve("127.0.0.1");
@@ -88,7 +88,7 @@ public sealed class HttpsSpecs : IDisposable
         Assert.Equal(3, verb.Code);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_required_client_certificate_must_be_from_the_configured_authority()
     {
         using var clients = new Authority(_folder, "clients");
@@ -105,7 +105,7 @@ public sealed class HttpsSpecs : IDisposable
             await Run(server, "set", "ana", "4", "--ca", _authority.File, "--cert", good, "--key", goodKey));
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("--ca", "nowhere.pem", "raft: --ca nowhere.pem: there is no such file\n")]
     [InlineData("--token-file", "nowhere", "raft: --token-file nowhere: there is no such file\n")]
     [InlineData("--cert", "a.pem", "raft: --cert and --key: use both or none\n")]

@@ -25,7 +25,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         _folder.Dispose();
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("")]
     [InlineData("raft.host.http.tokens.file = tokens")]
     [InlineData("raft.host.http.tls { certificate = node.pem, key = node.key }")]
@@ -44,7 +44,7 @@ public sealed class NodeSecuritySpecs : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("")]
     [InlineData("raft.secret.file = secret")]
     [InlineData("raft.host.peers.tls { certificate = node.pem, key = node.key, authority = authority.pem }")]
@@ -60,7 +60,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.Single(check.Error.TrimEnd('\n').Split('\n'));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task With_TLS_tokens_and_a_secret_a_node_may_listen_on_every_address()
     {
         var check = await Check($$"""
@@ -75,7 +75,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.Equal((0, ""), (check.Code, check.Error));
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("")]
     [InlineData("require-client-certificate = off, clients.write = [kube]")]
     public async Task Mutual_TLS_protects_the_port_for_clients(string more)
@@ -85,7 +85,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.Equal((0, ""), (check.Code, check.Error));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_setting_accepts_an_open_node()
     {
         var check = await Check("""
@@ -97,7 +97,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.Equal((0, ""), (check.Code, check.Error));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_controller_is_refused_when_clients_need_a_token_because_it_needs_none()
     {
         var check = await Check("""
@@ -110,7 +110,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.Contains("raft.host.http.tokens", check.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task Classic_clients_have_no_token_and_are_served_on_this_machine_only()
     {
         var settings = $$"""
@@ -126,7 +126,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.Contains("raft.host.classic.host = 0.0.0.0: ", check.Error, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("raft.host.http.tls.certificate = node.pem",
         "raft.host.http.tls.key is not set: names no file: a certificate and its key must both be set")]
     [InlineData("raft.host.http.tls { certificate = \".\", key = node.key }", "is a folder, not a file")]
@@ -163,7 +163,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.Single(check.Error.TrimEnd('\n').Split('\n'));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_secret_file_that_every_user_can_read_is_reported_by_name()
     {
         // Windows has no such modes.
@@ -188,7 +188,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.DoesNotContain("every user", (await Check(both)).Output, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("raft.host.http.tokens.read = [ hunter2 ]")]
     [InlineData("raft.host.http.tokens.reed = [ hunter2-hunter2-hunter2 ]")]
     [InlineData("raft.secret.text = hunter2")]
@@ -202,7 +202,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.DoesNotContain("hunter2", check.Error + check.Output, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("write short", "line 1: a token has 16 to 1024 ASCII characters, without spaces")]
     [InlineData("\n#\nroot token-0123456789", "line 3: must be 'read', 'write' or 'admin' and a token")]
     [InlineData("read", "line 1: must be 'read', 'write' or 'admin' and a token")]

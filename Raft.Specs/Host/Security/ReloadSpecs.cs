@@ -19,7 +19,7 @@ public sealed class ReloadSpecs : IDisposable
         _folder.Dispose();
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task The_next_connection_gets_a_renewed_certificate_without_a_restart()
     {
         var (certificate, key) = _authority.Sign("server");
@@ -54,7 +54,7 @@ public sealed class ReloadSpecs : IDisposable
         Assert.Contains("no private key in PEM that belongs to the certificate", reported[1], StringComparison.Ordinal);
     }
 
-    [Fact]
+    [CertificateFact]
     public void A_revoked_certificate_is_refused()
     {
         using var other = new Authority(_folder, "other");
@@ -73,7 +73,7 @@ public sealed class ReloadSpecs : IDisposable
         }));
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("nothing", "holds no revocation list in PEM")]
     [InlineData(
         "-----BEGIN X509 CRL-----\nAAAA\n-----END X509 CRL-----", "holds a revocation list that cannot be read")]

@@ -87,7 +87,7 @@ public sealed class RouteTableSpecs : IDisposable
         _folder.Dispose();
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("http", "1.1")]
     [InlineData("https", "1.1")]
     [InlineData("https", "2.0")]

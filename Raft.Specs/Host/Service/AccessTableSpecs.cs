@@ -93,7 +93,7 @@ public sealed class AccessTableSpecs : ServiceFixture
         ThreeProtocols.Methods.Select(method => method.Name).Order(),
         Table.Select(row => row.Method).Distinct().Order());
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("http", "token")]
     [InlineData("grpc", "token")]
     [InlineData("json", "token")]

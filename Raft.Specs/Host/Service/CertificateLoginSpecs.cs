@@ -12,7 +12,7 @@ namespace Raft.Specs.Host.Service;
 /// <summary>When the common name of a client's certificate gives rights, and when it does not.</summary>
 public sealed class CertificateLoginSpecs : ServiceFixture
 {
-    [Fact]
+    [CertificateFact]
     public async Task With_the_settings_of_0_1_0_a_certificate_gives_no_rights_of_an_existing_user()
     {
         using var tls = new MutualTls(isOptional: false);
@@ -28,7 +28,7 @@ public sealed class CertificateLoginSpecs : ServiceFixture
         await Assert.ThrowsAsync<HttpRequestException>(() => Write(Client, Ana));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_user_that_is_added_without_a_password_logs_in_with_its_certificate_until_it_gets_a_secret()
     {
         using var tls = new MutualTls();
@@ -49,7 +49,7 @@ public sealed class CertificateLoginSpecs : ServiceFixture
         Assert.Contains(await Audit(), line => line is { Who: "kube", Outcome: "done", Change: "put a/1" });
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_token_decides_also_if_the_certificate_has_more_rights()
     {
         using var tls = new MutualTls();
@@ -64,7 +64,7 @@ public sealed class CertificateLoginSpecs : ServiceFixture
             (await tls.Client(Node.Address, "monitor").Http("PUT", "/v1/kv/b", "")).Line);
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_name_from_another_CA_or_in_an_expired_certificate_does_not_connect()
     {
         using MutualTls tls = new(), other = new();
@@ -89,7 +89,7 @@ public sealed class CertificateLoginSpecs : ServiceFixture
         Assert.Equal(name, CertificateRights.NameOf(certificate));
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("certificate", StatusCode.Unavailable)]
     [InlineData("right", StatusCode.PermissionDenied)]
     public async Task A_watch_ends_when_its_certificate_or_its_right_is_revoked(string revoked, StatusCode code)
@@ -109,7 +109,7 @@ public sealed class CertificateLoginSpecs : ServiceFixture
         Assert.Equal(code, (await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext())).StatusCode);
     }
 
-    [Theory]
+    [CertificateTheory]
     [InlineData("", 200)]
     [InlineData("admin = [root]", 401)]
     public async Task Without_tokens_each_certificate_may_do_everything_until_the_settings_name_one(
@@ -122,7 +122,7 @@ public sealed class CertificateLoginSpecs : ServiceFixture
         await Assert.ThrowsAsync<HttpRequestException>(() => Write(tls.Client(node.Address, null)));
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task A_page_of_another_site_cannot_use_the_certificate_of_a_browser()
     {
         using var tls = new MutualTls();

@@ -75,8 +75,8 @@ internal sealed class GroupHosts : IAsyncDisposable
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_ports[host]}} }
             raft.node = h{{host}}
             raft.members { {{string.Join(", ", members.Select(one => $"{one.Node} = \"{one.Address}\""))}} }
-            raft.journal.connection-string = "Data Source={{FolderOf(host).FullName}}/journal.db"
-            raft.snapshots.connection-string = "Data Source={{FolderOf(host).FullName}}/snapshots.db"
+            raft.journal.connection-string = "Data Source={{FolderOf(host).FullName.WithSlashes()}}/journal.db"
+            raft.snapshots.connection-string = "Data Source={{FolderOf(host).FullName.WithSlashes()}}/snapshots.db"
             {{_hocon}}
             """).WithFallback(RaftSettings.DefaultConfig()));
     }

@@ -67,8 +67,8 @@ public sealed class RemoteClientSpecs() : TestKit(Remoting)
     {
         var folder = TempFolder.Create("client");
         var config = ConfigurationFactory.ParseString($$"""
-            raft.journal.connection-string = "Data Source={{folder.Path}}/journal.db"
-            raft.snapshots.connection-string = "Data Source={{folder.Path}}/snapshots.db"
+            raft.journal.connection-string = "Data Source={{folder}}/journal.db"
+            raft.snapshots.connection-string = "Data Source={{folder}}/snapshots.db"
             raft { node = a, members { a = "127.0.0.1:1" } }
             """).WithFallback(Remoting).WithFallback(RaftSettings.DefaultConfig());
         var there = ActorSystem.Create("node", config);

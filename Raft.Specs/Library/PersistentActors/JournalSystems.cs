@@ -45,7 +45,7 @@ public sealed class JournalSystems : IAsyncLifetime
         Folder.Dispose();
     }
 
-    internal string NewPath() => Path.Combine(Folder, $"{++_names}");
+    internal string NewPath() => Path.Combine(Folder, $"{++_names}").WithSlashes();
 
     internal JournalProbe Start(string hocon)
     {

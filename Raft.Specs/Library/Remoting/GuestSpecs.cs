@@ -92,7 +92,7 @@ public sealed class GuestSpecs : IDisposable
         Assert.Empty(closed.SoFar());
     }
 
-    [Fact]
+    [CertificateFact]
     public async Task With_the_TLS_settings_of_Akka_a_refused_certificate_ends_only_its_connection()
     {
         using var authority = new Authority(_folder);

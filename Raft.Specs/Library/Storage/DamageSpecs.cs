@@ -72,7 +72,7 @@ public sealed class DamageSpecs : IAsyncLifetime
         for (var i = 1; i <= 20; i++)
             await _node.Set("x", $"{i}");
         // the files as kill -9 leaves them
-        var (journal, log) = (Copy(_node.Journal), Copy(_node.Journal + "-wal"));
+        var (journal, log) = (OpenFile.Read(_node.Journal), OpenFile.Read(_node.Journal + "-wal"));
         await _node.Stop();
         log[log.Length / 2] ^= 1;
         File.WriteAllBytes(_node.Journal, journal);
@@ -83,14 +83,6 @@ public sealed class DamageSpecs : IAsyncLifetime
         var reason = await _node.ReasonOfEnd();
         Assert.Contains($"{_node.Journal}-wal is damaged at byte", reason);
         Assert.Contains("add it again with an empty data folder", reason);
-    }
-
-    private static byte[] Copy(string file)
-    {
-        using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        var bytes = new byte[stream.Length];
-        stream.ReadExactly(bytes);
-        return bytes;
     }
 
     [Fact]
@@ -167,7 +159,7 @@ public sealed class DamageSpecs : IAsyncLifetime
         _node.Start();
 
         Assert.Contains("not a database", await _node.ReasonOfEnd());
-        Assert.Equal(damaged, File.ReadAllBytes(_node.Snapshots));
+        Assert.Equal(damaged, OpenFile.Read(_node.Snapshots));
     }
 
     [Theory]

@@ -42,8 +42,8 @@ internal sealed class DiskGroup : IPeers, IAsyncLifetime
                   heartbeat-interval = 20ms
                   election-timeout { min = 200ms, max = 400ms }
                   snapshot.retain-entries = 0
-                  journal.connection-string = "Data Source={{FolderOf(node)}}/journal.db"
-                  snapshots.connection-string = "Data Source={{FolderOf(node)}}/snapshots.db"
+                  journal.connection-string = "Data Source={{FolderOf(node).WithSlashes()}}/journal.db"
+                  snapshots.connection-string = "Data Source={{FolderOf(node).WithSlashes()}}/snapshots.db"
                   {{Settings}}
                 }
                 """).WithFallback(RaftSettings.DefaultConfig());

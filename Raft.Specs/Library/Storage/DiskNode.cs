@@ -9,6 +9,7 @@ using Raft.Actors.Node;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
+using static Raft.Actors.Hosting.HoconText;
 
 namespace Raft.Specs.Library.Storage;
 
@@ -124,8 +125,8 @@ internal sealed class DiskNode : IAsyncLifetime
                   members { n1 = "localhost:1" }
                   heartbeat-interval = 20ms
                   election-timeout { min = 50ms, max = 100ms }
-                  journal.connection-string = "Data Source={{Journal}};Pooling=False{{journalOptions}}"
-                  snapshots.connection-string = "Data Source={{Snapshots}};Pooling=False"
+                  journal.connection-string = {{Quote($"Data Source={Journal};Pooling=False{journalOptions}")}}
+                  snapshots.connection-string = {{Quote($"Data Source={Snapshots};Pooling=False")}}
                 }
                 """))
             .WithFallback(RaftSettings.DefaultConfig());

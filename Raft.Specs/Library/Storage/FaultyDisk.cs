@@ -192,7 +192,7 @@ internal sealed class FaultyDisk : IDisposable
         if (_files.TryGetValue(path, out var file))
             return file;
         var durable = new MemoryStream();
-        durable.Write(File.Exists(path) ? File.ReadAllBytes(path) : []);
+        durable.Write(File.Exists(path) ? Storage.OpenFile.Read(path) : []);
         return _files[path] =
             new StoredFile(this, durable) { IsLog = path.EndsWith("-wal", StringComparison.Ordinal) };
     }

@@ -2,9 +2,18 @@ using System.Text;
 
 namespace Raft.Specs.Library.Storage;
 
-/// <summary>Damages a file that a running node has open.</summary>
+/// <summary>Reads or damages a file that a running node has open.</summary>
 internal static class OpenFile
 {
+    /// <summary>Its bytes. On Windows <c>File.ReadAllBytes</c> fails while the file is open for writing.</summary>
+    public static byte[] Read(string path)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var bytes = new MemoryStream();
+        file.CopyTo(bytes);
+        return bytes.ToArray();
+    }
+
     /// <summary>Changes one bit of a text. Returns false if the file does not have the text.</summary>
     /// <param name="path">The file.</param>
     /// <param name="text">The text.</param>

@@ -158,7 +158,7 @@ public sealed class SqliteJournalSpecs : StoragePluginSpecs
 
     [Theory]
     [InlineData("", "raft.journal.connection-string is empty")]
-    [InlineData("Data Source=/no/such/folder/events.db", "/no/such/folder/events.db cannot be opened")]
+    [InlineData("Data Source=/no/such/folder/events.db", "events.db cannot be opened")]
     [InlineData("Data Sourse=x", "raft.journal.connection-string")]
     public void An_invalid_file_is_reported_by_name_to_the_actor(string place, string reason)
     {
@@ -176,7 +176,8 @@ public sealed class SqliteJournalSpecs : StoragePluginSpecs
     public void A_commit_waits_for_the_disk()
     {
         using var file = SqliteFile.Open(
-            Akka.Configuration.ConfigurationFactory.ParseString($"connection-string = \"Data Source={Place}\""),
+            Akka.Configuration.ConfigurationFactory.ParseString(
+                $"connection-string = \"Data Source={Place.WithSlashes()}\""),
             "raft.journal", "CREATE TABLE t (x)");
 
         Assert.Equal("wal", new SqliteCommand("PRAGMA journal_mode", file).ExecuteScalar());

@@ -44,7 +44,7 @@ public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.Configurati
         public void Live(string life)
         {
             var config = Akka.Configuration.ConfigurationFactory.ParseString(
-                $"connection-string = \"Data Source={Path.Combine(disk.Folder, "journal.db")};Vfs={FaultyDisk.Name}\"");
+                $"connection-string = \"Data Source={disk.Folder.WithSlashes()}/journal.db;Vfs={FaultyDisk.Name}\"");
             var journal = specs.Sys.ActorOf(
                 Props.Create<SqliteJournal>(config).WithDispatcher("raft.journal-dispatcher"));
             Recover(journal, life);

@@ -27,7 +27,7 @@ public abstract class StoragePluginSpecs() : TestKit(Akka.Configuration.Configur
         where TPlugin : ActorBase
     {
         var section = Akka.Configuration.ConfigurationFactory.ParseString(
-            $"connection-string = \"{connectionString ?? $"Data Source={Place}"}\"");
+            $"connection-string = \"{connectionString ?? $"Data Source={Place.WithSlashes()}"}\"");
         return Sys.ActorOf(Props.Create<TPlugin>(section).WithDispatcher("raft.journal-dispatcher"));
     }
 
@@ -47,6 +47,7 @@ public abstract class StoragePluginSpecs() : TestKit(Akka.Configuration.Configur
     protected override void AfterAll()
     {
         base.AfterAll();
+        Shutdown(MaxWait);      // the plug-ins have the file open
         _folder.Dispose();
     }
 }

@@ -28,7 +28,7 @@ public sealed class InitSpecs : IDisposable
         }
     }
 
-    [Fact]
+    [CertificateFact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task With_certificates_they_serve_clients_with_a_token_and_a_fourth_node_joins()
     {

@@ -20,11 +20,18 @@ internal sealed class TempFolder : IDisposable
 
     public static implicit operator string(TempFolder folder) => folder.Path;
 
-    public override string ToString() => Path;
+    /// <summary>The path for a text, such as HOCON.</summary>
+    public override string ToString() => Path.WithSlashes();
 
     public void Dispose()
     {
         if (Directory.Exists(Path))
             Directory.Delete(Path, recursive: true);
     }
+}
+
+internal static class Paths
+{
+    /// <summary>A path that can stand in quoted HOCON, where the backslash of Windows would begin an escape.</summary>
+    public static string WithSlashes(this string path) => path.Replace(Path.DirectorySeparatorChar, '/');
 }

@@ -21,7 +21,7 @@ internal sealed class JournalProcesses : IAsyncDisposable
             counts-bytes = {{(heapBytes > 0 ? "on" : "off")}}
             akka.actor.provider = remote
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{port}} }
-            akka.persistence.journal.raft.data-folder = "{{FolderOf(i)}}"
+            akka.persistence.journal.raft.data-folder = "{{FolderOf(i).WithSlashes()}}"
             raft.node = node-{{i}}
             raft.members { {{string.Join(", ", ports.Select((other, n) => $"node-{n} = \"127.0.0.1:{other}\""))}} }
             """))];
