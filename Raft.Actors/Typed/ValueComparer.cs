@@ -55,14 +55,14 @@ internal sealed class ValueComparer
         new ValueComparer(true) { _trustsEquals = true, _isLenient = true }.Describe(written, read);
 
     /// <summary>
-    /// As <see cref="OfAllFields"/>, for <see cref="StorableTypes"/>. Only a type with a converter can have private
-    /// fields, and these do not count if its <c>Equals</c> sees no difference.
+    /// As <see cref="AreIdentical"/>, for <see cref="StorableTypes"/>. Only a type with a converter can have ignored
+    /// data, which counts, or private fields, which do not if its <c>Equals</c> sees no difference.
     /// </summary>
     /// <param name="written">The value.</param>
     /// <param name="read">Its copy.</param>
     /// <param name="compared">The collections in the value that are compared already, and that the copy lacks.</param>
     public static string? OfImmutable(object? written, object? read, IReadOnlyList<object> compared) =>
-        new ValueComparer(true) { _compared = compared }.Describe(written, read);
+        new ValueComparer(true) { _compared = compared, _isExact = true }.Describe(written, read);
 
     /// <summary>As <see cref="OfAllFields"/>. A mutable object with two references must also stay one object.</summary>
     public static string? OfGraph(object written, object read) =>
@@ -122,7 +122,7 @@ internal sealed class ValueComparer
             IsRecord: one.IsValueType || one.GetMethod("<Clone>$") is not null,
             IsMutable: !one.IsValueType && (isOfDotNet
                 ? one.Namespace is "System.Collections.Generic" or "System.Collections.Concurrent"
-                : MembersOf(one, false).Any(member => !member.Field.IsInitOnly)),
+                : MembersOf(one, false).Any(member => member is { IsIgnored: false, Field.IsInitOnly: false })),
             Comparer: IsCollection(one)
                 ? Array.Find(one.GetProperties(), property => property.Name is "Comparer" or "KeyComparer")
                 : null,
@@ -140,11 +140,11 @@ internal sealed class ValueComparer
             foreach (var field in type.GetFields(Own))
             {
                 var property = Array.Find(properties, one => field.Equals(FieldOf(one)));
-                if (!IsIgnored(field) && (property is null || !IsIgnored(property)))
-                    yield return new Member(
-                        field, property?.Name ?? field.Name,
-                        isTuple || field.IsPublic || property?.GetMethod?.IsPublic == true,
-                        (property ?? (MemberInfo)field).IsDefined(typeof(JsonIncludeAttribute)));
+                yield return new Member(
+                    field, property?.Name ?? field.Name,
+                    isTuple || field.IsPublic || property?.GetMethod?.IsPublic == true,
+                    (property ?? (MemberInfo)field).IsDefined(typeof(JsonIncludeAttribute)),
+                    IsIgnored(field) || (property is not null && IsIgnored(property)));
             }
         }
     }
@@ -211,8 +211,10 @@ internal sealed class ValueComparer
             && !(_seen ??= new(ReferenceEqualityComparer.Instance)).Add(one)))
             return null;
         _depth++;
-        foreach (var (field, name, isPublic, isIncluded) in shape.Members)
+        foreach (var (field, name, isPublic, isIncluded, isIgnored) in shape.Members)
         {
+            if (isIgnored && !(_compared is not null && isPublic && field.IsInitOnly))
+                continue;
             if ((isPublic || withPrivate || (isIncluded && _hasPrivateFields && !_isLenient))
                 && (isPublic || _compared is null || !one.Equals(other))
                 && Compare(field.GetValue(one), field.GetValue(other)) is { } found)
@@ -261,7 +263,7 @@ internal sealed class ValueComparer
         bool IsAtom, bool IsRecord, bool IsMutable, PropertyInfo? Comparer, bool IsSet, MethodInfo? ToArray,
         Member[] Members);
 
-    private readonly record struct Member(FieldInfo Field, string Name, bool IsPublic, bool IsIncluded);
+    private readonly record struct Member(FieldInfo Field, string Name, bool IsPublic, bool IsIncluded, bool IsIgnored);
 }
 
 /// <summary>How a collection compares its keys.</summary>

@@ -66,7 +66,8 @@ public abstract class RaftMachine : IObjectMachine
 
     IHashedState? IStateMachine.Hashed => this is IHashedState own ? new ScopedHash(Core, own) : null;
 
-    IImmutableState? IStateMachine.Immutable => this is IHashedState ? null : new JsonHash(Core);
+    IImmutableState? IStateMachine.Immutable =>
+        this is IHashedState || StorableTypes.HasHashTable(Core.Handlers.State) ? null : new JsonHash(Core);
 
     TypedBytes IObjectMachine.Bytes => Core.Handlers.Bytes;
 

@@ -58,6 +58,24 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
         Array.Find(field.DeclaringType!.GetProperties(Own), one => field.Equals(ValueComparer.FieldOf(one)))
         ?? (MemberInfo)field;
 
+    /// <summary>Whether a converter hides a hash table in a type. Equal values may then have different JSON.</summary>
+    public static bool HasHashTable(Type type)
+    {
+        var seen = new HashSet<Type>();
+        return Has(type);
+
+        bool Has(Type one) => seen.Add(one) && !IsAtom(one)
+            && (one.HasElementType ? Has(one.GetElementType()!)
+                : IsCollection(one) ? one.GenericTypeArguments.Any(Has)
+                : ValueComparer.IsOfDotNet(one) ? IsHashTable(one) || one.GenericTypeArguments.Any(Has)
+                : FieldsOf(one).Any(field => Has(field.FieldType)) || TypeNames.ConcreteTypes(one).Any(Has));
+
+        static bool IsHashTable(Type one) => one.IsAssignableTo(typeof(IEnumerable))
+            && one.Name.Split('`')[0] is var name && !name.Contains("Sorted", StringComparison.Ordinal)
+            && (name.EndsWith("Set", StringComparison.Ordinal)
+                || name.EndsWith("Dictionary", StringComparison.Ordinal));
+    }
+
     /// <summary>Checks a type and all that it contains.</summary>
     /// <exception cref="InvalidOperationException">It is not on the list. The message has the remedy.</exception>
     public void Check(Type type, string path)

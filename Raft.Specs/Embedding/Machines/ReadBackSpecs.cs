@@ -67,6 +67,16 @@ public sealed class ReadBackSpecs
     }
 
     [Fact]
+    public void A_converter_may_lose_neither_an_ignored_property_nor_the_offset_of_a_time()
+    {
+        var noon = new DateTimeOffset(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
+
+        Assert.Equal(new Login(noon, null), RoundTrip(new Login(noon, null)));
+        Assert.Contains("Login.Hash is lost", Refusal(new Login(noon, "secret")));
+        Assert.Contains("Login.At has another value", Refusal(new Login(noon.ToOffset(TimeSpan.FromHours(2)), null)));
+    }
+
+    [Fact]
     public void What_a_converter_cannot_read_is_refused() =>
         Assert.Contains("cannot be read back: it is negative", Refusal(new Money(-1)));
 
@@ -119,6 +129,18 @@ public sealed class ReadBackSpecs
         public override int GetHashCode() => text.Length;
 
         public override string ToString() => text;
+    }
+
+    [JsonConverter(typeof(UnixSeconds))]
+    private sealed record Login(DateTimeOffset At, [property: JsonIgnore] string? Hash);
+
+    private sealed class UnixSeconds : JsonConverter<Login>
+    {
+        public override Login Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            new(DateTimeOffset.FromUnixTimeSeconds(reader.GetInt64()), null);
+
+        public override void Write(Utf8JsonWriter writer, Login value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue(value.At.ToUnixTimeSeconds());
     }
 
     private sealed class WholeMoney : JsonConverter<Money>

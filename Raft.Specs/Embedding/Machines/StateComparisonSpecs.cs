@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
@@ -39,6 +40,13 @@ public sealed class StateComparisonSpecs
 
         Assert.DoesNotContain(cluster.Log, line => line.Contains("diverged"));
     }
+
+    [Theory]
+    [InlineData(typeof(RaftMap<string, (Weight, RaftSet<string>)>), false)]
+    [InlineData(typeof(RaftList<(int, ImmutableSortedSet<int>)>), false)]
+    [InlineData(typeof(RaftList<Tags>), true)]
+    public void A_state_is_not_compared_if_its_order_can_differ_between_processes(Type state, bool canDiffer) =>
+        Assert.Equal(canDiffer, StorableTypes.HasHashTable(state));
 
     [Fact]
     public void A_large_state_is_hashed_less_often_and_its_difference_is_still_found()
@@ -116,6 +124,8 @@ public sealed class StateComparisonSpecs
     [RaftType("note")] private sealed record Note : IRaftCommand;
 
     private sealed record Weight(int Bytes);
+
+    private sealed record Tags(ImmutableHashSet<string> All);
 
     private sealed class Notes : RaftMachine<(string Text, Weight Weight)>
     {
