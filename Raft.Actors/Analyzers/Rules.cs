@@ -6,6 +6,10 @@ namespace Raft.Analyzers;
 /// <summary>The warnings. RaftAkka.Actors.targets and docs/effects.md list them too.</summary>
 internal static class Rules
 {
+    // Each correction changes what a stored command does, and an old entry has no time of day.
+    private const string InNewVersion = ". If commands are stored already, change the handler only in a new Version, "
+        + "or nodes stop when they replay them";
+
     public static readonly DiagnosticDescriptor Clock = Rule(
         "RAFT001", "A state machine reads a clock",
         "{0} differs from node to node. Use Context.UtcNow in a command's handler, or put the time into the message");
@@ -42,8 +46,7 @@ internal static class Rules
         [Clock, Chance, NewGuid, Surroundings, InputOutput, Asynchrony, StaticState, Discarded];
 
     private static DiagnosticDescriptor Rule(string id, string title, string message) => new(
-        id, title, message, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,
-        "Every node runs a handler, and runs it again after a restart. If the cluster has stored commands already, "
-        + "make the correction in a new Version of the command.",
+        id, title, message + InNewVersion, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,
+        "Every node runs a handler, and runs it again after a restart.",
         customTags: WellKnownDiagnosticTags.CompilationEnd);
 }
