@@ -23,4 +23,14 @@ internal interface ICheckedRights
     /// Checks the request again, now that the node has caught up. It throws if it is no longer allowed.
     /// </summary>
     void CheckAgain();
+
+    /// <summary>A barrier has passed, so the node may have other rights than those that were checked.</summary>
+    void CaughtUp()
+    {
+    }
+
+    /// <summary>A command was sent under these rights. It may have changed them, and must get its answer.</summary>
+    void Used()
+    {
+    }
 }

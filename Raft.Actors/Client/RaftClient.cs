@@ -264,6 +264,8 @@ public sealed class RaftClient : IDisposable
 
     private async Task<(NodeStatus? Status, string? Problem)> CaughtUpStatus(TimeSpan timeout, CancellationToken cancel)
     {
+        if (Link?.Serving.Has(Hindrances.OtherDisk) == true)
+            return (null, "this node has lost its disk, and does not know the members: ask another node");
         try
         {
             return await CatchUp(new Freshness(ReadConsistency.Linearizable), timeout, cancel)
@@ -289,8 +291,9 @@ public sealed class RaftClient : IDisposable
         if (AnswerIfEnded(request) is { } last)
             return Expect(request, last);
 
-        // A barrier shows nothing of the state.
-        var rights = request is ClientRead { Query.IsEmpty: true } ? null : ICheckedRights.Current;
+        // A barrier shows nothing of the state, so its rights are checked afterwards.
+        var isBarrier = request is ClientRead { Query.IsEmpty: true };
+        var rights = isBarrier ? null : ICheckedRights.Current;
         var begun = rights is null ? 0 : Time.GetTimestamp();
         var waiting = Time.NewSource<ClientAnswer>();
         using var traced = RaftTracing.HasListeners ? RaftTracing.StartRequest(request.GetType().Name) : null;
@@ -314,6 +317,10 @@ public sealed class RaftClient : IDisposable
 
         await Time.Resume();
         traced?.SetTag("raft.outcome", answer.GetType().Name);
+        if (isBarrier && answer is ReadAnswer.Value)
+            ICheckedRights.Current?.CaughtUp();
+        else if (request is ClientCommand && answer is not RightsChanged)
+            rights?.Used();
         return answer is RightsChanged
             ? await SubmitAgain(request, rights!, timeout, begun, cancel).ConfigureAwait(false)
             : Expect(request, answer);

@@ -102,7 +102,7 @@ internal readonly record struct Serving(Hindrances Hindrances)
             : Has(Hindrances.Repairing) ? NodeStatus.RepairAlarm
             : Has(Hindrances.Removed) ? "The node was removed from the cluster. Use another node, or add it again."
             : Has(Hindrances.OtherDisk) ? "The node has lost its disk, so the others ignore it. Add it again: "
-                + "raft add, or Members.AddVoter."
+                + "raft add, or Members.AddVoter on another node."
             : Has(Hindrances.AwaitsHistory) ? "No leader is known. The node is empty, and founds no cluster because "
                 + "another member has the data of one. If no majority has that data any more, see raft recover."
             : Has(Hindrances.AwaitsFounders) ? "No leader is known. The node is empty, and founds a cluster when all "

@@ -21,7 +21,7 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     private MemoryBudget.Share? _memory, _stream;
     private OpenCall? _open;
     private Demand _demand = Demand.Token;
-    private bool _isOver;
+    private bool _isOver, _hasSentCommand;
 
     public IPAddress? From => from;
 
@@ -92,7 +92,17 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
 
     long ICheckedRights.Version => Access?.Version ?? 0;
 
-    void ICheckedRights.CheckAgain()
+    // OpenCalls checks the calls that stay open.
+    void ICheckedRights.CaughtUp()
+    {
+        if (!_hasSentCommand && _open is null && Granted is null && Access is { } before
+            && service.Identities.Find(shown)?.Version != before.Version)
+            CheckAgain();
+    }
+
+    void ICheckedRights.Used() => _hasSentCommand = true;
+
+    public void CheckAgain()
     {
         var before = Access!;
         // What the service has derived from the earlier rights, such as the filter of a list, must still hold.

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Processes;
@@ -40,6 +41,41 @@ public sealed class UserSpecs
         await EveryNode(cluster, token, "a/1", 403);
         await EveryNode(cluster, token, "c/1", 200);
         await ABackupHolds(cluster, token);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task Requests_that_wait_at_an_empty_node_are_judged_by_the_users_that_it_then_gets()
+    {
+        await using var first = await ProcessCluster.Start(1);
+        var file = Path.Combine(first.Folder, "secured.backup");
+        await Post("user/add", """{"name":"root","password":"secret"}""");
+        await Post("role/add", """{"name":"root"}""");
+        await Post("user/grant", """{"user":"root","role":"root"}""");
+        await Post("enable", "{}");
+        var token = (await Post("authenticate", """{"name":"root","password":"secret"}""")).GetProperty("token");
+        Assert.Equal(0, (await Cli.Run("backup", file, "--nodes", first.Nodes, "--token", $"{token}")).Code);
+        await using var next = ProcessCluster.Prepare(3);
+        Assert.Equal(0, (await Cli.Run("restore", file, "--config", next.ConfigOf(1), "--data", next.Data)).Code);
+        next.Start(2, "--join");
+        await next[2].WaitForOutput("listens:");
+
+        Task<(int Status, JsonElement)>[] anonymous =
+        [
+            next.Send(2, HttpMethod.Get, "/v1/users?timeout=60s"),
+            next.Send(2, HttpMethod.Put, "/v1/kv/a?timeout=60s"),
+        ];
+        next.Start(1);
+
+        // A node that has only a part of the data says that it starts.
+        Assert.All(await Task.WhenAll(anonymous), response => Assert.Contains(response.Status, (int[])[401, 503]));
+
+        async Task<JsonElement> Post(string path, string body)
+        {
+            var (status, json) = await first.Send(1, HttpMethod.Post, $"/v3/auth/{path}", body);
+            Assert.True(status == 200, $"{path}: {json}");
+            return json;
+        }
     }
 
     private static async Task ABackupHolds(ProcessCluster cluster, string token)
