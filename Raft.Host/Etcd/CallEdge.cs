@@ -133,7 +133,8 @@ internal sealed class CallEdge(EtcdCalls calls)
         calls.Service.Limits.Refused((failure as RefusalException)?.Limit);
         var (error, outcome) = failure switch
         {
-            RefusalException { Kind: Refusal.NoLeader } refusal when EtcdCalls.NeedsLeader(call) =>
+            // clientv3 repeats a watch in silence after any other error, also with no other node to go to.
+            RefusalException { Kind: Refusal.Stalled } refusal when EtcdCalls.NeedsLeader(call) =>
                 (EtcdError.NoLeader, AuditOutcome.Of(refusal)),
             RefusalException refusal => (EtcdError.Of(refusal), AuditOutcome.Of(refusal)),
             RpcException { StatusCode: StatusCode.Unavailable } down => (

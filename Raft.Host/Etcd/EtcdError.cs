@@ -125,7 +125,7 @@ internal static class EtcdError
         Refusal.Starting => Of(StatusCode.Unavailable, "the node has not caught up since its start"),
         Refusal.Diverged => Of(StatusCode.Unavailable, "the state of this node differs from the majority"),
         Refusal.Removed => Of(StatusCode.Unavailable, "the node was removed from the cluster"),
-        Refusal.NoLeader or Refusal.Stalled => Of(StatusCode.Unavailable, "the node gets no changes from a leader"),
+        Refusal.Stalled => Of(StatusCode.Unavailable, "the node gets no changes from a leader"),
         Refusal.Stopped => Stopped,
         Refusal.ByStore when refusal.Limit is { } limit => Because(Of(refusal.Reply!).Status, limit.Text),
         Refusal.ByStore => Of(refusal.Reply!),

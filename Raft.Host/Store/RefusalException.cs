@@ -25,11 +25,6 @@ internal enum Refusal
     Removed,
 
     /// <summary>
-    /// The node has had no leader for a while, so a watch would be silent. Another node may serve it.
-    /// </summary>
-    NoLeader,
-
-    /// <summary>
     /// The node gets no changes from its leader, so a watch would be silent. Another node may serve it.
     /// </summary>
     Stalled,
@@ -52,8 +47,7 @@ internal sealed class RefusalException(Refusal kind, string reason) : Exception(
     public Refusal Kind => kind;
 
     /// <summary>Whether the fault is this node's, so that the client should try another one.</summary>
-    public bool IsOfThisNode => kind is Refusal.Starting or Refusal.Diverged or Refusal.Removed or Refusal.NoLeader
-        or Refusal.Stalled;
+    public bool IsOfThisNode => kind is Refusal.Starting or Refusal.Diverged or Refusal.Removed or Refusal.Stalled;
 
     /// <summary>The reply of the store, with <see cref="Refusal.ByStore"/>.</summary>
     public KeyValueReply? Reply { get; private init; }

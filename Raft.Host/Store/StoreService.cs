@@ -101,7 +101,7 @@ internal sealed partial class StoreService : IDisposable
         _node.Divergence is { StopsServing: true } found ? new(Refusal.Diverged, found.ToString())
         : Serving is var now && now.Has(Hindrances.Removed) ? new(Refusal.Removed, now.Problem(null, null)!)
         : isWatch && now.IsStalled
-            ? new(now.Has(Hindrances.NoLeader) ? Refusal.NoLeader : Refusal.Stalled, now.Problem(null, null)!)
+            ? new(Refusal.Stalled, now.Problem(null, null)!)
         : null;
 
     /// <summary>
