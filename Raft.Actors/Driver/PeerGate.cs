@@ -106,6 +106,9 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         // One of our members has answered a stranger that claims this node's address.
         if (received.Message is OtherHistory)
             return own != 0 && received.History?.Id == own ? Sender.Unsettled : Sender.Stranger;
+        // Two recovered nodes have one identity, and can have one term. An empty disk follows the first that it hears.
+        if (Ledger.DataEpoch is null && IsSecondLeader(received))
+            return Sender.Unsettled;
         if (received.History is not { } claim || (claim.Id == own && own != 0))
             return Sender.Ours;
         if (Ledger.History is not null && claim.Committed > 0)
@@ -115,11 +118,13 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             return Sender.Ours;                 // it has no identity yet, and answers or asks like an empty disk
         if (Ledger.History is not null && claim.Id != 0)
             return Sender.Unsettled;
-        if (leads && received.Message.Term == Ledger.Term && Replica.History.IsFounding
-            && Replica.Leader is { } leader && leader != received.From)
+        if (Replica.History.IsFounding && IsSecondLeader(received))
             return Sender.Unsettled;
         return !HasNoCommonDisk(received, claim) ? Sender.Ours : leads ? Sender.Stranger : Sender.Unsettled;
     }
+
+    private bool IsSecondLeader(Received received) => received.Message is AppendEntries or InstallSnapshot
+        && received.Message.Term == Ledger.Term && Replica.Leader is { } leader && leader != received.From;
 
     /// <summary>
     /// Data of an earlier version has no identity, but it lists the disks of its members. Once this node's disk is in a

@@ -21,6 +21,8 @@ internal static class RecoveryEvents
         var (members, last) = (next.Members, ledger.Configuration);
         if (ledger.Bootstrap is not { } bootstrap)
             throw new InvalidDataException("the journal is empty, so the cluster cannot be recovered from it");
+        if (ledger.Log.LastIndex == 0)
+            throw new InvalidDataException($"{self} has no data: recover from another node, or restore a backup");
         if (members.All(m => m.Node != self))
             throw new InvalidDataException(
                 $"{self} must be one of the new members, because the cluster continues with its log");

@@ -163,7 +163,7 @@ internal sealed class MembershipChange(
         if ((Reconfiguration.Refuse(Configuration, asked) ?? Reconfiguration.Refuse(Configuration, first)) is { } why)
             return new CommandAnswer.Refused(why);
         if (AddedBy(first) is not { Node: var node } || !Reconfiguration.IsDone(Configuration, first))
-            return Reconfiguration.TakesVote(Configuration, first) ? WithoutMajority(first, now) : null;
+            return WithoutMajority(first, now);
         return Responds(node, now) is null && Configuration.Members[node].Incarnation != 0
             ? new CommandAnswer.Busy($"{node} has not shown yet whether it still has its disk")
             : new CommandAnswer.Committed(0, replica.Ledger.Term, default);
@@ -175,17 +175,26 @@ internal sealed class MembershipChange(
         // The removal of one voter does not wait for future voters that have not started. Any other change does.
         var voters = change.Voters.Where(node => change.ChangedNode is null || !IsUnstarted(node))
             .ToImmutableSortedSet();
-        var result = voters.IsEmpty ? VoteResult.Won : Quorum.Count(voters, Counts);
+        // A voter is silent at its new address until it has moved. A group of one or two cannot avoid that pause.
+        var moving = voters.Where(node => IsMoved(node) && Responds(node, now) != false).ToHashSet();
+        if (Quorum.Majority(voters.Count) > voters.Count - moving.Count)
+            moving.Clear();
+        if (voters.IsEmpty || (moving.Count == 0 && !Reconfiguration.TakesVote(Configuration, change)))
+            return null;
+        var result = Quorum.Count(voters, node => moving.Contains(node) ? false : Counts(node));
         if (result == VoteResult.Won)
             return null;
         var silent = string.Join(", ", voters.Where(node => Counts(node) != true));
         return result == VoteResult.Pending
             ? new CommandAnswer.Busy($"the change needs a response from {silent}")
             : new CommandAnswer.Refused(
-                $"the cluster would stop, because no majority of the voters {string.Join(", ", voters)} responds. "
-                + $"Start or remove {silent} first");
+                $"the cluster would stop, because no majority of the voters {string.Join(", ", voters)} responds"
+                + $"{(moving.Count > 0 ? " during the move" : "")}. Start or remove {silent} first");
 
         bool? Counts(NodeId node) => IsUnstarted(node) ? true : Responds(node, now);
+
+        bool IsMoved(NodeId node) => Configuration.IsVoter(node)
+            && change.Members.Any(one => one.Node == node && one.Place != Configuration.Members[node].Place);
     }
 
     private bool? Responds(NodeId node, TimeSpan now) =>

@@ -52,11 +52,12 @@ internal sealed class RestoreVerb : Verb
     }
 
     protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
-        _backup.With(line, (backup, _) => Restore(line, backup), snapshot => Restore(line, snapshot));
+        _backup.With(line, (backup, progress) => Restore(line, backup, progress), snapshot => Restore(line, snapshot));
 
-    private async Task<int> Restore(ParseResult line, Backup backup)
+    private async Task<int> Restore(ParseResult line, Backup backup, StepProgress progress)
     {
         var plan = _offline.Plan(line);
+        BackupContents.Of(backup, progress);        // the backup of an embedded group has no keys
         var members = await Write(
             line, plan, backup.Snapshot, RestoredImage.CopyOf(backup), BackupContents.UsersOf(backup).NeedsTokens);
         var saved = backup.Configuration.Members.Values;

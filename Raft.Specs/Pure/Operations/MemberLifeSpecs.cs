@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -74,6 +75,29 @@ public sealed class MemberLifeSpecs
 
         Assert.EndsWith($"Start or remove {down.Id} first", refused.Reason);
         Assert.IsType<CommandAnswer.Committed>(Remove(down));
+    }
+
+    [Fact]
+    public void A_voter_gets_no_new_address_while_another_one_is_down()
+    {
+        Found();
+        var (down, moved) = (Followers[0], Followers[1].Member with { Address = "elsewhere:1" });
+        down.Stop();
+        Pass();
+
+        var answer = _site.Ask(Leader, Reconfiguration.With(Leader.Ledger.Configuration, moved, votes: true));
+
+        Assert.EndsWith($"Start or remove {down.Id} first", Assert.IsType<CommandAnswer.Refused>(answer).Reason);
+        Assert.IsType<CommandAnswer.Committed>(Write(Leader));
+    }
+
+    [Fact]
+    public void A_replaced_disk_cannot_be_recovered_from()
+    {
+        var emptied = LoseDisk();
+
+        Assert.Throws<InvalidDataException>(
+            () => RecoveryEvents.Of(emptied.Ledger, emptied.Id, new([emptied.Member]), "", PositionBase.FirstDay));
     }
 
     [Fact]
@@ -211,6 +235,27 @@ public sealed class MemberLifeSpecs
 
         Assert.Equal(isReady, Three[0].Status.Serving.IsReady);
         Assert.NotNull(Three[0].Status.Alarm());
+    }
+
+    [Fact]
+    public void Of_two_recovered_survivors_only_the_one_that_the_empty_node_joins_serves()
+    {
+        Found();
+        var (survivors, emptied) = (Three[..2], Three[2]);
+        Three.ForEach(server => server.Stop());
+        emptied.Wipe();
+        var members = new NewMembers([.. Three.Select(server => server.Member)]).AsLearners();
+        foreach (var (disk, id) in survivors.Select(server => (server.Node.Disk, server.Id)))
+            disk.Write(RecoveryEvents.Of(disk.ReadLedger(), id, members, "", PositionBase.FirstDay));
+        Start(survivors);
+        Pass();
+        Assert.DoesNotContain(survivors, server => Write(server) is CommandAnswer.Committed);
+
+        Start([emptied]);
+        Pass();
+
+        Assert.True(emptied.IsRunning);
+        Assert.Single(survivors, server => Write(server) is CommandAnswer.Committed);
     }
 
     private void Pass(int seconds = 3) => _site.Cluster.Run(TimeSpan.FromSeconds(seconds));
