@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Raft.Actors.Autopilot;
+using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -153,6 +154,10 @@ internal sealed class AutopilotSimulation
 
     private void Change(AutopilotOrder order)
     {
+        // The leader's own rule, which MemberLifeSpecs and the simulated operator test.
+        if (Reconfiguration.TakesVote(Group!.Members, order.Members)
+            && Quorum.Count([.. order.Members.Voters], node => MayRun(node)) != VoteResult.Won)
+            return;
         if (order.Action != AutopilotAction.Abort)
             CheckVoters(order.Action, Group!.Members.Voters, order.Members.Voters);
         CheckRemoved(order.Members);

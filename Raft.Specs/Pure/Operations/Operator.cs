@@ -124,6 +124,9 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
         var stopsFirst = site.Has(Subject.Autopilot) || site.Coin();
         if (Dispensable() is not { } server || (stopsFirst && Voters.Count < 3))
             return false;
+        // Beside an outvoted node, it may have the only state that a follower can get.
+        if (stopsFirst && Members.Any(one => one.IsWrong))
+            return false;
         if (stopsFirst)
             server.Stop();
         runbook.Remove(server);
