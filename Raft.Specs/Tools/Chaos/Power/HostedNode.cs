@@ -7,7 +7,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors;
-using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Persistence;

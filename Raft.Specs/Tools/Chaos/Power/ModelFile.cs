@@ -19,6 +19,7 @@ internal enum Outage
 }
 
 /// <summary>A file as a process sees it, and as the disk has it.</summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "Its streams are only memory")]
 internal sealed class ModelFile
 {
     private const int Page = 4096, Sector = 512;
