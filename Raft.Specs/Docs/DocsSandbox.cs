@@ -87,7 +87,7 @@ internal sealed partial class DocsSandbox : IAsyncDisposable
         // The output that shows that the process is ready: the address of a node, the hints of the demo, or any output.
         var word = command.Text switch
         {
-            _ when command.Text.StartsWith("./raft node", StringComparison.Ordinal) => "listens",
+            _ when command.Text.StartsWith("./raft node", StringComparison.Ordinal) => "listens:",
             _ when command.Text.StartsWith("./raft demo", StringComparison.Ordinal) => "Ctrl-C stops",
             _ => "\n",
         };

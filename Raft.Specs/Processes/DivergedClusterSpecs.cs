@@ -30,7 +30,7 @@ public sealed class DivergedClusterSpecs
             cluster.Data)).Code);
 
         cluster.Start(odd, WithToken);
-        await cluster[odd].WaitForOutput("listens");
+        await cluster[odd].WaitForOutput("listens:");
 
         foreach (var node in cluster.Running)
         {

@@ -59,7 +59,7 @@ public sealed class InitSpecs : IDisposable
             var add = written.Output.Trim().Split('\n')[^1].Trim().Split(' ')[1..];
             Assert.Equal(
                 new Cli(0, "node-4 added as voter\n", ""), await Run([.. add, "--timeout", "50s"], admin));
-            await nodes[^1].WaitForOutput("listens");           // a node can be a voter before it serves clients
+            await nodes[^1].WaitForOutput("listens:");           // a node can be a voter before it serves clients
             Assert.Equal(new Cli(0, "4\n", ""), await Cli.Run(
                 ["get", "ana", "--nodes", $"https://127.0.0.1:{_port + 3}", .. reader]));
         }

@@ -63,7 +63,7 @@ public sealed class KubeadmSpecs : IDisposable
 
             """);
         var process = HostProcess.Start("node", "--config", file, "--data", Path.Combine(_folder, "data"));
-        await process.WaitForOutput("listens");
+        await process.WaitForOutput("listens:");
         return process;
     }
 

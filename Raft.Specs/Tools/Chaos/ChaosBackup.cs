@@ -47,7 +47,7 @@ internal sealed class ChaosBackup(ChaosCluster cluster, HistoryLog history)
             return [$"the backup cannot be restored: {restore.Error}"];
         await using var node = HostProcess.Start("node", "--config", config, "--data", data);
         var address = new Uri($"http://127.0.0.1:{http}");
-        await node.WaitForOutput("listens");
+        await node.WaitForOutput("listens:");
         var there = await cluster.Items(address, ChaosClientState.OwnPrefix);
         return _before.Where(put => !there.ContainsKey(put.Key))
             .Select(put => $"the restored backup lacks {put.Key}, acknowledged at {put.Index} before it");

@@ -80,7 +80,7 @@ internal sealed class OperatedNodes : IAsyncDisposable
             _started[node] = Processes[node];
         }
 
-        await Task.WhenAll(nodes.Select(node => Processes[node].WaitForOutput("listens")));
+        await Task.WhenAll(nodes.Select(node => Processes[node].WaitForOutput("listens:")));
     }
 
     /// <summary>Stops a node as a service manager does.</summary>
