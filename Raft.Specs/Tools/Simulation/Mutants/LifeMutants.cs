@@ -36,7 +36,7 @@ internal static class LifeMutants
     private static IEnumerable<Mutant> ForSpecs =>
     [
         new("a removal without a majority is accepted", nameof(MembershipChange),
-            "Reconfiguration.TakesVote(Configuration, change)", "change.Voters.Count == 0"),
+            "Reconfiguration.TakesVote(Configuration, change)", "(change.Voters.Count == 0)"),
         new("a lost disk is added without effect", nameof(MembershipChange),
             "{ HasOtherDisk: true }", "{ Match: < 0 }"),
         new("a majority founds although all must", nameof(Founding), "== Founders.All", "== null"),

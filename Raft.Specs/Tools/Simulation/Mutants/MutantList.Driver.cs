@@ -214,7 +214,7 @@ internal static partial class MutantList
             IsForSpecs = true,
         },
         new("raises the level before the members have answered a new leader", nameof(FeatureLevels),
-            "if (isNewLeader && members", "if (needed < 0 && members")
+            "if (isNewLeader && members", "if (needed.Machine < 0 && members")
         { IsForSpecs = true, Spec = nameof(ReadsDuringAWriteSpecs) },
         new("takes a silent member for a new one", nameof(FeatureLevels),
             "out var member) ? member.Levels", "out var member) ? new(2, 1)") { Seed = 141 },
