@@ -24,7 +24,7 @@ internal interface ICheckedRights
     /// </summary>
     void CheckAgain();
 
-    /// <summary>A barrier has passed, so the node may have other rights than those that were checked.</summary>
+    /// <summary>The request has waited for the node, which may now have other rights than the checked ones.</summary>
     void CaughtUp()
     {
     }

@@ -92,12 +92,15 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
 
     long ICheckedRights.Version => Access?.Version ?? 0;
 
-    // OpenCalls checks the calls that stay open.
     void ICheckedRights.CaughtUp()
     {
-        if (!_hasSentCommand && _open is null && Granted is null && Access is { } before
-            && service.Identities.Find(shown)?.Version != before.Version)
+        if (_hasSentCommand || Granted is not null || Access is not { } before
+            || service.Identities.Find(shown)?.Version == before.Version)
+            return;
+        if (_open is null)
             CheckAgain();
+        else
+            Check(_demand);             // a stream goes on with fewer rights, if they are enough
     }
 
     void ICheckedRights.Used() => _hasSentCommand = true;

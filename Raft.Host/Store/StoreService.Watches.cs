@@ -29,7 +29,9 @@ internal sealed partial class StoreService
         try
         {
             caller.Require(demand);
-            await (after is null ? SeeAnswered(caller, timeout) : SeeAnswered(caller));
+            // A node that has just started may only believe that no login is needed.
+            var catchesUp = after is null || caller.Access == Access.Open;
+            await (catchesUp ? SeeAnswered(caller, timeout) : SeeAnswered(caller));
             watch = session.Add(id, filter, after, demand);
         }
         catch (RefusalException refused)
@@ -44,10 +46,11 @@ internal sealed partial class StoreService
 
     /// <summary>Opens a stream with one watch. It gets only the keys that its client may read. Dispose it.</summary>
     public async Task<(WatchSession Session, Watcher Watch)> WatchReadable(
-        Caller caller, WatchFilter filter, long after)
+        Caller caller, WatchFilter filter, long after, TimeSpan timeout)
     {
         var demand = Demand.Filtered(Demand.Watch, filter.Keys);
-        caller.Require(demand);
+        if (caller.Require(demand) == Access.Open)
+            await SeeAnswered(caller, timeout);
         var session = new WatchSession(_watches, caller, Responses.MostOfOne);
         try
         {

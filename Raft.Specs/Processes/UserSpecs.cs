@@ -60,15 +60,25 @@ public sealed class UserSpecs
         next.Start(2, "--join");
         await next[2].WaitForOutput("listens:");
 
-        Task<(int Status, JsonElement)>[] anonymous =
+        using var http = new HttpClient { BaseAddress = next.AddressOf(2), Timeout = Wait.Limit };
+        Task<int>[] anonymous =
         [
-            next.Send(2, HttpMethod.Get, "/v1/users?timeout=60s"),
-            next.Send(2, HttpMethod.Put, "/v1/kv/a?timeout=60s"),
+            StatusOf(HttpMethod.Get, "/v1/users?timeout=60s"),
+            StatusOf(HttpMethod.Get, "/v1/backup?consistency=linearizable&timeout=60s"),
+            StatusOf(HttpMethod.Get, "/v1/watch?from=1"),
+            StatusOf(HttpMethod.Put, "/v1/kv/a?timeout=60s"),
         ];
         next.Start(1);
 
         // A node that has only a part of the data says that it starts.
-        Assert.All(await Task.WhenAll(anonymous), response => Assert.Contains(response.Status, (int[])[401, 503]));
+        Assert.All(await Task.WhenAll(anonymous), status => Assert.Contains(status, (int[])[401, 503]));
+
+        async Task<int> StatusOf(HttpMethod method, string path)
+        {
+            using var request = new HttpRequestMessage(method, path);
+            using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            return (int)response.StatusCode;
+        }
 
         async Task<JsonElement> Post(string path, string body)
         {

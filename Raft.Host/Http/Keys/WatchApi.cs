@@ -43,7 +43,7 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
             return;
         var keys = target["key"] is { } key ? KeyRange.Of(key) : KeyRange.Prefix(target["prefix"] ?? "");
         var filter = new WatchFilter(keys) { WithPrevious = target["previous"] is not null };
-        var (session, watch) = await service.WatchReadable(Callers.Of(context), filter, after);
+        var (session, watch) = await service.WatchReadable(Callers.Of(context), filter, after, timeout);
         using (session)
         {
             context.Response.ContentType = "text/event-stream";
