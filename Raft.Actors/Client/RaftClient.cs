@@ -246,17 +246,7 @@ public sealed class RaftClient : IDisposable
     public async Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel = default)
     {
         var taken = await Submit(GetBackup.Instance, timeout, cancel).ConfigureAwait(false);
-        var backup = new Backup(taken.Snapshot, taken.Image);
-        try
-        {
-            ICheckedRights.Current?.CaughtUp();
-            return backup;
-        }
-        catch
-        {
-            backup.Dispose();
-            throw;
-        }
+        return new Backup(taken.Snapshot, taken.Image);
     }
 
     /// <summary>

@@ -1,5 +1,4 @@
 using Raft.Actors.Client;
-using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 using Raft.Host.Store;
@@ -50,9 +49,7 @@ internal sealed record BackupContents(long Revision, long Keys, long Bytes, int 
             throw new InvalidDataException(
                 $"the backup needs the feature level {backup.Configuration.Level}, and this program knows levels up "
                 + $"to {HostMachine.KnownLevel}. Use the version that wrote it, or a newer one");
-        backup.Image.Position = 0;
-        Applier.SkipHead(backup.Image);
-        return UserList.Of(HostImage.Read(backup.Image).Users);
+        return HostImage.UsersOf(backup);
     }
 
     /// <summary>The numbers, as a part of a sentence.</summary>

@@ -87,7 +87,23 @@ internal sealed class NodeOperations(RaftGroup group, NodeMonitor monitor) : INo
     public Task<StateHash> Hash(long index, TimeSpan timeout, CancellationToken cancel) =>
         _client.Hash(index, timeout, cancel);
 
-    public Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel) => _client.Backup(timeout, cancel);
+    // A snapshot that the node has just received can have users that it has not loaded yet.
+    public async Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel)
+    {
+        var backup = await _client.Backup(timeout, cancel);
+        try
+        {
+            return ICheckedRights.Current?.Version == Security.Access.OpenVersion
+                && Store.HostImage.UsersOf(backup).NeedsTokens
+                ? throw new Store.RefusalException(Store.Refusal.Starting, "The node has not loaded its users yet.")
+                : backup;
+        }
+        catch
+        {
+            backup.Dispose();
+            throw;
+        }
+    }
 
     private sealed class WithoutLogin : ICheckedRights
     {

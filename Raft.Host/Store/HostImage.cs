@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
+using Raft.Actors.Client;
+using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
 using Raft.Host.Users;
@@ -16,6 +18,14 @@ internal sealed record HostImage(UserImage? Users, IMachineImage? Locks) : IMach
     private const byte LocksMark = (byte)'L';
     private const int HeadBytes = 1 + sizeof(int);
     private const int MostPartBytes = 256 << 20;
+
+    /// <summary>Reads the users of a backup. Its image is at the keys afterwards.</summary>
+    public static UserList UsersOf(Backup backup)
+    {
+        backup.Image.Position = 0;
+        Applier.SkipHead(backup.Image);
+        return UserList.Of(Read(backup.Image).Users);
+    }
 
     /// <summary>Reads an image up to its keys.</summary>
     /// <exception cref="InvalidDataException">It is damaged.</exception>

@@ -96,6 +96,13 @@ internal sealed partial class StoreService
         public async Task<TimeSpan> Renew(long lease, TimeSpan timeout)
         {
             var access = caller.Check(Demand.WriteSome);
+            // Many callers share one command, so the leader cannot check their rights.
+            if (access == Access.Open && service.Identities is { Problem: not null, IsOpenAtLeader: false })
+            {
+                await service.SeeAnswered(caller, timeout);
+                access = caller.Check(Demand.WriteSome);
+            }
+
             if (access.Everywhere < Right.Write && !IsChecked(lease, access))
             {
                 if (await service.CheckKeysOf(caller, lease, timeout) is null)

@@ -68,8 +68,17 @@ public sealed class UserSpecs
             StatusOf(HttpMethod.Get, "/v1/watch?from=1"),
             StatusOf(HttpMethod.Put, "/v1/kv/a?timeout=60s"),
         ];
+        var renewal = http.PostAsync(
+            new Uri("/v3/lease/keepalive", UriKind.Relative), new StringContent("""{"ID":7}"""));
         next.Start(1);
 
+        // As etcdctl does, until the node knows that it must log in.
+        await next.Until("a backup is refused for good", async () =>
+            await StatusOf(HttpMethod.Get, "/v1/backup") is var status && status != 200
+                ? status == 401
+                : throw new InvalidOperationException("the backup was sent without a login"));
+        using var renewed = await renewal;
+        Assert.Contains("\"error\"", await renewed.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         // A node that has only a part of the data says that it starts.
         Assert.All(await Task.WhenAll(anonymous), status => Assert.Contains(status, (int[])[401, 503]));
 
