@@ -7,7 +7,8 @@ namespace Raft.Specs.Pure.Operations;
 /// <summary>The identity of a history: its creation, its check, and its way through other versions.</summary>
 public sealed class HistorySpecs
 {
-    private readonly Site _site = new(1, new HashSet<Subject>());
+    // These rules must hold by themselves: nodes of 0.3.0 do not ask the others before they found a cluster.
+    private readonly Site _site = new(1, new HashSet<Subject>(), asksFounders: false);
     private long _writes;
 
     private List<Server> Three => [.. _site.Servers.Take(3)];

@@ -135,6 +135,7 @@ public sealed class MemberLifeSpecs
     {
         var emptied = LoseDisk();
         Assert.True(emptied.Status.Serving is { IsStalled: true, LacksData: true, IsReady: false });
+        Assert.Contains("lost its disk", emptied.Status.Problem(), StringComparison.Ordinal);
 
         Assert.NotEqual(0, Assert.IsType<CommandAnswer.Committed>(Add(emptied, votes: true)).Index);
         Pass();

@@ -13,7 +13,9 @@ internal sealed class Site
     /// <summary>Many election timeouts, and many tries of everything that a node repeats after a failure.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
 
-    public Site(int seed, IReadOnlySet<Subject> features, Action<string>? trace = null, IUserMachine? user = null)
+    public Site(
+        int seed, IReadOnlySet<Subject> features, Action<string>? trace = null, IUserMachine? user = null,
+        bool asksFounders = true)
     {
         (Features, Random) = (features, new Random(seed));
         var settings = new ConsensusSettings
@@ -21,7 +23,7 @@ internal sealed class Site
             HeartbeatInterval = Ms(60),
             ElectionTimeoutMin = Ms(200),
             ElectionTimeoutMax = Ms(400),
-            Founders = Has(Subject.AllFounders) ? Founders.All : Founders.Majority,
+            Founders = !asksFounders ? null : Has(Subject.AllFounders) ? Founders.All : Founders.Majority,
             MaxBatchEntries = Pick([2, 16, 1024]),
             MaxUncommittedBatches = Pick([1, 4]),
             SnapshotChunkBytes = Pick([200, 1 << 16]),
