@@ -114,11 +114,13 @@ internal sealed class CodeGraph(ISymbol start)
 
     private void AddHandler(IInvocationOperation call)
     {
-        if (Roots.HandlerIn(call) is not var (method, at))
-            return;
-        Link(start, method);
-        if (method.IsAsync)
-            _mistakes.Enqueue((start, Diagnostic.Create(Rules.Asynchrony, at.Syntax.GetLocation(), "This handler")));
+        foreach (var (method, at) in Roots.HandlersIn(call))
+        {
+            Link(start, method);
+            if (method.IsAsync)
+                _mistakes.Enqueue(
+                    (start, Diagnostic.Create(Rules.Asynchrony, at.Syntax.GetLocation(), "This handler")));
+        }
     }
 
     private void AddState(ITypeSymbol? machine)

@@ -17,7 +17,7 @@ internal static class Mistakes
         (Rules.Chance, [
             "System.Random.Shared", "System.Security.Cryptography.RandomNumberGenerator", "System.HashCode",
             "System.String.GetHashCode", "System.Object.GetHashCode", "System.Linq.Enumerable.Shuffle",
-            "System.IO.Path.GetRandomFileName",
+            "System.IO.Path.GetRandomFileName", "System.ValueTuple.GetHashCode", "System.ValueType.GetHashCode",
         ]),
         (Rules.NewGuid, ["System.Guid.NewGuid", "System.Guid.CreateVersion7"]),
         (Rules.Surroundings, [
@@ -52,7 +52,7 @@ internal static class Mistakes
             scope = scope.ContainingSymbol;
         }
 
-        return IsChance(use, member) ? Rules.Chance
+        return IsChance(use, member) || member is { Name: "GetHashCode", IsImplicitlyDeclared: true } ? Rules.Chance
             : use is IInvocationOperation && IsTask(use.Type) ? Rules.Asynchrony
             : IsMutableStatic(use, member) ? Rules.StaticState
             : IsDiscardedCopy(use) ? Rules.Discarded
@@ -104,9 +104,12 @@ internal static class Mistakes
     };
 
     private static bool IsDiscardedCopy(IOperation use) =>
-        use is IInvocationOperation { Parent: IExpressionStatementOperation } call && IsCopy(call);
+        use is IInvocationOperation call && IsCopy(call)
+        && (call.Parent is IConditionalAccessOperation access && access.WhenNotNull == call ? access : use).Parent
+            is IExpressionStatementOperation;
 
     private static bool IsCopy(IInvocationOperation call) =>
-        call.Instance?.Type is { } type && SymbolEqualityComparer.Default.Equals(type, call.Type)
+        (call.TargetMethod.IsExtensionMethod ? call.Arguments.FirstOrDefault()?.Value : call.Instance)?.Type is { } type
+        && SymbolEqualityComparer.Default.Equals(type, call.Type)
         && (type.IsRecord || NameOf(type.ContainingNamespace) is "System.Collections.Immutable" or Roots.Namespace);
 }

@@ -11,20 +11,11 @@ internal static class Roots
 
     private const int MaxTypes = 10_000;
 
-    /// <summary>The lambda or the method that a call registers for a command or a query, or null.</summary>
-    public static (IMethodSymbol Method, IOperation At)? HandlerIn(IInvocationOperation call)
-    {
-        if (call.TargetMethod.Name is not ("Command" or "Query")
-            || Mistakes.NameOf(call.TargetMethod.ContainingType) != Machine)
-            return null;
-        var handler = call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == 0)?.Value;
-        return (handler as IDelegateCreationOperation)?.Target switch
-        {
-            IAnonymousFunctionOperation lambda => (lambda.Symbol, lambda),
-            IMethodReferenceOperation group => (group.Method, group),
-            _ => null,
-        };
-    }
+    /// <summary>The lambdas and methods that a call registers for a command or a query.</summary>
+    public static IEnumerable<(IMethodSymbol Method, IOperation At)> HandlersIn(IInvocationOperation call) =>
+        call.TargetMethod.Name is "Command" or "Query" && Mistakes.NameOf(call.TargetMethod.ContainingType) == Machine
+            ? FunctionsIn(call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == 0))
+            : [];
 
     /// <summary>Whether an operation is the argument with a machine's initial state.</summary>
     public static bool IsInitialState(IOperation operation) =>
@@ -67,6 +58,23 @@ internal static class Roots
                 open.Push(part);
         }
     }
+
+    /// <summary>It looks into the arguments of a wrapper, and into the initializer of a local variable.</summary>
+    private static IEnumerable<(IMethodSymbol, IOperation)> FunctionsIn(IOperation? value, bool followsLocals = true) =>
+        value switch
+        {
+            null => [],
+            IAnonymousFunctionOperation lambda => [(lambda.Symbol, lambda)],
+            IMethodReferenceOperation group => [(group.Method, group)],
+            ILocalReferenceOperation { Type.TypeKind: TypeKind.Delegate } variable when followsLocals =>
+                RootOf(variable).Descendants().OfType<IVariableDeclaratorOperation>()
+                    .Where(declared => SymbolEqualityComparer.Default.Equals(declared.Symbol, variable.Local))
+                    .SelectMany(declared => FunctionsIn(declared.Initializer, followsLocals: false)),
+            _ => value.ChildOperations.SelectMany(part => FunctionsIn(part, followsLocals)),
+        };
+
+    private static IOperation RootOf(IOperation operation) =>
+        operation.Parent is { } parent ? RootOf(parent) : operation;
 
     private static bool IsMessage(INamedTypeSymbol type) => type.AllInterfaces.Any(
         contract => Mistakes.NameOf(contract) is Namespace + ".IRaftRequest" or Namespace + ".IRaftEffect");

@@ -49,7 +49,15 @@ public sealed class AnalyzerSpecs
                 Command((Do next) => Counts[next.Number] = 1);                      // RAFT007
                 Command((Do next) => State.SetItem(next.Number, "a"));              // RAFT008
                 Command((Do next) => { ImmutableList.Create(1).Add(2); });          // RAFT008
+                Command((Do next) => { State?.Remove(1); });                        // RAFT008
+                Command((Do next) => Keep(next.GetHashCode()));                     // RAFT002
+                Command((Do next) => Keep((1, "a").GetHashCode()));                 // RAFT002
+                Command(Logged(_ => Keep(Guid.NewGuid())));                         // RAFT003
+                Action<Do> kept = _ => Keep(DateTime.UtcNow);                       // RAFT001
+                Command(kept);
             }
+
+            private static Action<Do> Logged(Action<Do> handler) => handler;
 
             private static Task Later() => Task.CompletedTask;
 
