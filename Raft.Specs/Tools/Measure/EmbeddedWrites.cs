@@ -13,7 +13,7 @@ internal static class EmbeddedWrites
 {
     private const int Rounds = 3;
     private const int Seconds = 2;
-    private const int WarmUpSeconds = 8;
+    private const int WarmUpSeconds = 6;
 
     /// <summary>Measures this library, and the named ones. Returns the exit code.</summary>
     public static async Task<int> Run(string[] libraries)
@@ -26,8 +26,13 @@ internal static class EmbeddedWrites
         ];
         try
         {
-            foreach (var (_, processes) in groups)
-                await Write(processes, 64, WarmUpSeconds);
+            // The JIT compilers of all processes share the cores, and a single caller takes other paths.
+            foreach (var callers in new[] { 64, 1, 64, 1 })
+            {
+                foreach (var (_, processes) in groups)
+                    await Write(processes, callers, WarmUpSeconds);
+            }
+
             await Show("", groups);
             using var quiet = new CancellationTokenSource();
             for (var core = 0; core < Environment.ProcessorCount; core++)
@@ -58,7 +63,7 @@ internal static class EmbeddedWrites
 
     private static async Task Show(string when, List<(string Name, GroupProcesses Processes)> groups)
     {
-        foreach (var callers in new[] { 1, 64, 256 })
+        foreach (var callers in new[] { 256, 64, 1 })
         {
             var rates = new List<(string Name, Rate Rate)>();
             for (var round = 0; round < Rounds; round++)
