@@ -11,7 +11,7 @@ namespace Raft.Specs.Simulation;
 public sealed class RaftSimulationSpecs : TestKit
 {
     private static readonly string[] Names = ["ana", "bob", "eve", "joe"];
-    private static readonly int Seeds = SpecRun.Size(quick: 10, all: 50);
+    private static readonly int Seeds = SpecRun.NightlySize(usual: 10, all: 50);
 
     [Theory]
     [InlineData(Mistake.Clock, "Apply is not deterministic")]

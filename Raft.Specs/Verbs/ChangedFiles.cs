@@ -21,6 +21,10 @@ internal sealed class ChangedFiles(string root, string since)
     /// <summary>The changed and the untracked files. The paths start at the root. Empty if git fails.</summary>
     public IReadOnlyList<string> Paths => [.. Git(root, "diff", "--name-only", "--relative", since), .. Untracked(".")];
 
+    /// <summary>The files of the commits since then, those of the latest first.</summary>
+    public IEnumerable<string> NewestFirst =>
+        Git(root, "log", "--name-only", "--relative", "--format=", $"{since}..HEAD").Distinct();
+
     /// <summary>
     /// A developer's changes: those since the branch left its upstream branch, or since the last commit if it has none.
     /// </summary>

@@ -13,7 +13,7 @@ public sealed class RandomTypeSpecs
     [Fact]
     public void A_random_type_is_refused_at_startup_or_its_values_survive_a_restart()
     {
-        var sources = Enumerable.Range(0, SpecRun.Size(30, 600))
+        var sources = Enumerable.Range(0, SpecRun.NightlySize(30, 600))
             .Select(seed => new RandomTypes(new Random(seed)).Next($"Seed{seed}")).ToList();
         var types = Compile(RandomTypes.Preamble + string.Concat(sources));
 

@@ -177,7 +177,8 @@ public sealed class TimeOfDaySpecs : IDisposable
     [Fact]
     public void The_simulation_of_a_machine_gives_it_times_and_GUIDs() => RaftSimulation.Run(
         () => new Planner(), AnyCommand, _ => new Notes(),
-        invariant: notes => Assert.Equal(notes.OrderBy(note => note.At), notes), seeds: SpecRun.Size(10, 100));
+        invariant: notes => Assert.Equal(notes.OrderBy(note => note.At), notes),
+        seeds: SpecRun.NightlySize(10, 100));
 
     [Fact]
     public void The_simulation_of_an_upgrade_finds_an_old_command_that_now_reads_the_time()

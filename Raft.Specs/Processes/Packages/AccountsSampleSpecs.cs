@@ -37,7 +37,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     public void Dispose() => Array.ForEach<IDisposable>([_stop, _http, _folder], one => one.Dispose());
 
     [UnixFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task No_event_is_lost_doubled_or_renumbered_by_a_killed_leader_a_pause_and_a_rolling_restart()
     {
         await Build();

@@ -18,7 +18,7 @@ public sealed class AutopilotSimulationSpecs
     [Fact]
     public void The_live_voters_keep_their_majority_when_nodes_join_leave_crash_and_return()
     {
-        var seeds = SpecRun.Size(quick: 150, all: 3_000);
+        var seeds = SpecRun.NightlySize(usual: 150, all: 3_000);
         // Without a limit, the seeds occupy the whole thread pool, and the specs beside them wait until the end.
         var processors = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
         Parallel.For(1, seeds + 1, processors, seed => Live(new AutopilotSimulation(seed, Settings), seed));

@@ -38,6 +38,9 @@ internal static class SpecRun
 
     /// <summary>The size for a spec that is smaller in the quick run.</summary>
     public static T Size<T>(T quick, T all) => IsWhole ? all : quick;
+
+    /// <summary>The same for a spec whose full size needs minutes. CI takes the smaller one too.</summary>
+    public static T NightlySize<T>(T usual, T all) => IsWhole && !IsCi ? all : usual;
 }
 
 /// <summary>Specs without actors that need seconds. Each mutant gets the other specs first.</summary>

@@ -12,14 +12,14 @@ public sealed class JournalSimulationSpecs
     {
         var seen = new HashSet<string>();
 
-        foreach (var seed in Enumerable.Range(1, SpecRun.Size(quick: 12, all: 80)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 12, all: 80)))
         {
             var failure = SimulationRun.Run(SimulatedJournal.In(SimulationPlan.Draw(seed), seen)).Failure;
             Assert.True(failure is null, $"./raft simulate --journal --seed {seed}: {failure}");
         }
 
         string[] always = ["a view of the disk", "a resumed state", "a restored state", "a page", "Fenced", "Expired"];
-        Assert.Empty(SpecRun.Size(always, [.. always, "Unfinished", "a repair"]).Except(seen));
+        Assert.Empty(SpecRun.NightlySize(always, [.. always, "Unfinished", "a repair"]).Except(seen));
     }
 
     [Fact]
@@ -28,14 +28,14 @@ public sealed class JournalSimulationSpecs
     {
         var met = new HashSet<Subject>();
 
-        foreach (var seed in Enumerable.Range(1, SpecRun.Size(quick: 4, all: 50)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 4, all: 50)))
         {
             var run = OperatorRun.Of(seed, null, hasJournal: true);
             Assert.True(run.Failure is null, $"./raft simulate --journal --operator --seed {seed}: {run.Failure}");
             met.UnionWith(run.Met);
         }
 
-        if (SpecRun.IsWhole)
+        if (SpecRun.NightlySize(usual: false, all: true))
             Assert.Equal([Subject.Memory, Subject.MixedLevels], Enum.GetValues<Subject>().Except(met));
     }
 }

@@ -9,7 +9,8 @@ public sealed class OperatorSimulationSpecs
     {
         var pairs = new PairCoverage();
 
-        foreach (var run in Enumerable.Range(1, SpecRun.Size(PairCoverage.Seeds, 1000)).Select(n => OperatorRun.Of(n)))
+        var seeds = SpecRun.NightlySize(PairCoverage.Seeds, 1000);
+        foreach (var run in Enumerable.Range(1, seeds).Select(n => OperatorRun.Of(n)))
         {
             Assert.True(run.Failure is null, $"./raft simulate --operator --seed {run.Seed} --trace: {run.Failure}");
             pairs.Add(run.Met);

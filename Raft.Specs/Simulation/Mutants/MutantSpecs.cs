@@ -6,6 +6,9 @@ namespace Raft.Specs.Simulation.Mutants;
 
 public class MutantSpecs(ITestOutputHelper output)
 {
+    /// <summary>More would take CI above its half hour.</summary>
+    private const int MostInCi = 80;
+
     private static readonly MutantRunner Lab = new();
 
     /// <summary>Without <c>--all</c>, only the mutants of changed files run, and new or changed mutants.</summary>
@@ -16,6 +19,8 @@ public class MutantSpecs(ITestOutputHelper output)
         var (files, lists) = (changes?.Paths, changes?.ChangedTextIn("Raft.Specs/Tools/Simulation/Mutants") ?? "");
         var mutants = MutantList.All.Where(m => files is null || files.Contains(Lab.PlaceOf(m).File)
             || lists.Contains($"\"{m.Name}\"", StringComparison.Ordinal)).ToList();
+        if (SpecRun.IsCi && changes?.NewestFirst.ToList() is { } order)
+            mutants = [.. mutants.OrderBy(m => (uint)order.IndexOf(Lab.PlaceOf(m).File)).Take(MostInCi)];
         output.WriteLine($"{mutants.Count} of {MutantList.All.Count} mutants");
 
         var survivors = Lab.TryAll(mutants, MutantsTable.SeedsPerMutant).Where(v => v.KilledBy is null);
