@@ -69,6 +69,8 @@ internal readonly record struct Serving(Hindrances Hindrances)
     public const string AwaitsVoters = "the node was restored or recovered, and waits until a majority of the members "
         + "has joined it. Start the others with empty data folders, or repeat the command and tell it to run alone";
 
+    private const string NoMajority = " If no majority has the cluster's data any more, see raft recover.";
+
     /// <summary>A node that has not read its disk yet.</summary>
     public static Serving Starting { get; } = new(Hindrances.NoLeader | Hindrances.NotReplayed);
 
@@ -102,9 +104,9 @@ internal readonly record struct Serving(Hindrances Hindrances)
             : Has(Hindrances.Repairing) ? NodeStatus.RepairAlarm
             : Has(Hindrances.Removed) ? "The node was removed from the cluster. Use another node, or add it again."
             : Has(Hindrances.OtherDisk) ? "The node has lost its disk, so the others ignore it. Add it again: "
-                + "raft add, or Members.AddVoter on another node."
+                + "raft add, or Members.AddVoter on another node." + (Has(Hindrances.NoLeader) ? NoMajority : "")
             : Has(Hindrances.AwaitsHistory) ? "No leader is known. The node is empty, and founds no cluster because "
-                + "another member has the data of one. If no majority has that data any more, see raft recover."
+                + "another member has the data of one." + NoMajority
             : Has(Hindrances.AwaitsFounders) ? "No leader is known. The node is empty, and founds a cluster when all "
                 + "of raft.members run and are empty too (raft.founders)."
             : Has(Hindrances.NoLeader) ? NoLeader + others

@@ -93,7 +93,7 @@ public sealed class GuardianSpecs : NodeSpecs
     public void Two_leaders_in_one_term_stop_the_node_that_detects_them()
     {
         using var single = StartNode();
-        single.Receive(2, SingleNode.Append(1, 0, 0, 0));
+        single.Receive(2, SingleNode.Append(1, 0, 0, 0, SingleNode.Entry(1, 1)));
 
         single.Receive(3, SingleNode.Append(1, 0, 0, 0));
 

@@ -106,7 +106,7 @@ internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
         await cluster.Kill(1, 2);
         cluster.Wipe(1, 2);
         cluster.Start(1);
-        await IsUnready(1, "founds no cluster");
+        await IsUnready(1, "see raft recover");
         await cluster.Kill(1, 4);
         cluster.Wipe(1);
         writer.ReturnTo(kept);
