@@ -24,6 +24,23 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         system.ActorOf(actor);
     }
 
+    /// <summary>Creates a client that prefers the latest node of a group, and otherwise uses other members.</summary>
+    public RaftClient StartDetour(Func<RaftGroup> latest)
+    {
+        var first = latest();
+        var setup = GatewayOf(first.Name, first.Settings, first.Node, MachineClock.Of(system)) with
+        {
+            Own = () => latest().Own,
+        };
+        return new RaftClient(system.ActorOf(ClientGateway.Props(setup)), setup.Ended.Task)
+        {
+            Time = first.Time,
+            Own = setup.Own,
+            Group = first.Name,
+            Memory = first.Client.Memory,
+        };
+    }
+
     public RaftGroup Start(NodeSetup setup, RaftSettings settings, BackgroundWork work)
     {
         Keyring.Of(system).Adopt(settings.Secret);
@@ -45,24 +62,27 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         };
         setup = setup with { Link = link, Machine = link.Create, Background = work.Counting(setup.Background) };
         var guardian = system.ActorOf(RaftGuardian.Props(setup, stopped), name);
-        var client = new GatewaySetup
-        {
-            Nodes = [guardian],
-            Clock = setup.Clock,
-            Overdue = setup.Settings.Consensus.ElectionTimeoutMax * 2,
-            SessionIdleLimit = setup.Settings.SessionIdleLimit / 2,
-            Local = (setup.Group, setup.Settings.Node),
-            NodeStopped = stopped.Task,
-        };
+        var client = GatewayOf(setup.Group, setup.Settings, guardian, setup.Clock) with { NodeStopped = stopped.Task };
         var gateway = system.ActorOf(ClientGateway.Props(client));
-        var group = new RaftGroup(
-            system, setup.Group, settings, guardian,
+        var own = new OwnNode(
+            settings.Node, guardian,
             new RaftClient(gateway, client.Ended.Task) { Time = time, Link = link, Group = setup.Group, Memory = plan },
-            stopped.Task);
-        link.Runner = handlers => AgendaRunner.Props(group.Name, settings.Node, group.Client, handlers);
+            setup.Peers);
+        var group = new RaftGroup(system, setup.Group, settings, own, stopped.Task);
+        link.Runner = handlers => EffectRunner.Props(group.Name, settings.Node, group.Client, handlers);
         link.Front = GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership);
         return group;
     }
+
+    private static GatewaySetup GatewayOf(
+        string group, Driver.NodeSettings settings, IActorRef guardian, Func<TimeSpan> clock) => new()
+        {
+            Nodes = [guardian],
+            Clock = clock,
+            Overdue = settings.Consensus.ElectionTimeoutMax * 2,
+            SessionIdleLimit = settings.SessionIdleLimit / 2,
+            Local = (group, settings.Node),
+        };
 
     // A method of its own, so that no other closure keeps the user's function, which can hold a state machine.
     private Func<IStateMachine> FactoryOf(string group, RaftSettings settings, Func<IStateMachine> create) =>

@@ -15,16 +15,17 @@ public sealed class RaftGroup : IClientSource
 
     private readonly Lazy<Leadership> _leadership;
 
-    internal RaftGroup(
-        ActorSystem system, string name, RaftSettings settings, IActorRef node, RaftClient client, Task stopped)
+    internal RaftGroup(ActorSystem system, string name, RaftSettings settings, OwnNode own, Task stopped)
     {
+        var (node, client) = (own.Actor, own.Client);
+        Own = own;
         System = system;
         Name = name;
         Settings = settings;
         Node = node;
         Client = client;
         Stopped = stopped;
-        _leadership = new Lazy<Leadership>(() => new Leadership(system, name, settings.Node, node));
+        _leadership = new Lazy<Leadership>(() => new Leadership(system, name, settings.Node, node, Link.Role));
         Nodes.Add(node, this);
     }
 
@@ -62,6 +63,12 @@ public sealed class RaftGroup : IClientSource
     /// cluster they then run in virtual time. A state machine must not use it.
     /// </summary>
     public TimeProvider Time => Client.Time;
+
+    /// <summary>The client that prefers this process's node, and uses other members if that cannot serve.</summary>
+    internal RaftClient Detour => field ??= RaftGroups.Get(System).DetourOf(Name);
+
+    /// <summary>The node, for a client that may go around it.</summary>
+    internal OwnNode Own { get; }
 
     /// <summary>What the node shows to this process.</summary>
     internal Actors.Node.NodeLink Link => Client.Link!;
@@ -130,7 +137,7 @@ public sealed class RaftGroup : IClientSource
     internal async Task<TransferResult?> TransferLeadership(TimeSpan timeout, CancellationToken cancel = default)
     {
         Node.Tell(PrepareStop.Instance, ActorRefs.NoSender);
-        if (timeout <= TimeSpan.Zero || Stopped.IsCompleted || (_leadership.IsValueCreated && !Leadership.IsLeader))
+        if (timeout <= TimeSpan.Zero || Stopped.IsCompleted || !Link.Role.IsLeader)
             return null;
         using var late = new CancellationTokenSource(timeout, Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);

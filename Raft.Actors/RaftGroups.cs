@@ -41,12 +41,14 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _detours = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TaskCompletionSource<RaftGroup>> _starts = new(StringComparer.Ordinal);
 
     internal RaftGroupsExtension(ExtendedActorSystem system)
     {
         (_system, _launcher, _counts) = (system, new(system), new(system));
         SystemDefaults.AddTo(system);
+        Remoting.ConnectionCheck.Start(system);
         LostMessages.Watch(system);
 
         // For all groups together, because a task cannot be removed when its group stops.
@@ -75,6 +77,10 @@ public sealed class RaftGroupsExtension : IExtension
 
     /// <summary>The last node of a group in this actor system, also if it has stopped; or null.</summary>
     internal RaftGroup? Latest(string group) => _groups.GetValueOrDefault(group);
+
+    /// <summary>The client of a started group that does not depend on its node: see <see cref="Detour"/>.</summary>
+    internal RaftClient DetourOf(string group) => _detours.GetOrAdd(
+        group, static (name, all) => new(() => all._launcher.StartDetour(() => all._groups[name])), this).Value;
 
     /// <summary>Waits until this process's node of a group runs, and returns it.</summary>
     /// <param name="group">The group's name.</param>

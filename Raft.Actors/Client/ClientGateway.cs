@@ -24,15 +24,17 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     private readonly IActorRef _self = Context.Self;
     private readonly Transport _transport = Transport.Of(Context.System);
     private readonly ClientCalls _calls;
+    private readonly Detour? _detour;
     private readonly SharedMessages<IActorRef, ClientCall> _sent;
     private readonly HashSet<Address> _readsBatches = [];       // the nodes that have shown that they can
     private readonly HashSet<Address> _answered = [];   // the leader answers directly, also if it is not in the setup
     private IReadOnlyList<IActorRef> _nodes;
     private Address? _asked;
+    private bool _isLookDue;
 
     public ClientGateway(GatewaySetup setup)
     {
-        _setup = setup;
+        (_setup, _detour) = (setup, setup.Own is null ? null : new Detour(setup.Own));
         _sent = new((node, calls) => node.Tell(CallBatch.Of(calls), Self));
         _nodes = setup.Remote?.Nodes ?? setup.Nodes;
         _calls = new ClientCalls(
@@ -118,6 +120,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
         switch (message)
         {
             case Submit submit:
+                Look(now);
                 submit.Number = _calls.Submit(submit.Request, submit, submit.Timeout, now, submit.TraceParent);
                 break;
             case ClientReturn answer:
@@ -139,6 +142,15 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
             case DisassociatedEvent gone: ConnectionLost(gone.RemoteAddress, now); break;
             case BytesMoving: _calls.LinkIsSlow(now); break;
             case Tick: _calls.Tick(now); break;
+            case LookDue:
+                _isLookDue = false;
+                if (_calls.Count > 0)
+                    Look(now);
+                break;
+            case NodeStatus status when _detour is not null:
+                if (_detour.Heard(status))
+                    _calls.NodeChanged(now);
+                break;
             case MembersDue: AskForMembers(now); break;
             case MembersTold told: Follow(told); break;
             case Terminated: Context.Stop(Self); break;
@@ -148,6 +160,13 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
 
     void IClientEffects.Send(int node, ClientCall call)
     {
+        if (_detour is not null)
+        {
+            if (_detour.Send(call, Self, _transport) is { } refusal)
+                Self.Tell(new ClientReturn(call.Call, refusal), Self);
+            return;
+        }
+
         var to = _setup.Remote?.Receiver(call.Request, _nodes[node], node) ?? _nodes[node];
         if (_setup.Remote is { } remote && call.Request is not GetStatus)
             call = call with { History = remote.History };
@@ -175,8 +194,21 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
         Timers.StartSingleTimer(nameof(Tick), Tick.Instance, delay > TimeSpan.Zero ? delay : TimeSpan.Zero);
     }
 
+    private void Look(TimeSpan now)
+    {
+        if (_detour is null)
+            return;
+        if (_detour.Look(now, Self))
+            _calls.NodeChanged(now);
+        if (!_isLookDue)
+            Timers.StartSingleTimer(nameof(LookDue), new LookDue(), Detour.Interval);
+        _isLookDue = true;
+    }
+
     private void ConnectionLost(Address address, TimeSpan now)
     {
+        if (_detour?.ConnectionLost(address) == true)
+            _calls.NodeChanged(now);
         if (_answered.Remove(address))
             _calls.SuspectLeader(now);
         _readsBatches.Remove(address);          // it may return with another version
@@ -226,6 +258,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
         if (readsBatches)
             _readsBatches.Add(address);
     }
+
+    private sealed record LookDue : INoSerializationVerificationNeeded;
 
     private sealed record MembersDue : INoSerializationVerificationNeeded;
 

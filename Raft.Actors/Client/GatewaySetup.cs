@@ -15,6 +15,9 @@ internal sealed record GatewaySetup
     /// <summary>Finds the nodes that replace <see cref="Nodes"/>, or null if they never change.</summary>
     public RemoteNodes? Remote { get; init; }
 
+    /// <summary>Returns the local node if requests may take a <see cref="Detour"/> around it; otherwise null.</summary>
+    public Func<OwnNode>? Own { get; init; }
+
     /// <summary>The monotonic clock.</summary>
     public required Func<TimeSpan> Clock { get; init; }
 

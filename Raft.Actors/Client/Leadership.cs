@@ -2,13 +2,14 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Threads;
 using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
 
 /// <summary>
-/// The leader of a group, as this process's node knows it. Reading it sends no message. The information may be out of
-/// date: if something must happen under one leader only, use a command or the token of a lock.
+/// The leader of a group, as this process's node knows it now. Reading it sends no message. The node itself may be out
+/// of date: if something must happen under one leader only, use a command or the token of a lock.
 /// </summary>
 public sealed class Leadership
 {
@@ -16,11 +17,12 @@ public sealed class Leadership
     private readonly CancellationToken _ended;      // cancelled when the node has stopped
     private readonly TimeProvider _time;
     private readonly ILoggingAdapter _log;
-    private volatile LeadershipChanged _now;
+    private readonly RoleView _role;
+    private volatile LeadershipChanged _now;        // what the hooks have been told
 
-    internal Leadership(ActorSystem system, string group, NodeId node, IActorRef guardian)
+    internal Leadership(ActorSystem system, string group, NodeId node, IActorRef guardian, RoleView role)
     {
-        (Node, _time, _log) = (node, SystemTime.Of(system), system.Log);
+        (Node, _time, _log, _role) = (node, SystemTime.Of(system), system.Log, role);
         _now = new LeadershipChanged(group, node, NodeRole.Follower, 0, null);
         var ended = new CancellationTokenSource();
         _ended = ended.Token;
@@ -38,13 +40,13 @@ public sealed class Leadership
     public NodeId Node { get; }
 
     /// <summary>The leader that this node follows, or null.</summary>
-    public NodeId? Leader => _now.Leader;
+    public NodeId? Leader => _role.Now?.Leader;
 
     /// <summary>The node's current term.</summary>
-    public long Term => _now.Term;
+    public long Term => _role.Now?.Term ?? 0;
 
     /// <summary>Whether this node is the leader.</summary>
-    public bool IsLeader => _now.Role == NodeRole.Leader;
+    public bool IsLeader => _role.IsLeader;
 
     /// <summary>The name of the group.</summary>
     internal string Group => _now.Group;
@@ -87,7 +89,9 @@ public sealed class Leadership
     /// becomes the leader again, the work starts again. An isolated leader notices a new leader only after an election
     /// timeout, so work that must never run twice at the same time also needs a lock.
     /// </summary>
-    /// <param name="work">The work. Its token is cancelled when the node loses its leadership.</param>
+    /// <param name="work">
+    /// The work. Its token is cancelled when the node loses its leadership, also while the thread pool is blocked.
+    /// </param>
     /// <param name="stop">Cancels the work, and ends this method.</param>
     /// <returns>
     /// Completes when the work ends by itself, when <paramref name="stop"/> is cancelled, or when the node stops. It
@@ -99,10 +103,11 @@ public sealed class Leadership
         {
             while (await WaitUntilLeader(Timeout.InfiniteTimeSpan, stop).ConfigureAwait(false))
             {
-                var lost = new CancellationTokenSource();
-                using var stopped = stop.UnsafeRegister(_ => _time.CancelSoon(lost), null);
-                using var ended = _ended.UnsafeRegister(_ => _time.CancelSoon(lost), null);
-                using var hook = OnFollower(_ => _time.CancelSoon(lost));
+                var (lost, leading) = (new CancellationTokenSource(), _role.Leading);
+                if (leading.IsCancellationRequested)
+                    continue;
+                using var stopped = stop.UnsafeRegister(_ => Cancel(lost), null);
+                using var deposed = leading.UnsafeRegister(_ => Cancel(lost), null);
                 if (await IsDone(work(lost.Token), lost.Token).ConfigureAwait(false))
                     return;
             }
@@ -124,7 +129,7 @@ public sealed class Leadership
     /// <param name="cancel">Cancels the wait.</param>
     /// <returns>True if it is the leader; false after the time limit, or if the node has stopped.</returns>
     public Task<bool> WaitUntilLeader(TimeSpan timeout, CancellationToken cancel = default) =>
-        Wait(now => now.Role == NodeRole.Leader, timeout, cancel);
+        Wait(now => now.Role == NodeRole.Leader && IsLeader, timeout, cancel);
 
     /// <summary>Waits until a given node is the leader, as this process's node knows it.</summary>
     /// <param name="node">The node.</param>
@@ -182,6 +187,27 @@ public sealed class Leadership
         return !cancelled.IsCancellationRequested;
     }
 
+    /// <summary>A job's callbacks run neither on the node's thread nor on the pool, which may be blocked.</summary>
+    private void Cancel(CancellationTokenSource job)
+    {
+        if (_time is ManualTime manual)
+            manual.Post(Run);
+        else
+            WorkerThreads.Callbacks.Run(Run);
+
+        void Run()
+        {
+            try
+            {
+                job.Cancel();
+            }
+            catch (AggregateException broken)
+            {
+                _log.Error(broken, "A cancellation callback of a job in group {0} has failed", Group);
+            }
+        }
+    }
+
     private async Task<bool> Wait(Func<LeadershipChanged, bool> holds, TimeSpan timeout, CancellationToken cancel)
     {
         var waiter = new Waiter(holds, _time.NewSource<bool>());
@@ -222,6 +248,8 @@ public sealed class Leadership
     private sealed record Hook(Leadership Of, Action<long> Call, bool IsLeaders)
         : INoSerializationVerificationNeeded, IDisposable
     {
+        public bool WasLeader { get; } = Of.IsLeader;
+
         public void Dispose() => Of._watch.Tell(new Unregister(this), ActorRefs.NoSender);
     }
 
@@ -295,7 +323,7 @@ public sealed class Leadership
             if (changed.Leader != before.Leader)
                 _changeHooks.ToList().ForEach(hook => Call(() => hook.Call(changed.Leader)));
             if (changed.Role == NodeRole.Leader != (before.Role == NodeRole.Leader))
-                _hooks.FindAll(IsDue).ForEach(hook => Call(() => hook.Call(view.Term)));
+                _hooks.FindAll(IsDue).ForEach(hook => Call(() => hook.Call(changed.Term)));
             foreach (var waiter in _waiters.FindAll(w => w.Holds(changed)))
                 waiter.Done.TrySetResult(true);
         }
@@ -303,8 +331,9 @@ public sealed class Leadership
         private void Add(Hook hook)
         {
             _hooks.Add(hook);
-            if (IsDue(hook))
-                Call(() => hook.Call(view.Term));
+            // This actor can be behind the node, and must not report a role that had ended before the call.
+            if (IsDue(hook) && (hook.IsLeaders == hook.WasLeader || hook.IsLeaders == view.IsLeader))
+                Call(() => hook.Call(view._now.Term));
         }
 
         private void Add(Waiter waiter)
@@ -315,7 +344,7 @@ public sealed class Leadership
                 _waiters.Add(waiter);
         }
 
-        private bool IsDue(Hook hook) => hook.IsLeaders == view.IsLeader;
+        private bool IsDue(Hook hook) => hook.IsLeaders == (view._now.Role == NodeRole.Leader);
 
         private void Call(Action hook)
         {

@@ -3,21 +3,33 @@ using System.Text.Json;
 using Akka.Actor;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
 
-/// <summary>Sends the requests of a <see cref="RaftMachine{TState}"/> as bytes.</summary>
-/// <param name="connect">Returns the client of the group. In a host it exists only after the start.</param>
+/// <summary>The way of a typed client to its group, or to its shards.</summary>
+/// <param name="For">Returns the client for a request, and with true for a stale read.</param>
+/// <param name="Any">A client of the machine. If it has a node in this process, that has the JSON options.</param>
+/// <param name="HasFeed">Whether the changes of that node are all changes.</param>
+internal sealed record ClientRoute(Func<object, bool, RaftClient> For, RaftClient Any, bool HasFeed)
+{
+    public static ClientRoute To(RaftClient client) =>
+        new((_, isStale) => isStale ? client.Near : client, client, HasFeed: true);
+}
+
+/// <summary>The client of a <see cref="RaftMachine{TState}"/>.</summary>
+/// <param name="connect">Returns the way to the group. In a host it exists only from the first request on.</param>
 /// <param name="timeout">The time limit of a request, or null for the default.</param>
 /// <param name="json">The options of the machine, for a process without a node.</param>
-internal class MachineClient(Func<Task<RaftClient>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
+internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
 {
     /// <summary>The default time limit of a request.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
     private readonly TimeSpan _timeout = timeout ?? DefaultTimeout;
     private volatile Connection? _connection;
+
+    /// <summary>The actor for <see cref="ProxyProps"/>, or null for the usual one.</summary>
+    public Props? Proxy { get; init; }
 
     public static InvalidOperationException NoFeed() =>
         new("Only the client of a node in this process has a change feed. Run a node here, for example a learner");
@@ -37,11 +49,11 @@ internal class MachineClient(Func<Task<RaftClient>> connect, TimeSpan? timeout, 
         IRaftCommand<TReply> command, TimeSpan limit, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(command);
-        var (client, bytes) = await Connect(cancel).ConfigureAwait(false);
-        var outcome = Write(bytes, command, out var problem) is { } written
-            ? await client.Submit(new ClientCommand(written), limit, cancel).ConfigureAwait(false)
-            : new CommandAnswer.Refused(problem);
-        return TypedAnswer<TReply>.Of(outcome, bytes);
+        var (route, calls) = await Connect(cancel).ConfigureAwait(false);
+        return LacksName(command) is { } problem
+            ? new(new CommandAnswer.Refused(problem), default)
+            : await calls.Execute<TReply>(route.For(command, false), command, command.GetType(), limit, cancel)
+                .ConfigureAwait(false);
     }
 
     public async Task<TReply> Read<TReply>(IRaftQuery<TReply> query, CancellationToken cancel)
@@ -58,19 +70,20 @@ internal class MachineClient(Func<Task<RaftClient>> connect, TimeSpan? timeout, 
         IRaftQuery<TReply> query, ClientRead options, TimeSpan limit, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(query);
-        var (client, bytes) = await Connect(cancel).ConfigureAwait(false);
-        var outcome = Write(bytes, query, out var problem) is { } written
-            ? await client.Read(options with { Query = written }, limit, cancel).ConfigureAwait(false)
-            : new ReadAnswer.Unavailable(problem);
-        return TypedReadAnswer<TReply>.Of(outcome, bytes);
+        var (route, calls) = await Connect(cancel).ConfigureAwait(false);
+        var client = route.For(query, options.Consistency == ReadConsistency.Stale);
+        return LacksName(query) is { } problem
+            ? new(new ReadAnswer.Unavailable(problem), default)
+            : await calls.Read<TReply>(client, query, query.GetType(), options, limit, cancel).ConfigureAwait(false);
     }
 
-    public Props ProxyProps() => GroupActor.Props(new MachineRequests(this), _timeout);
+    public Props ProxyProps() => Proxy ?? GroupActor.Props(new MachineRequests(this), _timeout);
 
     public async IAsyncEnumerable<RaftChange<TState>> Changes<TState>([EnumeratorCancellation] CancellationToken cancel)
     {
-        var (client, _) = await Connect(cancel).ConfigureAwait(false);
-        var feed = client.Link?.States ?? throw NoFeed();
+        var (route, _) = await Connect(cancel).ConfigureAwait(false);
+        var client = route.Any.Near;
+        var feed = (route.HasFeed ? client.Link?.States : null) ?? throw NoFeed();
         while (await client.Barrier(_timeout, cancel).ConfigureAwait(false) is not ReadAnswer.Value)
         {
             if (client.EndedBecause is not null)
@@ -83,37 +96,24 @@ internal class MachineClient(Func<Task<RaftClient>> connect, TimeSpan? timeout, 
             yield return change;
     }
 
-    private static ReadOnlyMemory<byte>? Write(TypedBytes bytes, IRaftRequest request, out string problem)
-    {
-        if (TypeNames.Of(request.GetType()) is not null)
-            return bytes.TryWriteCommand(request, request.GetType(), asJson: true, out problem);
-        problem = $"{request.GetType().Name} has no name. Give it a [RaftType(\"its-name\")] and a handler";
-        return null;
-    }
+    private static string? LacksName(IRaftRequest request) => TypeNames.Of(request.GetType()) is null
+        ? $"{request.GetType().Name} has no name. Give it a [RaftType(\"its-name\")] and a handler"
+        : null;
 
     private async ValueTask<Connection> Connect(CancellationToken cancel)
     {
-        if (_connection is { Client.EndedBecause: null } known)
+        if (_connection is { } known)
             return known;
-        var client = await connect().WaitAsync(cancel).ConfigureAwait(false);
-        var own = json;
-        if (client.Link?.Machine is { } created)
-        {
-            var isCreated = created.IsCompleted;
-            await created.WaitAsync(cancel).ConfigureAwait(false);
-            own ??= client.Link.Json;
-            if (!isCreated)
-                await client.Time.Resume();
-        }
-
-        return _connection = new Connection(client, TypedBytes.ForStorable(own));
+        var route = await connect().WaitAsync(cancel).ConfigureAwait(false);
+        var own = await TypedCalls.JsonOf(route.Any.Near, cancel).ConfigureAwait(false);
+        return _connection = new Connection(route, new TypedCalls(TypedBytes.ForStorable(json ?? own)));
     }
 
-    private sealed record Connection(RaftClient Client, TypedBytes Bytes);
+    private sealed record Connection(ClientRoute Route, TypedCalls Calls);
 }
 
 /// <summary>A client with the type by which dependency injection finds it.</summary>
 internal sealed class MachineClient<TMachine>(
-    Func<Task<RaftClient>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
+    Func<Task<ClientRoute>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
     : MachineClient(connect, timeout, json), IRaftClient<TMachine>
     where TMachine : RaftMachine;

@@ -50,14 +50,22 @@ public sealed class RaftClient : IDisposable
     /// <summary>The node in this process, or null for a remote client.</summary>
     internal NodeLink? Link { get; init; }
 
+    /// <summary>Returns the node of this process if requests may take a <see cref="Detour"/> around it.</summary>
+    internal Func<OwnNode>? Own { get; init; }
+
+    /// <summary>The client for what concerns one node: that of the node in this process, if there is one.</summary>
+    internal RaftClient Near => Own?.Invoke().Client ?? this;
+
     /// <summary>The group's name.</summary>
     internal string Group { get; init; } = "";
 
     /// <summary>Ends a remote client; null for one that belongs to a group.</summary>
     private TaskCompletionSource<string>? End { get; init; }
 
-    /// <summary>The reason if the gateway has stopped, or null.</summary>
-    internal string? EndedBecause => _ended.IsCompletedSuccessfully ? _ended.Result : null;
+    /// <summary>The reason if the gateway has stopped, or the only node that it could use; otherwise null.</summary>
+    internal string? EndedBecause => _ended.IsCompletedSuccessfully ? _ended.Result
+        : Own?.Invoke() is { Client.EndedBecause: { } reason, HasOthers: false } ? reason
+        : null;
 
     /// <summary>The answer to a new request if the gateway has stopped, or null.</summary>
     internal ClientAnswer? AnswerIfEnded(IClientRequest request) => EndedBecause is { } reason
@@ -125,6 +133,7 @@ public sealed class RaftClient : IDisposable
         ActorSystem system, string group, IReadOnlyList<IActorRef> nodes, RemoteNodes? remote = null)
     {
         SystemDefaults.AddTo(system);
+        Remoting.ConnectionCheck.Start(system);
         var setup = new GatewaySetup
         {
             Nodes = nodes,
@@ -147,7 +156,8 @@ public sealed class RaftClient : IDisposable
     /// <param name="timeout">The time limit of each request; 30 s by default.</param>
     /// <param name="json">In a process without a node: the options of the state machine, if it has some.</param>
     public IRaftClient<TMachine> For<TMachine>(TimeSpan? timeout = null, JsonSerializerOptions? json = null)
-        where TMachine : RaftMachine => new MachineClient<TMachine>(() => Task.FromResult(this), timeout, json);
+        where TMachine : RaftMachine =>
+        new MachineClient<TMachine>(() => Task.FromResult(ClientRoute.To(this)), timeout, json);
 
     /// <summary>Replicates a command. The state machine applies it once.</summary>
     /// <param name="command">The command as bytes, in the format of the state machine.</param>

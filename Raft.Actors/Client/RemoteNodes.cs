@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
-using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Client;
 
@@ -108,9 +107,6 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
     private Address AddressOf(IActorRef node) =>
         node.Path.Address.HasLocalScope ? Provider.DefaultAddress : node.Path.Address;
 
-    private IActorRef Resolve(Address node)
-    {
-        ConnectionCheck.Watch(system, node);
-        return Provider.ResolveActorRef(ActorPath.Parse(node + RemotePeers.LocalPath(group)));
-    }
+    private IActorRef Resolve(Address node) =>
+        Provider.ResolveActorRef(ActorPath.Parse(node + RemotePeers.LocalPath(group)));
 }

@@ -6,7 +6,6 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
 
@@ -103,7 +102,7 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
     // Clients can be short-lived, and a warning must not repeat with each.
     private static readonly ConditionalWeakTable<ActorSystem, TypeChecks> Checks = [];
 
-    private TypedBytes? _bytes;
+    private TypedCalls? _calls;
 
     /// <summary>Creates the client of a group that has a node in this process.</summary>
     /// <param name="group">A <c>RaftGroup</c>.</param>
@@ -125,19 +124,8 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
         TCommand command, TimeSpan timeout, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(command);
-        var (bytes, begun) = (_bytes ?? await Prepare(cancel).ConfigureAwait(false), client.Time.GetTimestamp());
-        for (var asJson = bytes.HasJson; ; asJson = false)
-        {
-            if (Write(bytes, command, asJson, out var problem) is not { } written)
-                return new TypedAnswer<TAnswer>(new CommandAnswer.Refused(problem), default);
-            var answer = TypedAnswer<TAnswer>.Of(
-                await client.Submit(new ClientCommand(written), Left(timeout, begun), cancel).ConfigureAwait(false),
-                bytes);
-            // Both mean that it is not applied. While a cluster moves to JSON, some nodes cannot read it.
-            if (answer.Outcome is not (CommandAnswer.NeedsUpgrade or CommandAnswer.Refused)
-                || !bytes.HasAkkaForm(written))
-                return answer;
-        }
+        return await (_calls ?? await Prepare(cancel).ConfigureAwait(false))
+            .Execute<TAnswer>(client, command, typeof(TCommand), timeout, cancel).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -173,51 +161,26 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
         TQuery query, ClientRead options, TimeSpan timeout, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(query);
-        var (bytes, begun) = (_bytes ?? await Prepare(cancel).ConfigureAwait(false), client.Time.GetTimestamp());
-        for (var asJson = bytes.HasJson; ; asJson = false)
-        {
-            if (bytes.TryWrite(query, typeof(TQuery), asJson, out var problem) is not { } written)
-                return new TypedReadAnswer<TAnswer>(new ReadAnswer.Unavailable(problem), default);
-            var outcome = await client.Read(options with { Query = written }, Left(timeout, begun), cancel)
-                .ConfigureAwait(false);
-            if (!asJson || outcome is not ReadAnswer.Value value || !TypedBytes.IsRefusal(value.Result)
-                || !TypeNames.MovesFromAkka(typeof(TCommand)))
-                return TypedReadAnswer<TAnswer>.Of(outcome, bytes);
-        }
+        return await (_calls ?? await Prepare(cancel).ConfigureAwait(false))
+            .Read<TAnswer>(client, query, typeof(TQuery), options, timeout, cancel).ConfigureAwait(false);
     }
 
     /// <summary>A machine can handle a null that its types do not declare, so the operator can allow one.</summary>
-    private ReadOnlyMemory<byte>? Write(TypedBytes bytes, TCommand command, bool asJson, out string problem)
+    private string? RefusalOfNull(string problem)
     {
-        if (bytes.TryWriteCommand(command, typeof(TCommand), asJson, out problem) is { } written)
-            return written;
-        if (bytes.TryWrite(command, typeof(TCommand), asJson, out _) is not { } withNull)
-            return null;
-        var checks = Checks.GetOrCreateValue(system);
-        var log = system.Log;
+        var (checks, log) = (Checks.GetOrCreateValue(system), system.Log);
         checks.LogTo(warning => log.Warning("{0}", warning));
-        if (checks.Refusal(problem) is not { } reason)
-            return withNull;
-        problem = reason;
-        return null;
+        return checks.Refusal(problem);
     }
 
-    private async Task<TypedBytes> Prepare(CancellationToken cancel)
+    private async Task<TypedCalls> Prepare(CancellationToken cancel)
     {
-        var json = Json;
-        if (json is null && client.Link is { } node && TypeNames.Below(typeof(TCommand)).Count > 0)
+        var json = Json ?? (TypeNames.Below(typeof(TCommand)).Count > 0
+            ? await TypedCalls.JsonOf(client, cancel).ConfigureAwait(false)
+            : null);
+        return _calls = new TypedCalls(TypedBytes.For(typeof(TCommand), system, json), RefusalOfNull)
         {
-            var isCreated = node.Machine.IsCompleted;
-            await node.Machine.WaitAsync(cancel).ConfigureAwait(false);
-            json = node.Json;
-            if (!isCreated)
-                await client.Time.Resume();
-        }
-
-        return _bytes = TypedBytes.For(typeof(TCommand), system, json);
+            MovesFromAkka = TypeNames.MovesFromAkka(typeof(TCommand)),
+        };
     }
-
-    private TimeSpan Left(TimeSpan timeout, long begun) => timeout <= TimeSpan.Zero
-        ? timeout
-        : TimeSpan.FromTicks(Math.Max(1, (timeout - client.Time.GetElapsedTime(begun)).Ticks));
 }

@@ -13,7 +13,8 @@ internal abstract class TypedRequests
         var json = machine.Bytes.Json;
         return machine is ITypedMachine typed
             ? typed.Accept(new Factory(system, json))
-            : client => new MachineRequests(new MachineClient(() => Task.FromResult(client), null, json));
+            : client => new MachineRequests(
+                new MachineClient(() => Task.FromResult(ClientRoute.To(client)), null, json));
     }
 
     /// <summary>The command or the query in an envelope, or else the message itself.</summary>

@@ -167,9 +167,10 @@ internal sealed record Read(
 internal sealed record ChangeMembers(long Ticket, ChangeMembership Change) : Signal;
 
 /// <summary>Transfers leadership to a voter.</summary>
-/// <param name="Ticket">Returned with the answer; not 0.</param>
+/// <param name="Ticket">Returned with the answer; 0 if nobody waits for it.</param>
 /// <param name="To">The next leader, or null for the best voter.</param>
-internal sealed record StartTransfer(long Ticket, NodeId? To) : Signal;
+/// <param name="Reason">The reason, as a clause for the log.</param>
+internal sealed record StartTransfer(long Ticket, NodeId? To, string Reason = "an operator requested it") : Signal;
 
 /// <summary>
 /// A snapshot is durable, so the entries up to <paramref name="RetainFrom"/> can be deleted from memory.

@@ -9,8 +9,9 @@ namespace Raft.Actors.Driver;
 /// sessions and the state machine are one state: they are captured and restored together, so they always match.
 /// </summary>
 /// <param name="machine">The state machine.</param>
+/// <param name="abilities">Its abilities.</param>
 /// <param name="hashesState">Whether the state machine should compute the hash of its state.</param>
-internal sealed class Applier(IStateMachine machine, bool hashesState = false)
+internal sealed class Applier(IStateMachine machine, MachineAbilities abilities, bool hashesState = false)
 {
     private const byte ImageVersion = 1;
 
@@ -22,6 +23,11 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     private ClusterConfiguration _members = ClusterConfiguration.Empty;
     private (long StateBytes, int Level)? _beforeRestore;
     private Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer>? _rehearse;
+
+    public Applier(IStateMachine machine)
+        : this(machine, machine.Abilities)
+    {
+    }
 
     /// <summary>
     /// Whether another thread restores the state machine. Then the node's thread must not call it, and reports the size
@@ -49,10 +55,10 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     public long SessionBytes => _sessions.Bytes;
 
     /// <summary>The disk of a state machine whose state can rest there.</summary>
-    public StateOnDisk Disk { get; } = new(machine);
+    public StateOnDisk Disk { get; } = new(machine, abilities);
 
     /// <summary>The hashes of the entries, of their results and of the state.</summary>
-    public AppliedHashes Hashes { get; } = new(hashesState ? machine.Hashed : null);
+    public AppliedHashes Hashes { get; } = new(hashesState ? abilities.Hashed : null);
 
     /// <summary>The highest feature level that the state machine knows.</summary>
     public int MachineLevel => _beforeRestore?.Level ?? machine.Level;
@@ -83,13 +89,13 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
     public long IndexOf(long position) => Math.Max(0, position - PositionOf(0));
 
     /// <summary>Whether the leader runs each command before it appends it.</summary>
-    public bool IsRehearsed => machine.Rehearsal is not null;
+    public bool IsRehearsed => abilities.Rehearsal is not null;
 
     /// <summary>A copy that gives its commands to a function, and leaves the state machine as it is.</summary>
     public Applier Fork(Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer> rehearse)
     {
         using var head = new BinaryReader(new MemoryStream(Head(ImageVersion)));
-        var copy = new Applier(machine) { _members = _members, _rehearse = rehearse };
+        var copy = new Applier(machine, abilities) { _members = _members, _rehearse = rehearse };
         (copy.AppliedIndex, copy.ClockMs, _, copy._sessions) = ReadHead(head, ImageVersion);
         return copy;
     }
@@ -103,7 +109,7 @@ internal sealed class Applier(IStateMachine machine, bool hashesState = false)
         {
             CheckLevel(members);
             if (members.Base.Index == entry.Index && _rehearse is null)
-                machine.BeginEpoch(members.Base.Position);
+                abilities.BeginEpoch?.Invoke(members.Base.Position);
             _members = members;
         }
 

@@ -18,6 +18,9 @@ internal interface INodeEffects
     /// <summary>Null unless other nodes use the same snapshot store, and it can save their marks together.</summary>
     IMarkSharing? MarkSharing => null;
 
+    /// <summary>How long the application's thread pool has kept a trivial task waiting. A call starts one.</summary>
+    TimeSpan PoolDelay() => TimeSpan.Zero;
+
     /// <summary>Sends a message to a peer. The message may be lost, because Raft sends it again.</summary>
     void Send(NodeId to, PeerMessage message);
 

@@ -35,6 +35,19 @@ internal interface INodeState
     /// <summary>The state machine. Only <see cref="Applier"/> may change it.</summary>
     Machines.IStateMachine Machine { get; }
 
+    /// <summary>What the state machine can do beyond its interfaces.</summary>
+    Machines.MachineAbilities Abilities { get; }
+
+    /// <summary>Whether the state machine may be read: it is neither being restored nor outvoted.</summary>
+    bool HasState => !Applier.IsRestoring && Comparison.Divergence is not { StopsServing: true };
+
+    /// <summary>
+    /// The leader, once it has applied an entry of its term. Before that its state can have timers and effects that
+    /// are done.
+    /// </summary>
+    Leader? ActingLeader =>
+        Role is Leader leader && HasState && Ledger.Log.TermAt(Applier.AppliedIndex) == Ledger.Term ? leader : null;
+
     /// <summary>The number of the last durable event.</summary>
     long Position { get; }
 

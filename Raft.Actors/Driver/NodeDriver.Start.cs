@@ -78,7 +78,7 @@ internal sealed partial class NodeDriver
             new FeatureLevel(Applier.MachineLevel, Settings.LibraryLevel))
         {
             Image = latest is null ? null : _snapshots.Whole.Latest?.Snapshot,
-            Rehearse = Machine.Rehearsal is { } own ? new BatchRehearsal(this, own, _observer, _random).Run : null,
+            Rehearse = Abilities.Rehearsal is { } own ? new BatchRehearsal(this, own, _observer, _random).Run : null,
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };

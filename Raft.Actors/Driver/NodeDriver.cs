@@ -22,6 +22,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly StateRepair _repair;
     private readonly Scrubber _scrubber;
     private readonly ServingCheck _serving;
+    private readonly DueTimers _timers;
+    private readonly StarvedLeader _pool;
     private Turn? _writing;                     // the turn whose events the journal writes now
     private IReadOnlyList<RaftEvent> _unsaved = [];
     private ClusterConfiguration? _members;
@@ -45,7 +47,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         TurnObserver? observer = null, IArchiveStore? archive = null)
     {
         (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? TurnObserver.None);
-        (Machine, Applier) = (machine, new Applier(machine, hashesState: settings.CompareInterval > TimeSpan.Zero));
+        (Machine, Abilities) = (machine, machine.Abilities);
+        Applier = new Applier(machine, Abilities, hashesState: settings.CompareInterval > TimeSpan.Zero);
+        (_timers, _pool) = (new DueTimers(this), new StarvedLeader(this, effects, _observer));
         Comparison = new StateComparison(this, this, _observer);
         (Gate, WallClock) = (new PeerGate(this, effects, _observer), new WallClock(this, effects, _observer));
         _restorer = new MachineRestorer(this, this, effects, images);
@@ -77,6 +81,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public NodeMemory Memory { get; }
 
     public Machines.IStateMachine Machine { get; }
+
+    public Machines.MachineAbilities Abilities { get; }
 
     public long Position { get; private set; }
 
@@ -126,6 +132,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         if (!_isSuspended)
             _scrubber.CheckDeadline(now);
         _requests.RefuseOverdue(now);
+        if (!_isSuspended)
+            _timers.Fire(Receive);
         if (_writingSince is not null && _writeDeadline.HasPassed(now))
             Stop($"the journal has not responded to a write for {Settings.JournalDeadline.TotalSeconds:0.#} s", null);
         else if (_writing is null && !_isSuspended && Role is { } role && role.Wake.At <= now)
@@ -318,6 +326,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
                 _inputs.Add(NodeInput.Of(call, caller));
         }
 
+        if (_pool.HandOver() is { } transfer)
+            _inputs.Add(NodeInput.Of(transfer));
+        _timers.Update();
         Gate.TurnEnded();
         _serving.Update();
         _observer.Ends(turn);
@@ -384,7 +395,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         else if (Role is not null && !_isSuspended)
             at = Earlier(at, Role.Wake.At);
         at = Earlier(at, Earlier(_snapshots.DueAt, _mark.DueAt));
-        at = _isSuspended ? at : Earlier(at, _scrubber.DueAt);
+        at = _isSuspended ? at : Earlier(at, Earlier(_scrubber.DueAt, _timers.DueAt));
         // A timer can be several milliseconds late, and a batch that is due should not wait for it.
         if (at > TimeSpan.Zero && at <= Now)
             at = TimeSpan.Zero;

@@ -121,9 +121,9 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     private MachineMemory MeasureMachine()
     {
         var (applier, size) = (node.Applier, Math.Clamp(node.Applier.StateBytes, 0, 1L << 48));
-        var measured = (node.Machine as IMeasuredMachine)?.Measure(MovableBytes);
+        var measured = node.Abilities.Measure?.Invoke(MovableBytes);
         if (!applier.Disk.IsOpen)
-            return measured ?? new MachineMemory((size > 0 ? size : imageBytes()) * node.Machine.Copies);
+            return measured ?? new MachineMemory((size > 0 ? size : imageBytes()) * node.Abilities.Copies);
         var memory = measured ?? new MachineMemory(0, Math.Min(size, MovableBytes), applier.UncommittedBytes);
         return memory with { Fixed = memory.Fixed + (size / IndexShare) };
     }

@@ -27,7 +27,7 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
 
     /// <summary>The time that a message tells its receiver, or 0.</summary>
     public long ReadingFor(PeerMessage message) =>
-        message is AppendReply or VoteReply && node.Machine.Rehearsal is not null
+        message is AppendReply or VoteReply && node.Abilities.Rehearsal is not null
             ? effects.UtcNow.ToUnixTimeMilliseconds()
             : 0;
 

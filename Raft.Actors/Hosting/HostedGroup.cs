@@ -23,6 +23,9 @@ internal sealed class HostedGroup(
     private volatile RaftGroup? _group;
     private IStateMachine? _machine;
 
+    /// <summary>The group's name.</summary>
+    public string Name => name;
+
     /// <summary>The options of the node.</summary>
     public RaftGroupOptions Options => options;
 
@@ -80,7 +83,7 @@ internal sealed class HostedGroup(
         (_, { SnapshotProblem: { } problem }) => HealthCheckResult.Degraded(
             $"the log grows, because a snapshot would not restore the state: {problem}"),
         (_, { EffectProblem: { } problem }) => HealthCheckResult.Degraded(problem),
-        _ => HealthCheckResult.Healthy($"{group.Leadership.Leader} is the leader"),
+        _ => HealthCheckResult.Healthy($"{group.Link.Role.Now?.Leader} is the leader"),
     };
 
     private RaftGroup Start(ActorSystem system)
@@ -94,12 +97,12 @@ internal sealed class HostedGroup(
         if (Shard is not null && !options.ToConfig().HasPath("raft.idle-pause")
             && settings.Consensus.IdlePause == TimeSpan.Zero)
             settings = settings with { Consensus = settings.Consensus with { IdlePause = TimeSpan.FromSeconds(2) } };
+        RemotingAdvice.Give(system);
         if (Shard is not { Index: > 0 })
             CheckPort(system);
         var group = groups.Start(name, settings, () => Create(system), setup => setup, config, Shard);
         group.Link.Release = () => Replace(null, system);
         group.ShutdownTransferLimit = options.TransferTimeout;
-        _ = group.Leadership;                   // the health checks need the leader
         return group;
     }
 

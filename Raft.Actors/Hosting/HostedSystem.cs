@@ -1,56 +1,104 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Event;
+using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// The actor system of a host's groups: the one that the application registered, or a new one that starts and stops
-/// with the host.
+/// Gives the groups of <c>AddRaftGroup</c> an actor system, and ends them with the host. A system of <c>AddAkka</c> has
+/// ended them by then. This class exists for the other two: a system that the application has created itself, which
+/// must go on, and a new one if there is none.
 /// </summary>
-internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory loggers) : IHostedService
+internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory loggers)
+    : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private readonly Lock _gate = new();
+    private readonly List<HostedGroup> _started = [];
     private ActorSystem? _own;
+    private bool _hasLifecycle;
 
-    /// <summary>Returns the actor system. A new one is created with the options of the first group.</summary>
-    public ActorSystem For(RaftGroupOptions options)
+    /// <summary>Starts a node unless it has been started, and returns its group.</summary>
+    public RaftGroup Start(HostedGroup node)
     {
-        if (provider.GetService<ActorSystem>() is { } theirs)
-        {
-            var groups = RaftGroups.Get(theirs);        // first the defaults, so that the options override them
-            theirs.Settings.InjectTopLevelFallback(options.ToSystemConfig(groups.HostedDefaults is null));
-            return theirs;
-        }
-
+        var theirs = provider.GetService<ActorSystem>();
         lock (_gate)
-            return _own ??= Create(options);
+        {
+            if (!_started.Contains(node))
+                _started.Add(node);
+            return node.Group ?? node.StartIn(theirs is null ? _own ??= Create(node.Options) : Adopt(theirs, node));
+        }
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        var nodes = provider.GetServices<HostedGroup>().ToList();
+        nodes.ForEach(node => Start(node));
+        return Task.WhenAll(nodes.Select(node => node.WhenRecovered())).WaitAsync(cancellationToken);
+    }
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _hasLifecycle = true;
+        return Task.CompletedTask;
+    }
+
+    /// <summary>A host has a later step, when all its services have stopped. Other callers have only this.</summary>
+    public Task StopAsync(CancellationToken cancellationToken) =>
+        _hasLifecycle ? Task.CompletedTask : StoppedAsync(cancellationToken);
 
     /// <summary>
-    /// Stops the actor system, if this class created it. The host calls this after it has stopped the groups.
+    /// A node in an Akka.Cluster only hands over. Singletons and shards release their leases when the process leaves
+    /// the cluster, and autopilot needs the node until then.
     /// </summary>
-    public Task StopAsync(CancellationToken cancellationToken) => _own is { } own
-        ? CoordinatedShutdown.Get(own).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(cancellationToken)
-        : Task.CompletedTask;
+    public Task StoppedAsync(CancellationToken cancellationToken) => End(group => group.System.HasExtension<Cluster>()
+        ? group.TransferLeadership(group.ShutdownTransferLimit, cancellationToken)
+        : group.Stop(group.ShutdownTransferLimit, cancellationToken)).WaitAsync(cancellationToken);
+
+    public ValueTask DisposeAsync() => new(End(group => group.Stop(group.ShutdownTransferLimit, default)));
+
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    private static ActorSystem Adopt(ActorSystem system, HostedGroup node)
+    {
+        var groups = RaftGroups.Get(system);        // first the defaults, so that the options override them
+        system.Settings.InjectTopLevelFallback(node.Options.ToSystemConfig(groups.HostedDefaults is null));
+        return system;
+    }
+
+    private Task End(Func<RaftGroup, Task> stop)
+    {
+        List<RaftGroup> groups;
+        lock (_gate)
+            groups = [.. _started.Select(node => node.Group).OfType<RaftGroup>()];
+        return _own is { } own
+            ? CoordinatedShutdown.Get(own).Run(CoordinatedShutdown.ClrExitReason.Instance)
+            : Task.WhenAll(groups.Where(group => !group.Stopped.IsCompleted).Select(stop));
+    }
 
     private ActorSystem Create(RaftGroupOptions options)
     {
-        // The host logs and stops it. Its serializers are those of this library, which never wait. It has no clients
-        // of the application, so each node can write to a connection of its own: see remote.conf.
-        var own = Akka.Configuration.ConfigurationFactory.ParseString($$"""
-            akka { loggers = [], stdout-loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
+        // The host logs. Its serializers are those of this library, which never wait. It has no clients of the
+        // application, so each node can write to a connection of its own: see remote.conf.
+        var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "raft").AddHocon(
+            $$"""
+            akka { loggers = [], stdout-loglevel = OFF }
             akka.remote.use-passive-connections = off
-            akka.remote.use-dispatcher = {{Node.DirectDispatcher.Path}}
-            """);
-        var system = ActorSystem.Create(
-            "raft",
-            options.ToSystemConfig(isFirst: true).WithFallback(options.ToRemoteConfig()).WithFallback(own)
-                .WithFallback(RaftSettings.DefaultConfig()));
+            {{RemotingAdvice.Dispatcher}} = {{Node.DirectDispatcher.Path}}
+            """,
+            HoconAddMode.Append);
+        if (!AkkaTls.Searches(options.ToConfig().GetConfig($"{AkkaTls.Section}.certificate")))
+            akka.WithRaftTransport();
+        HostedNodes.Configure(akka, options, isFirst: true);
+        var system = ActorSystem.Create("raft", akka.Configuration.Value);
         system.EventStream.Subscribe(
             system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log"), typeof(LogEvent));
         return system;

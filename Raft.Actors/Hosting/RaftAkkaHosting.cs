@@ -1,7 +1,7 @@
-using System.Runtime.CompilerServices;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Remoting;
@@ -14,8 +14,6 @@ namespace Raft.Actors.Hosting;
 /// </summary>
 public static class RaftAkkaHosting
 {
-    private static readonly ConditionalWeakTable<AkkaConfigurationBuilder, List<RaftGroupOptions>> Groups = [];
-
     /// <summary>
     /// Adds this process's node of a group, with the settings in a section of the host's configuration: <c>node</c>,
     /// <c>members</c>, <c>dataFolder</c>, and each key below <c>raft</c> in <c>reference.conf</c>, such as
@@ -40,8 +38,9 @@ public static class RaftAkkaHosting
         });
 
     /// <summary>
-    /// Adds this process's node of a group to the actor system. The node starts with the system, before the actors that
-    /// are added after it. CoordinatedShutdown stops it, after it has transferred its leadership.
+    /// Adds this process's node of a group to the actor system. The node starts before the actors that are added after
+    /// it, or earlier if a client needs it. When the host has drained its requests, a leader hands over and the node
+    /// stops.
     /// </summary>
     /// <remarks>
     /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>: what you set there overrides what the group
@@ -90,6 +89,16 @@ public static class RaftAkkaHosting
         $"akka.remote.dot-netty.tcp.transport-class = \"{typeof(RaftTcpTransport).FullName}, Raft.Actors\"",
         HoconAddMode.Prepend);
 
+    /// <summary>
+    /// Keeps the nodes connected while the application blocks the thread pool, and after a failed TLS handshake. All
+    /// of Akka.Remote then uses <see cref="RaftTcpTransport"/> and the threads of the nodes.
+    /// </summary>
+    /// <param name="akka">The configuration of the actor system.</param>
+    public static AkkaConfigurationBuilder WithRaftRemoting(this AkkaConfigurationBuilder akka) => akka
+        .WithRaftTransport()
+        .AddHocon($"{RemotingAdvice.Dispatcher} = {Threads.NodeThreads.Own}", HoconAddMode.Prepend)
+        .AddHocon(SettingsReader.Defaults(), HoconAddMode.Append);
+
     /// <summary>Waits until the node of a group has started. Returns the group.</summary>
     /// <typeparam name="TMachine">The group's state machine.</typeparam>
     /// <param name="node">The node.</param>
@@ -112,7 +121,8 @@ public static class RaftAkkaHosting
 
     /// <summary>Adds a node, and the settings that it needs when the actor system starts.</summary>
     internal static AkkaConfigurationBuilder With<TMachine>(this AkkaConfigurationBuilder akka, HostedGroup node)
-        where TMachine : class, IStateMachine => akka.WithSettingsOf(node)
+        where TMachine : class, IStateMachine => HostedNodes
+            .Add(akka, node.Name, node, system => ClientRoute.To(node.StartIn(system).Detour))
             // Of several groups with the same state machine, the first one is in the registry.
             .WithActors((system, registry) => registry.TryRegister<TMachine>(node.StartIn(system).Node))
             .AddStartup((_, _) => node.WhenRecovered());
@@ -124,17 +134,4 @@ public static class RaftAkkaHosting
         this AkkaConfigurationBuilder akka, string name, Func<HealthCheckResult> live, Func<HealthCheckResult> ready) =>
         akka.WithHealthCheck($"raft-{name}-live", (_, _, _) => Task.FromResult(live()), tags: ["live"])
             .WithHealthCheck($"raft-{name}-ready", (_, _, _) => Task.FromResult(ready()), tags: ["ready"]);
-
-    internal static AkkaConfigurationBuilder WithSettingsOf(this AkkaConfigurationBuilder akka, HostedGroup node)
-    {
-        var all = Groups.GetOrCreateValue(akka);
-        var isFirst = !all.Exists(other => other.IsDefaultOfSystem);
-        all.Add(node.Options);
-        node.Neighbours = all;
-        return akka
-            .AddHocon(node.Options.ToSystemConfig(isFirst), HoconAddMode.Prepend)
-            .AddHocon(node.Options.ToRemoteConfig(), HoconAddMode.Append)
-            .AddHocon(new RaftLeaseOption().ToConfig(), HoconAddMode.Append)
-            .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append);
-    }
 }

@@ -11,12 +11,13 @@ namespace Raft.Actors.Hosting;
 public static class RaftClientHosting
 {
     /// <summary>
-    /// Adds the service <see cref="IRaftClient{TMachine}"/>, with the group's name as its key. The first group of a
-    /// state machine has a service without a key too.
+    /// Adds the service <see cref="IRaftClient{TMachine}"/> for a group of <c>WithRaftGroup</c>, for the shards of
+    /// <c>WithRaftShards</c>, or for a group in other processes. Its key is the name, and the first client of a state
+    /// machine is a service without a key too. <c>AddRaftGroup</c> needs this call only for another timeout.
     /// </summary>
     /// <typeparam name="TMachine">The state machine. The client does not create it.</typeparam>
     /// <param name="services">The host's services.</param>
-    /// <param name="group">The group's name.</param>
+    /// <param name="group">The name of the group, or of the shards.</param>
     /// <param name="nodes">
     /// Null if this process has a node. Otherwise the addresses of some nodes, <c>akka.tcp://system@host:port</c>; the
     /// host then needs an actor system with Akka.Remote: see <see cref="RaftClient.Connect"/>.
@@ -32,30 +33,51 @@ public static class RaftClientHosting
         services.AddKeyedSingleton<IRaftClient<TMachine>>(group, (provider, _) =>
         {
             // Not before the first request: the actor system can need a service that has this client.
-            var remote = new Lazy<RaftClient>(
-                () => RaftClient.Connect(provider.GetRequiredService<ActorSystem>(), group, addresses!));
+            var remote = new Lazy<ClientRoute>(() =>
+                ClientRoute.To(RaftClient.Connect(provider.GetRequiredService<ActorSystem>(), group, addresses!)));
             return new MachineClient<TMachine>(
-                () => addresses is null ? OfNode(provider, group) : Task.FromResult(remote.Value), timeout, json);
+                () => addresses is null ? RouteTo(provider, group) : Task.FromResult(remote.Value), timeout, json);
         });
+        // The client that the application names first stays the one without a key, whatever groups it has added.
+        if (services.FirstOrDefault(one => one is DefaultClient && one.ServiceType == typeof(IRaftClient<TMachine>))
+            is { } standIn)
+            services.Remove(standIn);
         services.TryAddSingleton(provider => provider.GetRequiredKeyedService<IRaftClient<TMachine>>(group));
         return services;
     }
 
-    private static async Task<RaftClient> OfNode(IServiceProvider provider, string group)
+    /// <summary>Adds the client of a local group, unless the application has added one.</summary>
+    internal static void AddDefault(IServiceCollection services, Type machine, string group)
     {
-        var groups = RaftGroups.Get(
-            provider.GetKeyedService<RaftGroup>(group)?.System ?? provider.GetRequiredService<ActorSystem>());
+        var client = typeof(IRaftClient<>).MakeGenericType(machine);
+        services.TryAddKeyedSingleton(client, group, (provider, _) => Activator.CreateInstance(
+            typeof(MachineClient<>).MakeGenericType(machine), () => RouteTo(provider, group), null, null)!);
+        services.TryAdd(new DefaultClient(client, provider => provider.GetRequiredKeyedService(client, group)));
+    }
+
+    private static async Task<ClientRoute> RouteTo(IServiceProvider provider, string group)
+    {
+        if (provider.GetKeyedService<RaftGroup>(group) is { } added)
+            return ClientRoute.To(added.Detour);
+        var system = provider.GetRequiredService<ActorSystem>();
+        if (HostedNodes.RouteTo(system, group) is { } hosted)
+            return hosted;
         try
         {
+            // The application may start it by hand.
+            var groups = RaftGroups.Get(system);
             var node = groups.Latest(group)
                 ?? await groups.WhenStarted(group).WaitAsync(MachineClient.DefaultTimeout).ConfigureAwait(false);
-            return node.Client;
+            return ClientRoute.To(node.Detour);
         }
         catch (TimeoutException)
         {
             throw new InvalidOperationException(
-                $"This process has not started a node of the group {group}. Add one with WithRaftGroup, or pass the "
-                + "addresses of the nodes to AddRaftClient. For shards, use GetShardsClient");
+                $"This process has no group and no shards with the name {group}. Add a node with AddRaftGroup, or "
+                + "pass the addresses of the nodes to AddRaftClient");
         }
     }
+
+    private sealed class DefaultClient(Type client, Func<IServiceProvider, object> create)
+        : ServiceDescriptor(client, create, ServiceLifetime.Singleton);
 }

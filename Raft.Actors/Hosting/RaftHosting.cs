@@ -18,16 +18,16 @@ namespace Raft.Actors.Hosting;
 public static class RaftHosting
 {
     /// <summary>
-    /// Adds this process's node of a group. The node runs as long as the host. It uses the actor system of
-    /// <c>AddAkka</c>, or the <see cref="ActorSystem"/> that the application registered. If there is none, the groups
-    /// get a new one, which logs to the host's loggers.
+    /// Adds this process's node of a group, its <see cref="IRaftClient{TMachine}"/>, its <see cref="RaftGroup"/> and
+    /// its health checks. The node starts with the host, or earlier if a client needs it, and serves until all services
+    /// of the host have stopped.
     /// </summary>
     /// <remarks>
-    /// Call <c>AddAkka</c> before this method, so that its actor system starts with the settings that the group needs.
-    /// This also adds the service <see cref="RaftGroup"/> with the group's name as its key; the first group has a
-    /// service without a key too. The host checks the settings when it starts: if one is not valid, the start fails
-    /// with a <see cref="RaftConfigException"/>. There are two health checks, <c>raft-NAME-live</c> with the tag "live"
-    /// and <c>raft-NAME-ready</c> with the tag "ready".
+    /// To use your own actor system, call <c>AddAkka</c> before this method. Otherwise the groups get one that logs to
+    /// the host's loggers. The client and the group have the group's name as their key, and the first of each type is a
+    /// service without a key too. If a setting is not valid, the start of the host fails with a
+    /// <see cref="RaftConfigException"/>. The health checks are <c>raft-NAME-live</c> with the tag "live" and
+    /// <c>raft-NAME-ready</c> with the tag "ready".
     /// </remarks>
     /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
     /// <param name="services">The host's services.</param>
@@ -47,10 +47,12 @@ public static class RaftHosting
         services.AddKeyedSingleton(group, (provider, _) => new HostedGroup(
             group, provider.GetRequiredService<IOptionsMonitor<RaftGroupOptions>>().Get(group),
             _ => provider, MachineServices.Create<TMachine>));
-        services.AddKeyedSingleton(group, (provider, _) => new GroupService(provider, NodeOf(provider, group)));
-        services.AddKeyedSingleton(group, (provider, _) => ServiceOf(provider, group).Group);
-        services.TryAddSingleton(provider => ServiceOf(provider, group).Group);
-        services.AddSingleton<IHostedService>(provider => ServiceOf(provider, group));
+        services.AddSingleton(provider => NodeOf(provider, group));
+        services.AddKeyedSingleton(
+            group, (provider, _) => provider.GetRequiredService<HostedSystem>().Start(NodeOf(provider, group)));
+        services.TryAddSingleton(provider => provider.GetRequiredKeyedService<RaftGroup>(group));
+        if (typeof(TMachine).IsSubclassOf(typeof(RaftMachine)))
+            RaftClientHosting.AddDefault(services, typeof(TMachine), group);
         services.AddHealthChecks()
             .Add(Check(group, "live", provider => NodeOf(provider, group).Live()))
             .Add(Check(group, "ready", provider => NodeOf(provider, group).Ready()));
@@ -85,15 +87,12 @@ public static class RaftHosting
     /// <param name="checks">The health checks.</param>
     /// <param name="group">The group's name.</param>
     public static IHealthChecksBuilder AddRaftLeader(this IHealthChecksBuilder checks, string group) =>
-        checks.Add(Check(group, "leader", provider => StartedGroup(provider, group)?.Leadership is { IsLeader: true }
+        checks.Add(Check(group, "leader", provider => StartedGroup(provider, group)?.Link.Role.IsLeader == true
             ? HealthCheckResult.Healthy()
             : HealthCheckResult.Unhealthy("this node is not the leader")));
 
     private static HostedGroup NodeOf(IServiceProvider provider, string group) =>
         provider.GetRequiredKeyedService<HostedGroup>(group);
-
-    private static GroupService ServiceOf(IServiceProvider provider, string group) =>
-        provider.GetRequiredKeyedService<GroupService>(group);
 
     // WithRaftGroup has no services.
     private static RaftGroup? StartedGroup(IServiceProvider provider, string group) =>

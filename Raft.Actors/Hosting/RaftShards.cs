@@ -37,6 +37,11 @@ public sealed class RaftShards
     /// </summary>
     public RaftClient ClientFor(string key) => RouteOf(key).Client;
 
+    /// <summary>The way of a typed client to the shard of each request.</summary>
+    internal ClientRoute ToRoute() => new(
+        (request, isStale) => isStale ? ForRequest(request).Client : ForRequest(request).Detour,
+        Routes[0].Group.Client, HasFeed: false);
+
     internal static RaftShards Of(IActorRef router) => Routers.TryGetValue(router, out var shards)
         ? shards
         : throw new ArgumentException($"{router} is not from WithRaftShards", nameof(router));

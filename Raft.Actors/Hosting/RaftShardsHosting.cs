@@ -1,5 +1,7 @@
+using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
+using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
@@ -41,15 +43,19 @@ public static class RaftShardsHosting
                 Shard = shard,
             }).ToList();
         RaftShards? shards = null;
-        return akka.WithSettingsOf(nodes[0])
-            .WithActors((system, registry) =>
-            {
-                nodes.ForEach(node => node.StartIn(system));
-                shards = new RaftShards(system, nodes, keyOf);
-                registry.Register<TMachine>(shards.Router);
-            })
+        return HostedNodes.Add(akka, name, nodes[0], system => Start(system).ToRoute())
+            .WithActors((system, registry) => registry.Register<TMachine>(Start(system).Router))
             .AddStartup((_, _) => Task.WhenAll(nodes.Select(node => node.WhenRecovered())))
             .WithChecks(name, () => ShardsHealth.Live(shards), () => ShardsHealth.Ready(shards));
+
+        RaftShards Start(ActorSystem system)
+        {
+            lock (nodes)
+            {
+                nodes.ForEach(node => node.StartIn(system));
+                return shards ??= new RaftShards(system, nodes, keyOf);
+            }
+        }
     }
 
     /// <summary>Waits until the shards have started, and returns them.</summary>
@@ -70,6 +76,12 @@ public static class RaftShardsHosting
     /// <param name="cancel">Cancels the wait.</param>
     public static async Task<IRaftClient<TMachine>> GetShardsClient<TMachine>(
         this IRequiredActor<TMachine> router, TimeSpan? timeout = null, CancellationToken cancel = default)
-        where TMachine : RaftMachine =>
-        new RoutedClient<TMachine>(await router.GetRaftShards(cancel).ConfigureAwait(false), timeout);
+        where TMachine : RaftMachine
+    {
+        var shards = await router.GetRaftShards(cancel).ConfigureAwait(false);
+        return new MachineClient<TMachine>(() => Task.FromResult(shards.ToRoute()), timeout, json: null)
+        {
+            Proxy = ShardRouter.Props(shards),
+        };
+    }
 }

@@ -40,6 +40,9 @@ internal sealed class ShardRoute
 
     public RaftClient Client => IsRemote ? _remote.Value : Group.Client;
 
+    /// <summary>The same for commands and linearizable queries, which also leave a node that cannot serve.</summary>
+    public RaftClient Detour => IsRemote ? _remote.Value : Group.Detour;
+
     /// <summary>The actor for commands and queries, or null if there is none.</summary>
     public IActorRef? Actor => IsRemote && _hosted.Requests is not null ? _proxy.Value
         : Group is { Stopped.IsCompleted: false } own ? own.Node

@@ -67,9 +67,7 @@ public sealed partial class KeyValueMachine
         ReportRestore(index);
     }
 
-    void IDurableStateMachine.Shrink() => _store.Shrink();
-
-    byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes)
+    private byte[]? Scrub(byte[] from, long maxBytes)
     {
         IStoreView? view;
         lock (_gate)

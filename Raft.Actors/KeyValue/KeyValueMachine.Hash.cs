@@ -7,8 +7,6 @@ public sealed partial class KeyValueMachine : IHashedState
     /// <remarks>The first call after a restore reads all items. Later ones cost the same for any size.</remarks>
     public ulong StateHash => _store.Hash;
 
-    bool IHashedState.IsBuiltIn => true;
-
     /// <summary>
     /// The hash of all keys at a revision, and that revision; 0 means the present one. Null if the store does not have
     /// the revision. Any thread may call this.

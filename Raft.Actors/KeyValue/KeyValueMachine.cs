@@ -12,7 +12,7 @@ namespace Raft.Actors.Machines;
 /// The state machine limits what one command costs: see <see cref="StoreProblem"/>. It does not check the size of a key
 /// or a value, because the size of a command has a limit.
 /// </remarks>
-public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMachine
+public sealed partial class KeyValueMachine : IDurableStateMachine
 {
     /// <summary>The most bytes of keys and values in a page, or one larger item.</summary>
     public const int MaxListBytes = 1024 * 1024;
@@ -22,6 +22,7 @@ public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMac
     private readonly IKeyValueObserver? _observer;
     private readonly HistoryLimits _local;
     private VersionedStore _store;
+    private long _nextLastChange;               // of the image that is restored next
 
     /// <param name="observer">Gets every change, or null.</param>
     public KeyValueMachine(IKeyValueObserver? observer = null)
@@ -101,24 +102,36 @@ public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMac
 
     /// <inheritdoc/>
     /// <exception cref="InvalidDataException">The bytes are not a valid image. A state in memory stays.</exception>
-    public void Restore(Stream image, long index) => ((IDurableStateMachine)this).Restore(image, index, 0);
+    public void Restore(Stream image, long index)
+    {
+        Replace(Load(image, index, VersionedStore.RevisionOf(index, Interlocked.Exchange(ref _nextLastChange, 0))));
+        ReportRestore(index);
+    }
 
-    void IStateMachine.BeginEpoch(long position)
+    MachineAbilities IStateMachine.Abilities => new()
+    {
+        Hashed = this,
+        IsBuiltIn = true,
+        BeginEpoch = BeginEpoch,
+        Scrub = Scrub,
+        Shrink = () => _store.Shrink(),
+        LastChange = () => HasHistory ? 0 : Revision,
+        BeforeRestore = lastChange => _nextLastChange = lastChange,
+        Measure = Measure,
+        CostOf = StoreCosts.Of,
+        OnlyReplacesLeases = command => StoreCosts.OnlyReplacesLeases(command, _store),
+        HoldsMoreThan = (bytes, command) => StoreCosts.HoldsMoreThan(bytes, command, _store),
+        ShortenHistory = ShortenHistory,
+    };
+
+    private void BeginEpoch(long position)
     {
         lock (_gate)
             _store.BeginEpoch(position);
         Advanced?.Invoke(Revision, false);
     }
 
-    long IDurableStateMachine.LastChange => HasHistory ? 0 : Revision;
-
-    void IDurableStateMachine.Restore(Stream image, long index, long lastChange)
-    {
-        Replace(Load(image, index, VersionedStore.RevisionOf(index, lastChange)));
-        ReportRestore(index);
-    }
-
-    MachineMemory IMeasuredMachine.Measure(long movableBytes)
+    private MachineMemory Measure(long movableBytes)
     {
         var memory = new MachineMemory(
             _store.HeldBytes, History: _store.HistoryBytes, Leases: (long)LeaseCount * LeaseTable.BytesOfLease);
@@ -129,15 +142,7 @@ public sealed partial class KeyValueMachine : IDurableStateMachine, IMeasuredMac
         return memory with { Fixed = 0, Movable = staying, Changes = memory.Fixed - staying };
     }
 
-    CommandCost IMeasuredMachine.CostOf(ReadOnlyMemory<byte> command) => StoreCosts.Of(command);
-
-    bool IMeasuredMachine.OnlyReplacesLeases(ReadOnlyMemory<byte> command) =>
-        StoreCosts.OnlyReplacesLeases(command, _store);
-
-    bool IMeasuredMachine.HoldsMoreThan(long bytes, ReadOnlyMemory<byte> command) =>
-        StoreCosts.HoldsMoreThan(bytes, command, _store);
-
-    ReadOnlyMemory<byte> IMeasuredMachine.ShortenHistory(long bytes) =>
+    private ReadOnlyMemory<byte> ShortenHistory(long bytes) =>
         _store.RevisionWithin(bytes) is var revision && revision > _store.Compacted
             ? KeyValueCodec.Encode(new KeyValueCommand.Compact(revision))
             : default;

@@ -20,26 +20,6 @@ public interface IDurableStateMachine : IStateMachine, IDisposable
     /// </summary>
     long UncommittedBytes => 0;
 
-    /// <summary>
-    /// Reads a part of the state on the disk, to verify its checksums. Another thread calls it, but not during a commit
-    /// or a restore.
-    /// </summary>
-    /// <param name="from">Empty, or the result of the last call.</param>
-    /// <param name="maxBytes">About how many bytes.</param>
-    /// <returns>Where the next part begins, or null after the last one.</returns>
-    internal byte[]? Scrub(byte[] from, long maxBytes) => null;
-
-    /// <summary>The position of the last change if the image lacks it, or 0. The snapshot keeps it.</summary>
-    internal long LastChange => 0;
-
-    /// <summary>Restores a whole image, with the <see cref="LastChange"/> of its snapshot.</summary>
-    internal void Restore(Stream image, long index, long lastChange) => Restore(image, index);
-
-    /// <summary>Returns the unused space of the files. It is called like <see cref="Scrub"/>.</summary>
-    internal void Shrink()
-    {
-    }
-
     /// <summary>Only a machine whose <see cref="CaptureChanges"/> can return null needs this method.</summary>
     IMachineImage IStateMachine.Capture() => throw new NotSupportedException(
         "the state machine has no Capture: it needs the default snapshot plug-in, and CaptureChanges must not be null");

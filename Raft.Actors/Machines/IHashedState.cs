@@ -13,9 +13,6 @@ public interface IHashedState
     /// Only nodes with the same <see cref="IStateMachine.Level"/> compare their hashes.
     /// </summary>
     ulong StateHash { get; }
-
-    /// <summary>Whether the machine belongs to this library, so that a difference is certainly a fault.</summary>
-    internal bool IsBuiltIn => false;
 }
 
 /// <summary>A state that never changes in place, so that another thread can hash it as a whole.</summary>

@@ -68,33 +68,8 @@ public interface IStateMachine
     /// </summary>
     IStateMachine? CreateEmpty() => null;
 
-    /// <summary>Whether snapshots are restored into a second machine, by the node or by the machine itself.</summary>
-    internal bool HasSecond => CreateEmpty() is not null;
-
-    /// <summary>How many copies of the state are in memory while a snapshot is checked or installed.</summary>
-    internal int Copies => 1;
-
-    /// <summary>Runs commands before the leader appends them, or null if the machine cannot do that.</summary>
-    internal IRehearsal? Rehearsal => null;
-
-    /// <summary>Whether it serves no request on the smaller side of two histories.</summary>
-    internal bool StopsWhenOutnumbered => false;
-
-    /// <summary>
-    /// Whether the state has this version of the rights: see <see cref="Protocol.ClientCall.Rights"/>.
-    /// </summary>
-    internal bool HasRights(long version) => true;
-
-    /// <summary>The positions jump ahead to this one, after a restore or a recovery.</summary>
-    internal void BeginEpoch(long position)
-    {
-    }
-
-    /// <summary>Gives the hash of the state, or null.</summary>
-    internal IHashedState? Hashed => this as IHashedState;
-
-    /// <summary>Gives the hash of a state that has no <see cref="Hashed"/>, or null.</summary>
-    internal IImmutableState? Immutable => null;
+    /// <summary>What else it can do. A node reads this once.</summary>
+    internal MachineAbilities Abilities => new() { Hashed = this as IHashedState };
 
     /// <summary>
     /// The approximate size of the state in bytes, or 0 if the state machine does not measure it. It counts against

@@ -24,6 +24,9 @@ internal interface IPeers
     /// <param name="sender">The actor that gets the answer.</param>
     void Send(NodeId to, object message, IActorRef sender);
 
+    /// <summary>The same network for a client, which runs on another thread than the node.</summary>
+    IPeers ForClient() => this;
+
     /// <summary>The node at a transport address, or null if there is none.</summary>
     NodeId? At(Address address);
 }

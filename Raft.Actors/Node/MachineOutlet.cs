@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
@@ -7,26 +8,20 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Node;
 
 /// <summary>The timers and effects that a leader has applied.</summary>
-/// <param name="Agenda">The timers and effects.</param>
-/// <param name="ClockMs">The cluster's time now.</param>
-/// <param name="UtcAheadMs">The time of day minus the cluster's time; null if it stands still or has no timer.</param>
-internal sealed record AgendaChanged(Agenda Agenda, long ClockMs, long? UtcAheadMs = null)
-    : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
+internal sealed record AgendaChanged(Agenda Agenda) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
 /// <summary>
-/// Passes on what a <see cref="RaftMachine{TState}"/> has applied: its steps to the feeds, and its timers and effects
-/// to an actor that lives as long as the node leads.
+/// Passes on what a <see cref="RaftMachine{TState}"/> has applied: its steps to the feeds, and its effects to an actor
+/// that lives as long as the node leads.
 /// </summary>
-internal sealed class MachineOutlet(INodeState node, MachineCore machine, NodeLink link, IActorContext actor)
+internal sealed class MachineOutlet(
+    INodeState node, MachineCore machine, NodeLink link, IActorContext actor, NodeSetup setup)
 {
-    /// <summary>How far the two clocks may move apart before the actor hears of it.</summary>
-    private const long DriftMs = 10;
-
+    private readonly ILoggingAdapter _log = actor.GetLogger();
+    private readonly LogThrottle _throttle = new(setup.Clock);
     private int? _restores;                     // null while the feed has no state
     private (IActorRef Actor, Role Leader)? _runner;
-    private AgendaChanged? _told;
-
-    private bool HasState => !node.Applier.IsRestoring && node.Comparison.Divergence is not { StopsServing: true };
+    private Agenda _told = Agenda.Empty;
 
     /// <summary>The machine has got an entry that has not failed.</summary>
     public void Applied(CommandAnswer.Committed done)
@@ -38,35 +33,45 @@ internal sealed class MachineOutlet(INodeState node, MachineCore machine, NodeLi
         _restores = node.Applier.Hashes.Restores;
     }
 
+    /// <summary>An entry has failed, and its caller has no answer yet.</summary>
+    public void Failed(LogEntry entry, CommandAnswer.Failed failed)
+    {
+        if (node.ActingLeader is null)
+            return;
+        UpdateRunner();                         // so that it knows whether the effect of this result has ended
+        var cause = MachineEntry.Read(entry.Payload).Cause;
+        if (cause == EntryCause.Timer || (cause == EntryCause.Postponed && _throttle.Allows(cause)))
+            _log.Warning(
+                "The command of a timer in group {0} has failed at entry {1}, and is {2}: {3}", setup.Group,
+                failed.Index, cause == EntryCause.Timer ? "not tried again" : "tried again later", failed.Reason);
+    }
+
     /// <summary>A turn has ended.</summary>
     public void Update()
     {
-        int? restores = HasState ? node.Applier.Hashes.Restores : null;
-        if (restores != _restores || HasState != link.States.HasState)
-            link.States.Publish(HasState ? node.Applier.Position : 0, HasState ? machine.Last : null, follows: false);
+        var hasState = node.HasState;
+        int? restores = hasState ? node.Applier.Hashes.Restores : null;
+        if (restores != _restores || hasState != link.States.HasState)
+            link.States.Publish(hasState ? node.Applier.Position : 0, hasState ? machine.Last : null, follows: false);
         _restores = restores;
-
-        // Before a leader has applied an entry of its term, its agenda can have effects that are done.
-        var leader = HasState && node.Ledger.Log.TermAt(node.Applier.AppliedIndex) == node.Ledger.Term
-            ? node.Role as Leader
-            : null;
-        if (_runner?.Leader != leader)
-            StopRunner();
-        if (leader is null || link.Runner is null)
-            return;
-        var (agenda, clockMs) = (machine.Last.Agenda, leader.ClockMs(node.Now));
-        var aheadMs = agenda.UtcTimers.IsEmpty ? null : node.WallClock.Agreed(isForCommand: false) - clockMs;
-        if (agenda.HasWorkOf(_told?.Agenda ?? Agenda.Empty)
-            && (aheadMs == _told?.UtcAheadMs || aheadMs - _told?.UtcAheadMs is > -DriftMs and < DriftMs))
-            return;
-        _runner ??= (actor.ActorOf(link.Runner(machine.Handlers)), leader);
-        _runner.Value.Actor.Tell(_told = new AgendaChanged(agenda, clockMs, aheadMs));
+        UpdateRunner();
     }
 
     public void StopRunner()
     {
         if (_runner is { } old)
             actor.Stop(old.Actor);
-        (_runner, _told) = (null, null);
+        (_runner, _told) = (null, Agenda.Empty);
+    }
+
+    private void UpdateRunner()
+    {
+        var leader = node.ActingLeader;
+        if (_runner?.Leader != leader)
+            StopRunner();
+        if (leader is null || link.Runner is null || machine.Last.Agenda.HasWorkOf(_told))
+            return;
+        _runner ??= (actor.ActorOf(link.Runner(machine.Handlers)), leader);
+        _runner.Value.Actor.Tell(new AgendaChanged(_told = machine.Last.Agenda));
     }
 }

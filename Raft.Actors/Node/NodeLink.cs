@@ -17,6 +17,8 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
     private volatile Protocol.Hindrances _hindrances = Protocol.Serving.Starting.Hindrances;
     private volatile bool _isDeleted;
+    private volatile bool _hasEnded;
+    private long _history;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -36,6 +38,19 @@ internal sealed class NodeLink(TimeProvider time)
         get => _members;
         set => _members = value;
     }
+
+    /// <summary>The node's role.</summary>
+    public RoleView Role { get; } = new();
+
+    /// <summary>The name of the node's history, or 0 while it has none.</summary>
+    public long History
+    {
+        get => Volatile.Read(ref _history);
+        set => Volatile.Write(ref _history, value);
+    }
+
+    /// <summary>Whether requests should go to other members, if there are any that serve.</summary>
+    public bool CannotServe => _hasEnded || Serving.IsStalled;
 
     /// <summary>Whether the replica has a tombstone.</summary>
     public bool IsDeleted => _isDeleted;
@@ -93,7 +108,7 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>The states of a <see cref="RaftMachine{TState}"/>, for readers.</summary>
     public StateFeed States { get; } = new(time);
 
-    /// <summary>The actor for the timers and effects of a leader, or null before the group exists.</summary>
+    /// <summary>The actor for the effects of a leader, or null before the group exists.</summary>
     public Func<Handlers, Props>? Runner { get; set; }
 
     /// <summary>The actor for the messages of the application, or null before the group exists.</summary>
@@ -121,7 +136,18 @@ internal sealed class NodeLink(TimeProvider time)
 
     public void WasDeleted(Protocol.ReplicaDeleted tombstone) => (_members, _isDeleted) = (tombstone.Members, true);
 
-    public void HasStarted() => _started.TrySetResult();
+    public void HasStarted()
+    {
+        _hasEnded = false;
+        _started.TrySetResult();
+    }
+
+    /// <summary>The node's actor has stopped or is suspended.</summary>
+    public void HasEnded()
+    {
+        _hasEnded = true;
+        Role.End();
+    }
 
     /// <summary>Lets go of the former machine: this object outlives it, and its state can be large.</summary>
     private void Show(IStateMachine? machine)

@@ -37,6 +37,9 @@ internal sealed record NodeSetup
     /// <summary>Timers for times that are shorter than the steps of Akka's scheduler.</summary>
     public TimeProvider ShortTimers { get; init; } = TimeProvider.System;
 
+    /// <inheritdoc cref="INodeEffects.PoolDelay"/>
+    public Func<TimeSpan> PoolDelay { get; init; } = Threads.PoolProbe.Delay;
+
     /// <summary>The source of random election timeouts and of the disk's incarnation.</summary>
     public required Random Random { get; init; }
 

@@ -9,34 +9,27 @@ using Raft.Actors.Tracing;
 namespace Raft.Actors.Node;
 
 /// <summary>
-/// Publishes the activity of a node: metrics, traces, log lines, pictures for the dashboard, and
-/// <see cref="LeadershipChanged"/> events.
+/// Publishes the activity of a node as metrics, traces, log lines and pictures for the dashboard. It decides nothing.
 /// </summary>
 internal sealed class NodeTelemetry : TurnObserver
 {
     private readonly NodeSetup _setup;
-    private readonly EventStream _events;
-    private readonly Action<Role> _enter;
     private readonly ILoggingAdapter _log;
     private readonly NodeMetrics _metrics;
     private readonly ReplicationTimes _replicationTimes;
     private readonly NodeTraces _traces;
     private readonly LogThrottle _throttle;
     private readonly ApplyTimes _applyTimes;
-    private readonly IActorContext _actor;
-    private MachineOutlet? _outlet;
     private NodeDriver _driver = null!;
-    private (NodeRole, bool, long, NodeId? Leader, bool, bool)? _published;
-    private ClusterConfiguration? _members;
+    private NodeId? _leader;
+    private int _strangers;
 
     /// <summary>Creates the telemetry of a node.</summary>
     /// <param name="setup">The node's dependencies.</param>
-    /// <param name="context">The node's actor.</param>
-    /// <param name="enter">Called when the role changes.</param>
-    public NodeTelemetry(NodeSetup setup, IActorContext context, Action<Role> enter)
+    /// <param name="log">The log of the node's actor.</param>
+    public NodeTelemetry(NodeSetup setup, ILoggingAdapter log)
     {
-        (_setup, _enter, _events) = (setup, enter, context.System.EventStream);
-        (_actor, _log) = (context, context.GetLogger());
+        (_setup, _log) = (setup, log);
         _metrics = new NodeMetrics(setup.Group, setup.Settings.Node);
         _replicationTimes = new ReplicationTimes(_metrics);
         _traces = new NodeTraces(setup.Group, setup.Settings.Node);
@@ -47,15 +40,6 @@ internal sealed class NodeTelemetry : TurnObserver
     public override void Started(NodeDriver driver)
     {
         _driver = driver;
-        if (driver.Machine.Rehearsal is Machines.MachineCore machine)
-            (_outlet ??= new MachineOutlet(driver, machine, _setup.Link, _actor)).Update();
-        _enter(driver.Role);
-        _setup.Link.Serving = driver.Serving;
-        Publish();
-        _setup.Link.Divergence = null;
-        _setup.Link.OtherHistories = null;
-        _setup.Link.Changes.Replaced();
-        _setup.Link.HasStarted();
         if (driver.Ledger.Configuration.Members.Count == 0 && !_setup.Settings.HasAutopilot)
             _log.Warning(
                 "{0} has no members and waits until a cluster adds it. To start a "
@@ -96,15 +80,6 @@ internal sealed class NodeTelemetry : TurnObserver
     {
         _applyTimes.Applied(entry);
         _traces.Applied();
-        // A command that was sent again has the answer of its first entry.
-        if (entry.Kind == EntryKind.Command && answer is CommandAnswer.Committed done
-            && done.Index == _driver.Applier.Position && _driver.Comparison.Divergence is not { StopsServing: true })
-        {
-            if (_outlet is null)
-                _setup.Link.Changes.Applied(entry.Payload, done);
-            else
-                _outlet.Applied(done);
-        }
     }
 
     public override void HandlerThrew(string reason, Exception bug)
@@ -117,13 +92,8 @@ internal sealed class NodeTelemetry : TurnObserver
 
     public override void Ends(Turn turn)
     {
-        if (turn.ChangesRole)
-        {
-            _enter(turn.Role);
-            if (turn.Role is Candidate { IsPreVote: false })
-                _metrics.StartedElection();
-        }
-
+        if (turn is { ChangesRole: true, Role: Candidate { IsPreVote: false } })
+            _metrics.StartedElection();
         foreach (var decision in turn.Decisions)
             Log(decision);
         if (turn.IncarnationMismatch is not null)
@@ -132,9 +102,9 @@ internal sealed class NodeTelemetry : TurnObserver
         if (_applyTimes.End() is { } applied)
             ReportApplied(applied.Took, applied.SlowestIndex, applied.Slowest);
         _traces.TurnEnded();
-        _setup.Link.Serving = _driver.Serving;
-        Publish();
-        _outlet?.Update();
+        if (_leader != turn.Role.Replica.Leader)
+            _metrics.LeaderChanged();
+        _leader = turn.Role.Replica.Leader;
         _metrics.Show(_driver);
         Draw(turn);
     }
@@ -157,10 +127,6 @@ internal sealed class NodeTelemetry : TurnObserver
     public override void Saved(LedgerSnapshot snapshot, bool isInstalled)
     {
         _metrics.SavedSnapshot(snapshot.Snapshot.SizeBytes);
-        if (isInstalled)
-            _setup.Link.Changes.Replaced();
-        else
-            _setup.Link.SnapshotProblem = null;
         _log.Info(
             "{0} snapshot up to entry {1}: {2} bytes", isInstalled ? "Received" : "Took", snapshot.Snapshot.Index,
             snapshot.Snapshot.SizeBytes);
@@ -174,10 +140,6 @@ internal sealed class NodeTelemetry : TurnObserver
 
     public override void Compared(Divergence? divergence)
     {
-        var before = _setup.Link.Divergence;
-        _setup.Link.Divergence = divergence;
-        if (before is { StopsServing: true } && divergence is not { StopsServing: true })
-            _setup.Link.Changes.Replaced();     // the subscribers have missed commands
         if (divergence is null)
             _log.Info("Group {0}: no difference between the nodes is known any more", _setup.Group);
         else
@@ -190,8 +152,7 @@ internal sealed class NodeTelemetry : TurnObserver
 
     public override void MetOtherHistories(IReadOnlyList<NodeId>? nodes)
     {
-        var before = _setup.Link.OtherHistories?.Count ?? 0;
-        _setup.Link.OtherHistories = nodes;
+        (var before, _strangers) = (_strangers, nodes?.Count ?? 0);
         _metrics.Show(_driver);
         if (nodes is null)
             _log.Info("Group {0}: no node of another history sends messages any more", _setup.Group);
@@ -199,14 +160,11 @@ internal sealed class NodeTelemetry : TurnObserver
             _log.Error("Group {0}: {1}", _setup.Group, NodeStatus.HistoryAlarm(nodes));
     }
 
-    public override void CannotRestore(long index, string problem)
-    {
-        _setup.Link.SnapshotProblem = problem;
+    public override void CannotRestore(long index, string problem) =>
         _log.Error(
             "Group {0} keeps its log, because the snapshot up to entry {1} would not restore the state: {2}. No data "
             + "is lost, but the log grows on disk and in memory until you remove the cause",
             _setup.Group, index, problem);
-    }
 
     private void Draw(Turn turn)
     {
@@ -268,35 +226,7 @@ internal sealed class NodeTelemetry : TurnObserver
     /// <summary>Ends the node's metrics and its open traces.</summary>
     public void End()
     {
-        _outlet?.StopRunner();
         _metrics.End();
         _traces.End();
-    }
-
-    private void Publish()
-    {
-        var replica = _driver.Role.Replica;
-        if (!ReferenceEquals(_members, replica.Ledger.Configuration))
-        {
-            _setup.Link.Members = _members = replica.Ledger.Configuration;
-            _events.Publish(new ConfigurationChanged(_setup.Group, replica.Self, _members));
-        }
-
-        // Most turns change none of these, and then there is no event.
-        var (role, term, leader) = (_driver.Role.Kind, replica.Ledger.Term, replica.Leader);
-        var isPreVote = _driver.Role is Candidate { IsPreVote: true };
-        var isMember = replica.Ledger.Configuration.IsMember(replica.Self);
-        var now = (role, isPreVote, term, leader, replica.IsElectionPlanned, isMember);
-        if (now == _published)
-            return;
-        if (leader != _published?.Leader)
-            _metrics.LeaderChanged();
-        _published = now;
-        _events.Publish(new LeadershipChanged(_setup.Group, replica.Self, role, term, leader)
-        {
-            IsPreVote = isPreVote,
-            IsPlanned = replica.IsElectionPlanned,
-            IsMember = isMember,
-        });
     }
 }

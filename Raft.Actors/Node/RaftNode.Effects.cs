@@ -34,6 +34,8 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     private string? SnapshotFile =>
         SqliteSnapshotStore.FileOf(Context.System.Settings.Config.GetConfig(SnapshotPluginId));
 
+    public TimeSpan PoolDelay() => _setup.PoolDelay();
+
     public void Send(NodeId to, PeerMessage message)
     {
         var envelope = _driver.Gate.Envelope(to, message);

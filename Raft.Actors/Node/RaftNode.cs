@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
@@ -22,6 +23,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly NodeSetup _setup;
     private readonly NodeDriver _driver;
     private readonly NodeTelemetry _telemetry;
+    private readonly NodeOutlet _outlet;
     private readonly Transport _transport = Transport.Of(Context.System);
     private readonly NodeAnswers _answers;
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
@@ -36,14 +38,15 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _setup = setup;
         JournalPluginId = setup.Settings.JournalPluginId;
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
-        _telemetry = new NodeTelemetry(setup, Context, BecomeRole);
+        (_telemetry, _outlet) = (new(setup, Context.GetLogger()), new(setup, Context, BecomeRole));
         _answers = new NodeAnswers(Self, setup, _transport);
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
         _shortTimer = (_ownTimers ?? setup.ShortTimers).CreateTimer(
             self => ((IActorRef)self!).Tell(Due.Instance, ActorRefs.NoSender), Self, Never, Never);
         _driver = new NodeDriver(
             setup.Settings, this, setup.Machine(),
-            setup.Images ?? PluginImages.Of(Context.System, PersistenceId, setup.Settings), setup.Random, _telemetry,
+            setup.Images ?? PluginImages.Of(Context.System, PersistenceId, setup.Settings), setup.Random,
+            new ObserverPair(_telemetry, _outlet),
             setup.Images is null ? ArchiveFolder.Of(Context.System, PersistenceId, setup.Settings) : null);
         _replay = new JournalReplay(_driver, FindSecondCopy);
         if (setup.Images is null && SnapshotFile is not null)
@@ -96,6 +99,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _forwarded.Send();
         _shortTimer.Dispose();
         _marks?.Leave();
+        _outlet.End();
         _telemetry.End();
         _driver.Memory.Account.Leave();
         _driver.Applier.Disk.Dispose();
@@ -197,6 +201,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _answers.Clear();
         _forwarded.Send();
         _driver.Suspend(SuspendedReason);
+        _outlet.End();
         _telemetry.End();
         Context.System.EventStream.Publish(new NodeSuspended(_setup.Group, Me));
         Become(Suspended);

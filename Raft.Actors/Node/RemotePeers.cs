@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
-using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Node;
 
@@ -45,7 +44,6 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
             }
 
             peers[member.Node] = (member, system.Provider.ResolveActorRef(PathOf(member.Address)));
-            ConnectionCheck.Watch(system, peers[member.Node].Ref.Path.Address);
             _senders.Remove(member.Node);
         }
 
@@ -92,6 +90,8 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
         else if (message is PeerEnvelope lost)
             NodeMetrics.Dropped(group, lost.From);
     }
+
+    public IPeers ForClient() => new RemotePeers(system, group);
 
     public NodeId? At(Address address)
     {

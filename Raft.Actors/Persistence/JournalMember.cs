@@ -23,6 +23,9 @@ internal sealed class JournalMember
 {
     private const int LeastCommandBytes = 64 << 10, MostCommandBytes = 512 << 10;
 
+    /// <summary>The tested size. Earlier versions had no such limit, so a larger journal only gets a warning.</summary>
+    private const long SupportedBytes = 2L << 30;
+
     private static readonly Config Defaults = RaftPersistence.DefaultConfig();
 
     private readonly ExtendedActorSystem _system;
@@ -112,7 +115,9 @@ internal sealed class JournalMember
             BeginWithTheFounder(_options, All);
         else if (IsAlone)
             _options.Members[named] = Self.HasGlobalScope ? $"{Self.Host}:{Self.Port}" : NewMembers.NoAddress;
-        var node = new HostedGroup(_group, _options, _ => null!, (_, _) => new JournalMachine());
+        var supported = HasDefault(_options, All, "max-state-size") ? SupportedBytes : long.MaxValue;
+        var node = new HostedGroup(
+            _group, _options, _ => null!, (_, _) => new JournalMachine { SupportedBytes = supported });
         node.StartIn(_system);
         name.Keep(named);
         return node;

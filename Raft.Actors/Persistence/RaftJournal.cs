@@ -23,7 +23,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         var query = new JournalQuery(JournalRead.Highest, StoredName.Of(persistenceId));
-        var page = await _order.Run(persistenceId, _ => Client.Read(query, cancellationToken)).ConfigureAwait(false);
+        var page = await _order.Run(persistenceId, _ => Client.Recover(query, cancellationToken)).ConfigureAwait(false);
         if (page.End <= fromSequenceNr)         // no replay follows
             _journal.Recoveries.End(persistenceId);
         return page.End;

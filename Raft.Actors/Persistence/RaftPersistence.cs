@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence;
 using Microsoft.Extensions.Configuration;
 using Raft.Actors;
@@ -36,8 +37,9 @@ public sealed class RaftPersistence
         var timeout = member.Plugin.Span("timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10));
         var (pendingBytes, commandBytes) = (member.Plugin.Size("max-pending-size", 1, 1 << 30), member.CommandBytes);
         Node = member.StartNode();
-        var group = new GroupCalls(Group?.Client ?? member.Connect(), timeout, commandBytes, () =>
-            Group?.Autopilot is { } autopilot ? $"Autopilot: {autopilot}" : member.Advice);
+        var group = new GroupCalls(
+            Group?.Detour ?? member.Connect(), timeout, commandBytes, Logging.GetLogger(system, this),
+            () => Group?.Autopilot is { } autopilot ? $"Autopilot: {autopilot}" : member.Advice);
         (Journal, Tail) = (new JournalClient(group, pendingBytes), new JournalTail(group, member.LongestWait));
     }
 
@@ -51,7 +53,7 @@ public sealed class RaftPersistence
     public RaftGroup? Group => Node?.Group;
 
     /// <summary>The client of the journal's group, for its members, its status and backups.</summary>
-    public RaftClient Client => Journal.Group.Client;
+    public RaftClient Client => Journal.Group.Client.Near;
 
     internal HostedGroup? Node { get; }
 

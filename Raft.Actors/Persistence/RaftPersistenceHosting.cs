@@ -6,7 +6,6 @@ using Akka.Persistence;
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Raft.Actors;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 
@@ -45,11 +44,9 @@ public static class RaftPersistenceHosting
             Serializer = options.Serializer,
         };
         var queries = RaftJournalOptions.Beside(options.Identifier, RaftReadJournal.Identifier);
-        return akka.WithJournalAndSnapshot(options, snapshots, journal, null)
-            .AddHocon(queries.MoveTo(options.QueryPluginId), HoconAddMode.Append)
-            .AddHocon(node.ToSystemConfig(isFirst: false), HoconAddMode.Prepend)
-            .AddHocon(node.ToRemoteConfig(), HoconAddMode.Append)
-            .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append)
+        akka.WithJournalAndSnapshot(options, snapshots, journal, null)
+            .AddHocon(queries.MoveTo(options.QueryPluginId), HoconAddMode.Append);
+        return HostedNodes.Configure(akka, node, isFirst: false)
             // The actors that are added later start when the node has read its disk, which can outlast their timeouts.
             .WithActors((system, _) => RaftPersistence.Get(system, id).Node?.WhenRecovered() ?? Task.CompletedTask)
             .WithHealthCheck($"raft-{options.Group}-live", (system, _, _) => Live(system, id), tags: ["live"])

@@ -24,7 +24,8 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
     {
         var query = new JournalQuery(
             JournalRead.Snapshot, StoredName.Of(persistenceId), NumbersOf(criteria), TicksOf(criteria));
-        var found = await _order.Run(persistenceId, _ => Client.Load(query, one => Client.Read(one, cancellationToken)))
+        var found = await _order
+            .Run(persistenceId, _ => Client.Load(query, one => Client.Recover(one, cancellationToken)))
             .ConfigureAwait(false);
         _journal.Recoveries.Loaded(persistenceId, query, found?.Number ?? 0);
         return found is null ? null : new SelectedSnapshot(

@@ -13,7 +13,17 @@ public interface IClientRequest<TAnswer> : IClientRequest
 }
 
 /// <summary>The answer to an <see cref="IClientRequest"/>.</summary>
-public abstract record ClientAnswer;
+public abstract record ClientAnswer
+{
+    /// <summary>The cause of a refusal. Users cannot see it, so it has no part in equality.</summary>
+    internal RefusalCode Code { get; init; }
+
+    /// <inheritdoc/>
+    public virtual bool Equals(ClientAnswer? other) => EqualityContract == other?.EqualityContract;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => EqualityContract.GetHashCode();
+}
 
 /// <summary>
 /// There is no answer, because the node did not answer in time or does not have the requested data. Nothing was

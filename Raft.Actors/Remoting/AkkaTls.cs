@@ -10,7 +10,7 @@ namespace Raft.Actors.Remoting;
 /// <summary>TLS with the settings of Akka's own transport: a <see cref="DotNettySslSetup"/>, or else HOCON.</summary>
 internal static class AkkaTls
 {
-    private const string Section = "akka.remote.dot-netty.tcp.ssl";
+    public const string Section = "akka.remote.dot-netty.tcp.ssl";
 
     /// <exception cref="ConfigurationException">The settings name no file with a certificate and its key.</exception>
     public static PeerHandshake Handshake(ActorSystem system, Config ssl, ILoggingAdapter log)
@@ -37,11 +37,14 @@ internal static class AkkaTls
         }
     }
 
+    /// <summary>Whether the settings search a store or a folder for the certificate, which only Akka can do.</summary>
+    public static bool Searches(Config? certificate) => certificate is not null
+        && (certificate.GetBoolean("use-thumbprint-over-file") || certificate.GetString("common-name", "").Length > 0);
+
     private static X509Certificate2 Load(Config certificate, out X509Certificate2Collection between)
     {
         var path = certificate.GetString("path", "");
-        if (!File.Exists(path) || certificate.GetBoolean("use-thumbprint-over-file")
-            || certificate.GetString("common-name", "").Length > 0)
+        if (!File.Exists(path) || Searches(certificate))
             throw new ConfigurationException(
                 $"{nameof(RaftTcpTransport)} needs a PKCS#12 file in {Section}.certificate.path. For a certificate "
                 + $"from a store or a folder, give the actor system a {nameof(DotNettySslSetup)}");

@@ -7,10 +7,11 @@ using Akka.Remote.Transport;
 namespace Raft.Actors.Remoting;
 
 /// <summary>
-/// Checks that each new connection with a node carries a round trip. With <c>use-passive-connections</c>, two systems
-/// that connect to each other at the same moment can disagree: one writes to a connection that the other has stopped
-/// reading. Its heartbeats still pass, so Akka.Remote never notices. This actor ends such a connection as a network
-/// failure does, and the next message opens a new one.
+/// Checks that each new connection of the actor system carries a round trip. With <c>use-passive-connections</c>, two
+/// systems that connect to each other at the same moment can disagree: one writes to a connection that the other has
+/// stopped reading. Its heartbeats still pass, so Akka.Remote never notices. This actor ends such a connection as a
+/// network failure does, and the next message opens a new one. The library's short time limits make the fault likelier
+/// for all connections, also for those of Akka.Cluster.
 /// </summary>
 internal sealed class ConnectionCheck : UntypedActor, IWithTimers
 {
@@ -28,12 +29,8 @@ internal sealed class ConnectionCheck : UntypedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>Checks the later connections with a node, if the settings of the system need that.</summary>
-    public static void Watch(ActorSystem system, Address node)
-    {
-        if (node.HasGlobalScope)
-            Provider.Instance.Apply(system).Actor?.Tell(new Check(node), ActorRefs.NoSender);
-    }
+    /// <summary>Checks all later connections, if the settings of the system need that.</summary>
+    public static void Start(ActorSystem system) => Provider.Instance.Apply(system);
 
     protected override void PostStop() => _system.EventStream.Unsubscribe(Self);
 
@@ -41,11 +38,7 @@ internal sealed class ConnectionCheck : UntypedActor, IWithTimers
     {
         switch (message)
         {
-            case Check check: Add(check); break;
-            case AssociatedEvent opened when _nodes.TryGetValue(opened.RemoteAddress, out var check):
-                (check.Number, check.Probes) = (check.Number + 1, 0);
-                Probe(check);
-                break;
+            case AssociatedEvent opened: Begin(opened.RemoteAddress); break;
             case ProbeDue due: Probe(due.Check); break;
             case ActorIdentity { MessageId: long number }
                 when _nodes.TryGetValue(Sender.Path.Address, out var check) && check.Number == number:
@@ -54,14 +47,17 @@ internal sealed class ConnectionCheck : UntypedActor, IWithTimers
                 break;
             case AssociationErrorEvent { IsInbound: false } down: Timers.Cancel(down.RemoteAddress); break;
             case BytesMoving slow when _nodes.TryGetValue(slow.Remote, out var check): check.Probes = 0; break;
-            default: break;                     // late responses, and the connections of the application
+            default: break;                     // late responses
         }
     }
 
-    private void Add(Check check)
+    private void Begin(Address node)
     {
-        if (_nodes.TryAdd(check.Node, check) && _nodes.Count > MostNodes)
+        if (_nodes.TryAdd(node, new Check(node)) && _nodes.Count > MostNodes)
             _nodes.RemoveAt(0);
+        var check = _nodes[node];
+        (check.Number, check.Probes) = (check.Number + 1, 0);
+        Probe(check);
     }
 
     private void Probe(Check check)
@@ -91,7 +87,7 @@ internal sealed class ConnectionCheck : UntypedActor, IWithTimers
             new ActorSelection(_system.SystemGuardian, path).Tell(new Disassociated(DisassociateInfo.Unknown));
     }
 
-    private sealed class Check(Address node) : INoSerializationVerificationNeeded
+    private sealed class Check(Address node)
     {
         public Address Node => node;
 
@@ -105,7 +101,7 @@ internal sealed class ConnectionCheck : UntypedActor, IWithTimers
 
     private sealed record ProbeDue(Check Check) : INoSerializationVerificationNeeded;
 
-    private sealed record Running(IActorRef? Actor) : IExtension;
+    private sealed record Running : IExtension;
 
     private sealed class Provider : ExtensionIdProvider<Running>
     {
@@ -115,11 +111,11 @@ internal sealed class ConnectionCheck : UntypedActor, IWithTimers
         {
             if (!system.Provider.DefaultAddress.HasGlobalScope
                 || !system.Settings.Config.GetBoolean("akka.remote.use-passive-connections"))
-                return new Running(Actor: null);
+                return new Running();
             var actor = system.SystemActorOf(Props.Create(() => new ConnectionCheck()), "raft-connections");
             system.EventStream.Subscribe(actor, typeof(AssociationEvent));
             system.EventStream.Subscribe(actor, typeof(BytesMoving));
-            return new Running(actor);
+            return new Running();
         }
     }
 }

@@ -6,7 +6,8 @@ namespace Raft.Actors.Threads;
 /// <summary>Decides where the nodes of an actor system run: see <c>raft.use-dispatcher</c>.</summary>
 internal static class NodeThreads
 {
-    private const string Own = "raft.group-dispatcher";
+    /// <summary>The dispatcher with their own threads.</summary>
+    public const string Own = "raft.group-dispatcher";
 
     /// <summary>Whether they have threads of their own.</summary>
     public static bool AreOwn(ActorSystem system) => DispatcherOf(system) == Own;

@@ -38,6 +38,9 @@ internal sealed class WorkerThreads
     public static WorkerThreads Background { get; } =
         new("raft-background", Math.Max(8, Environment.ProcessorCount), TimerThread.Shared);
 
+    /// <summary>For users' callbacks that must not wait for the thread pool.</summary>
+    public static WorkerThreads Callbacks { get; } = new("raft-callbacks", 2, TimerThread.Shared);
+
     // If many tasks are slow, more of the waiting ones probably are.
     private bool MayBegin =>
         _tasks.Count > 0 && _running < MostThreads && _fresh < Math.Max(_width, (_running - _fresh) / 2);

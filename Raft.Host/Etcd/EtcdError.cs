@@ -142,9 +142,7 @@ internal static class EtcdError
         KeyValueReply.Full full => Because(NoSpace.Status, full.Reason),
         KeyValueReply.OverQuota => NoSpace,
         KeyValueReply.NeedsUpgrade old => Refused(old.Reason),
-        // A leader of any version refuses a command above its raft.max-command-size with these words.
-        KeyValueReply.Refused large when large.Reason.StartsWith("the command has ", StringComparison.Ordinal) =>
-            TooLarge(Limit.CommandSize),
+        KeyValueReply.Refused { Code: RefusalCode.TooLarge } => TooLarge(Limit.CommandSize),
         KeyValueReply.Refused refused => Malformed(refused.Reason),
         _ => throw new InvalidOperationException($"unexpected reply: {reply.GetType().Name}"),
     };

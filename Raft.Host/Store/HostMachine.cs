@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Actors.Store;
@@ -15,8 +14,7 @@ namespace Raft.Host.Store;
 /// </summary>
 /// <param name="keys">The keys and their values.</param>
 /// <param name="view">Gets the users for requests.</param>
-internal sealed class HostMachine(KeyValueMachine keys, UserView view)
-    : IDurableStateMachine, IHashedState, IMeasuredMachine
+internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine, IHashedState
 {
     /// <summary>The highest feature level that the keys, the users and the locks know.</summary>
     public const int KnownLevel = StoreLimits.SinceLevel;
@@ -78,11 +76,6 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view)
 
     public long UncommittedBytes => ((IDurableStateMachine)keys).UncommittedBytes;
 
-    void IDurableStateMachine.Shrink() => ((IDurableStateMachine)keys).Shrink();
-
-    byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes) =>
-        ((IDurableStateMachine)keys).Scrub(from, maxBytes);
-
     public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
         keys.RequestLevel(command, logLevel);
 
@@ -98,32 +91,27 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view)
 
     public long StateBytes => keys.StateBytes;
 
-    /// <summary>Users and quotas have limits that keep them small, so they are not counted.</summary>
-    public MachineMemory Measure(long movableBytes)
-    {
-        var memory = ((IMeasuredMachine)keys).Measure(movableBytes);
-        return memory with { Fixed = memory.Fixed + ((IStateMachine)_locks).StateBytes };
-    }
-
-    public CommandCost CostOf(ReadOnlyMemory<byte> command) => IsForKeys(command) ? StoreCosts.Of(command) : default;
-
-    public bool OnlyReplacesLeases(ReadOnlyMemory<byte> command) =>
-        IsForKeys(command) && ((IMeasuredMachine)keys).OnlyReplacesLeases(command);
-
-    public bool HoldsMoreThan(long bytes, ReadOnlyMemory<byte> command) =>
-        IsForKeys(command) && ((IMeasuredMachine)keys).HoldsMoreThan(bytes, command);
-
-    public ReadOnlyMemory<byte> ShortenHistory(long bytes) => ((IMeasuredMachine)keys).ShortenHistory(bytes);
-
     public ulong StateHash =>
         new FieldHash(keys.StateHash).And(_users.StateHash).And(_quotasHash).And(_locks.StateHash).Value;
 
-    bool IHashedState.IsBuiltIn => true;
-
-    bool IStateMachine.HasRights(long version) =>
-        version == Access.OpenVersion ? !_users.NeedsTokens : version == _users.Version;
-
-    void IStateMachine.BeginEpoch(long position) => ((IStateMachine)keys).BeginEpoch(position);
+    MachineAbilities IStateMachine.Abilities
+    {
+        get
+        {
+            var ofKeys = ((IStateMachine)keys).Abilities.Only(IsForKeys);
+            return ofKeys with
+            {
+                Hashed = this,
+                HasRights = version => version == Access.OpenVersion ? !_users.NeedsTokens : version == _users.Version,
+                // Users and quotas have limits that keep them small, so they are not counted.
+                Measure = movableBytes =>
+                {
+                    var memory = ofKeys.Measure!(movableBytes);
+                    return memory with { Fixed = memory.Fixed + ((IStateMachine)_locks).StateBytes };
+                },
+            };
+        }
+    }
 
     /// <summary>
     /// Users and locks can be changed in a full store too: an operator may need them to delete keys. The number of
@@ -157,12 +145,7 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view)
 
     /// <inheritdoc/>
     /// <exception cref="InvalidDataException">The bytes are not an image of this machine.</exception>
-    public void Restore(Stream image, long index) => ((IDurableStateMachine)this).Restore(image, index, 0);
-
-    long IDurableStateMachine.LastChange => ((IDurableStateMachine)keys).LastChange;
-
-    void IDurableStateMachine.Restore(Stream image, long index, long lastChange) =>
-        Restore(image, () => ((IDurableStateMachine)keys).Restore(image, index, lastChange));
+    public void Restore(Stream image, long index) => Restore(image, () => keys.Restore(image, index));
 
     private void Restore(Stream image, Action restoreKeys)
     {

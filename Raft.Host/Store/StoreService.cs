@@ -113,6 +113,7 @@ internal sealed partial class StoreService : IDisposable
         caller.Require(Demand.ReadAll);
         await SeeAnswered(caller);
         await _watches.Reach(revision, MaxLag, caller.Cancel);
+        caller.CheckAgain();                    // the node may have got its users meanwhile
         return _watches.HashAt(revision) ?? throw RefusalException.Of(new KeyValueReply.Rejected(
             revision > Revision ? StoreProblem.FutureRevision : StoreProblem.Compacted, Revision));
     }

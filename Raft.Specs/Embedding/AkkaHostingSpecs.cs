@@ -46,8 +46,7 @@ public sealed class AkkaHostingSpecs : IDisposable
         ]);
         await host.StartAsync();
 
-        var group = await host.Services.GetRequiredService<IRequiredActor<Bank>>().GetRaftGroup();
-        await group.Leadership.WaitUntilLeader(MaxWait);
+        var group = host.Services.GetRequiredService<RaftGroup>();
         var bank = host.Services.GetRequiredService<Raft.Actors.Machines.IRaftClient<Bank>>();
         Assert.Equal(4, await bank.Send(new Deposit("eve", 4)));
         await host.StopAsync();

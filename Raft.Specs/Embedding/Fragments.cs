@@ -63,6 +63,7 @@ public static class Calls
 
     public static void Checks(WebApplicationBuilder builder)
     {
+        builder.Services.AddRaftGroup<Bank>("bank", builder.Configuration.GetSection("raft"));
         builder.Services.AddHealthChecks().AddRaftLeader("bank");
         var app = builder.Build();
         foreach (var tag in (string[])["live", "ready", "leader"])

@@ -1,4 +1,3 @@
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Hosting;
@@ -11,9 +10,7 @@ public static class Hosted
     public static IHost Build(string[] args)
     {
         var builder = Host.CreateApplicationBuilder(args);
-        builder.Services.AddAkka("shop", akka => akka
-            .WithRaftGroup<Bank>("bank", builder.Configuration.GetSection("raft")));
-        builder.Services.AddRaftClient<Bank>("bank");
+        builder.Services.AddRaftGroup<Bank>("bank", builder.Configuration.GetSection("raft"));
         builder.Services.AddHostedService<Teller>();
         return builder.Build();
     }

@@ -107,7 +107,7 @@ public sealed class HostingSpecs : IDisposable
 
         await await Task.WhenAny(made.Task, stopped).WaitAsync(MaxWait);
 
-        Assert.Same(host.Services.GetRequiredService<HostedSystem>().For(new RaftGroupOptions()), await made.Task);
+        Assert.Same(host.Services.GetRequiredService<RaftGroup>().System, await made.Task);
         await host.StopAsync();
     }
 

@@ -43,7 +43,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
                 $"a leadership transfer to {_transferee} is in progress"));
         }
         else if ((order.To ?? BestVoter(peers, turn.Now)) is { } to && to != replica.Self && MayLead(to, peers))
-            Begin(to, peers[to], order.Ticket, "an operator requested it", turn);
+            Begin(to, peers[to], order.Ticket, order.Reason, turn);
         else
             turn.Answer(order.Ticket, new CommandAnswer.Refused(RefusalReason(order.To)));
     }

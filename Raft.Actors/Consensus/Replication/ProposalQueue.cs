@@ -49,7 +49,10 @@ internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distan
         {
             turn.Answer(proposal.Ticket, new CommandAnswer.Refused(
                 $"the command has {proposal.Payload.Length} bytes, and the limit is {settings.MaxCommandBytes} "
-                + "(raft.max-command-size)"));
+                + "(raft.max-command-size)")
+            {
+                Code = RefusalCode.TooLarge,
+            });
         }
         else if (isTransferring)
             turn.Answer(proposal.Ticket, new CommandAnswer.NotCommitted("a leadership transfer is in progress"));

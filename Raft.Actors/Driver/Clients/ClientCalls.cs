@@ -138,7 +138,7 @@ internal sealed partial class ClientCalls(
             case CommandAnswer.Refused refused when call.IsInDoubt:
                 Complete(call, new CommandAnswer.Unknown(refused.Reason));
                 break;
-            case RightsChanged when call is { IsInDoubt: true, Request: not ClientRead }:
+            case RightsChanged when call is { IsInDoubt: true, Request: IClientRequest<CommandAnswer> }:
                 Complete(call, new CommandAnswer.Unknown(RightsChanged.Reason));
                 break;
             case CommandAnswer.NeedsUpgrade refused when call.IsInDoubt:
@@ -160,6 +160,13 @@ internal sealed partial class ClientCalls(
             return;
         _leaders++;
         SendAgain(call => call.Leader < _leaders || call.Unanswered == 0, now);
+    }
+
+    /// <summary>The only node is another one now, or has another leader: sends all requests again.</summary>
+    public void NodeChanged(TimeSpan now)
+    {
+        (_hasLeader, _leaders) = (true, _leaders + 1);
+        SendAgain(_ => true, now);
     }
 
     /// <summary>The connection to a node broke: sends its requests to another node.</summary>
@@ -308,7 +315,7 @@ internal sealed partial class ClientCalls(
             call.MayBeApplied();
         else
             call.Refused(answer);
-        if (call.Waiter is null && answer is CommandAnswer.NotCommitted { Reason: Serving.Removed })
+        if (call.Waiter is null && answer is CommandAnswer.NotCommitted { Code: RefusalCode.Removed })
         {
             foreach (var waiting in _inOrder.Where(other => other.NeedsNumber))
                 waiting.Refused(answer);        // no leader will ever open their session through this node

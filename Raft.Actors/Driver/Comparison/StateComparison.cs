@@ -1,5 +1,4 @@
 using Raft.Actors.Consensus;
-using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -12,7 +11,7 @@ namespace Raft.Actors.Driver;
 internal sealed class StateComparison(INodeState node, INodeThread thread, TurnObserver observer)
 {
     private readonly Differences _differences = new();
-    private readonly StateSampler? _sampler = node.Machine.Immutable is { } state ? new(node, thread, state) : null;
+    private readonly StateSampler? _sampler = node.Abilities.Immutable is { } all ? new(node, thread, all) : null;
     private readonly Dictionary<NodeId, TimeSpan> _sentAt = [];
     private readonly Dictionary<NodeId, (HashReport Report, TimeSpan At)> _heard = [];
     private (int Restores, long Number)? _life;
@@ -44,7 +43,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
 
     private bool StopsIfOutvoted => node.Settings.OnDivergence switch
     {
-        DivergenceAction.Auto => node.Machine is IHashedState { IsBuiltIn: true },
+        DivergenceAction.Auto => node.Abilities.IsBuiltIn,
         var action => action == DivergenceAction.Stop,
     };
 

@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Machines;
 using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 
@@ -22,15 +23,14 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
 
     /// <summary>The most memory that a command needs until it is applied, and afterwards.</summary>
     public CommandCost CostOf(ReadOnlyMemory<byte> command) =>
-        new CommandCost(command.Length, 0) + ((node.Machine as IMeasuredMachine)?.CostOf(command) ?? default);
+        new CommandCost(command.Length, 0) + node.Abilities.CostOf(command);
 
     /// <summary>The answer to a command for which there is no room, or null. Clients repeat NotCommitted.</summary>
     public CommandAnswer? Refuse(ReadOnlyMemory<byte> command, CommandCost cost)
     {
         if (command.Length > node.Settings.Consensus.MaxCommandBytes)
             requests.Limits.TooLarge(command.Length);       // the role refuses it
-        if (WhyFull((node.Machine as IMeasuredMachine)?.ReserveFor(command) ?? 0) is { } full
-            && node.Applier.MayGrow(command))
+        if (WhyFull(node.Abilities.ReserveFor(command)) is { } full && node.Applier.MayGrow(command))
             return new CommandAnswer.StateFull(full);
         // A client renews a key with a TTL by writing it again, and must not lose it to the leases of others.
         if (cost.Leases > 0 && WhyNoLeases(cost.Leases) is { } noLeases
@@ -64,16 +64,15 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     /// </summary>
     public Propose? FreeMemory()
     {
-        WarnOfUnreportedSize();
+        WarnOfSize();
         var isTooLong = Memory.HasTooMuchHistory
             || (Memory.MemberShortOf(Shortage.History) is not null && node.Now - RetryDelay >= _freeAt);
-        if (node.Role is not Leader leader || node.Machine is not IMeasuredMachine machine || node.Now < _freeAt
-            || (!isTooLong && WhyFull(0) is null))
+        if (node.Role is not Leader leader || node.Now < _freeAt || (!isTooLong && WhyFull(0) is null))
             return null;
         var history = Math.Min(Account[MemoryShare.History], Account.Allowance(MemoryShare.History));
         var command = isTooLong
-            ? machine.ShortenHistory(history * 3 / 4)
-            : machine.RemoveExpired(leader.ClockMs(node.Now));
+            ? node.Abilities.ShortenHistory(history * 3 / 4)
+            : node.Abilities.RemoveExpired(leader.ClockMs(node.Now));
         if (command.IsEmpty)
             return null;
         _freeAt = TimeSpan.MaxValue;
@@ -106,12 +105,11 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         : null;
 
     /// <summary>Asks the state machine about a command in the present state. False if it cannot tell.</summary>
-    private bool Ask(ReadOnlyMemory<byte> command, Func<IMeasuredMachine, long, ReadOnlyMemory<byte>, bool> question)
+    private bool Ask(ReadOnlyMemory<byte> command, Func<MachineAbilities, long, ReadOnlyMemory<byte>, bool> question)
     {
         try
         {
-            return node.Machine is IMeasuredMachine machine && !node.Applier.IsRestoring
-                && question(machine, Account.Plan.CommandBytes, command);
+            return !node.Applier.IsRestoring && question(node.Abilities, Account.Plan.CommandBytes, command);
         }
         catch (Exception)
         {
@@ -129,14 +127,19 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         return new CommandAnswer.NotCommitted(reason);
     }
 
-    private void WarnOfUnreportedSize()
+    private void WarnOfSize()
     {
-        if (Memory.Room > 0 || Memory.IsFull || node.Now < _warnAt)
+        var (hasOutgrown, supported) = (Memory.Room <= 0 && !Memory.IsFull, node.Abilities.SupportedBytes);
+        if (node.Now < _warnAt || !(hasOutgrown || (supported < long.MaxValue && node.Applier.StateBytes > supported)))
             return;
         _warnAt = node.Now + WarningInterval;
         thread.Warn(
-            $"{Memory.Describe("The state has outgrown its memory", MemoryShare.State)}. The leader cannot refuse "
-            + "growth, because the state machine reports no size. Give all nodes more memory, and override MayGrow "
-            + "and EstimatedBytes (StateBytes in an IStateMachine)", null);
+            hasOutgrown
+                ? $"{Memory.Describe("The state has outgrown its memory", MemoryShare.State)}. The leader cannot "
+                    + "refuse growth, because the state machine reports no size. Give all nodes more memory, and "
+                    + "override MayGrow and EstimatedBytes (StateBytes in an IStateMachine)"
+                : $"The state has {node.Applier.StateBytes >> 20} MiB, and {supported >> 20} MiB are supported. A node "
+                    + "needs ever longer to start. Delete data, or set raft.max-state-size to the size that you accept",
+            null);
     }
 }

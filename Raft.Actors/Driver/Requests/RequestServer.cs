@@ -36,7 +36,7 @@ internal sealed class RequestServer(
         else if (node.Role is Leader || IsServedByAnyNode(call.Request))
             return ServeHere(call, caller);
         else if (node.Serving.Has(Hindrances.Removed))
-            requests.Answer(caller, Requests.Refusal(call, Serving.Removed));
+            requests.Answer(caller, Requests.Refusal(call, Serving.Removed) with { Code = RefusalCode.Removed });
         else if (node.Role is not Follower || Replica.Leader is not { } leader)
             requests.Park(call, caller, node.Now);
         else if (call.IsForwarded)
@@ -65,7 +65,7 @@ internal sealed class RequestServer(
             : node.Comparison.Refusal;
         if (refusal is not null)
             requests.Answer(ticket, new ReadAnswer.Unavailable(refusal), node.Now);
-        else if (rights != 0 && !node.Machine.HasRights(rights))
+        else if (rights != 0 && !node.Abilities.HasRights(rights))
             requests.Answer(ticket, RightsChanged.Instance, node.Now);
         else if (!_slow.Take(ticket, query))
             requests.Answer(ticket, node.Applier.Answer(query, _slow.Refusal), node.Now);
@@ -81,7 +81,7 @@ internal sealed class RequestServer(
         if (request is not (ClientCommand
             or ClientRead { Consistency: not ReadConsistency.Stale, Query.IsEmpty: false }))
             return null;
-        return node.Serving.Has(Hindrances.Outnumbered) && node.Machine.StopsWhenOutnumbered
+        return node.Serving.Has(Hindrances.Outnumbered) && node.Abilities.StopsWhenOutnumbered
             && node.Gate.Strangers is { } strangers ? NodeStatus.HistoryAlarm(strangers)
             : node.Role is Leader && node.Ledger.Configuration.AwaitedVoters > 0 ? Serving.AwaitsVoters
             : null;
@@ -114,8 +114,8 @@ internal sealed class RequestServer(
             requests.Limits.Warn("A ShardedClient lists its shards out of order", doubt);
         switch (call.Request)
         {
-            case ClientCommand or OpenSession or ChangeMembership or TransferLeadership
-                when call.Rights != 0 && !node.Machine.HasRights(call.Rights):
+            case ClientCommand or OpenSession or ChangeMembership or TransferLeadership or ReadLog or GetStateHash
+                when call.Rights != 0 && !node.Abilities.HasRights(call.Rights):
                 requests.Answer(caller, RightsChanged.Instance);
                 break;
             case ClientCommand command: return Propose(command, call, caller);

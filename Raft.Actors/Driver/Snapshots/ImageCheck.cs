@@ -32,7 +32,7 @@ internal static class ImageCheck
         try
         {
             return machine is not IDurableStateMachine && machine.GetType().Assembly != typeof(ImageCheck).Assembly
-                && !machine.HasSecond;
+                && !(machine.Abilities.ChecksSnapshots?.Invoke() ?? machine.CreateEmpty() is not null);
         }
         catch (Exception broken) when (broken is not OutOfMemoryException)
         {

@@ -24,7 +24,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     public void Restore(LedgerSnapshot snapshot, Func<Signal> then)
     {
         node.Applier.IsRestoring = true;
-        (node.Machine as Memory.IMeasuredMachine)?.DropState();
+        node.Abilities.DropState?.Invoke();
         thread.Background(() => Read(snapshot), failure =>
         {
             if (failure is not null)

@@ -277,7 +277,7 @@ internal sealed class SnapshotManager
             ?? throw new InvariantViolation($"the log does not have entry {index}, which is applied");
         var header = new SnapshotHeader(index, term, applied.ClockMs, Ledger.ConfigurationAt(index), 0, 0)
         {
-            LastChange = (_node.Machine as IDurableStateMachine)?.LastChange ?? 0,
+            LastChange = _node.Abilities.LastChange(),
         };
         var (image, written) = (_changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
         var taken = Kept.Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);

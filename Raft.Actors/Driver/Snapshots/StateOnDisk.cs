@@ -7,7 +7,7 @@ namespace Raft.Actors.Driver;
 /// The disk of a state machine whose state can rest there. It checks that this disk fits the node's snapshots, and that
 /// two threads never change it at the same time.
 /// </summary>
-internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
+internal sealed class StateOnDisk(IStateMachine machine, MachineAbilities abilities) : IDisposable
 {
     /// <summary>A large commit can take minutes. A node that stops does not wait for its end.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
@@ -53,13 +53,13 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
     public IMachineView OpenView() => _durable!.OpenView();
 
     /// <summary>Returns the unused space of the state's files. This method blocks.</summary>
-    public void Shrink() => Change(() => _durable?.Shrink());
+    public void Shrink() => Change(() => (IsOpen ? abilities.Shrink : null)?.Invoke());
 
-    /// <summary>Verifies a part of the state: see <see cref="IDurableStateMachine.Scrub"/>. This blocks.</summary>
+    /// <summary>Verifies a part of the state: see <see cref="MachineAbilities.Scrub"/>. This blocks.</summary>
     public byte[]? Scrub(byte[] from, long maxBytes)
     {
         byte[]? next = null;
-        Change(() => next = _durable?.Scrub(from, maxBytes));
+        Change(() => next = IsOpen ? abilities.Scrub?.Invoke(from, maxBytes) : null);
         return next;
     }
 
@@ -81,11 +81,13 @@ internal sealed class StateOnDisk(IStateMachine machine) : IDisposable
         Change(() =>
         {
             if (since is not null)
+            {
                 _durable!.Resume(image, position);
-            else if (machine is IDurableStateMachine durable)
-                durable.Restore(image, position, lastChange);
-            else
-                machine.Restore(image, position);
+                return;
+            }
+
+            abilities.BeforeRestore?.Invoke(lastChange);
+            machine.Restore(image, position);
         });
         _position = position;
     }

@@ -143,5 +143,15 @@ public abstract partial record KeyValueReply
 
     /// <summary>The request is not valid. Do not send it again.</summary>
     /// <param name="Reason">The problem, as a sentence.</param>
-    public sealed record Refused(string Reason) : KeyValueReply;
+    public sealed record Refused(string Reason) : KeyValueReply
+    {
+        /// <inheritdoc cref="Protocol.ClientAnswer.Code"/>
+        internal Protocol.RefusalCode Code { get; init; }
+
+        /// <inheritdoc/>
+        public bool Equals(Refused? other) => other is not null && Reason == other.Reason;
+
+        /// <inheritdoc/>
+        public override int GetHashCode() => HashCode.Combine(Reason);
+    }
 }

@@ -76,7 +76,7 @@ public sealed partial class KeyValueStore(RaftClient client) : IKeyValueStore
         CommandAnswer.NoSession lost => new KeyValueReply.NoSession(lost.Reason),
         CommandAnswer.StateFull full => new KeyValueReply.Full(full.Reason),
         CommandAnswer.NeedsUpgrade old => new KeyValueReply.NeedsUpgrade(old.Reason),
-        CommandAnswer.Refused refused => new KeyValueReply.Refused(refused.Reason),
+        CommandAnswer.Refused refused => new KeyValueReply.Refused(refused.Reason) { Code = refused.Code },
         CommandAnswer.Failed failed => new KeyValueReply.Refused(failed.Reason),
         CommandAnswer.Forgotten applied => new KeyValueReply.Unknown(applied.Reason),
         _ => throw new InvalidOperationException($"unexpected response: {answer.GetType().Name}"),

@@ -1,4 +1,6 @@
+using Akka.Event;
 using Raft.Actors.Client;
+using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Persistence.Machine;
 
@@ -10,10 +12,15 @@ namespace Raft.Persistence;
 /// <param name="client">The group's client.</param>
 /// <param name="timeout">The time limit of a call.</param>
 /// <param name="commandBytes">The most bytes of a command.</param>
+/// <param name="log">Gets the warnings about held recoveries.</param>
 /// <param name="advice">Returns what to check if the group does not respond.</param>
-internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int commandBytes, Func<string> advice)
+internal sealed class GroupCalls(
+    RaftClient client, TimeSpan timeout, int commandBytes, ILoggingAdapter log, Func<string> advice)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    private readonly LogThrottle _throttle = new(() => client.Time.GetElapsedTime(0));
+    private volatile bool _hasAnswered;
 
     public RaftClient Client => client;
 
@@ -21,7 +28,7 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
 
     public int CommandBytes => commandBytes;
 
-    /// <summary>Whether the node or the actor system has stopped, so that no call can succeed any more.</summary>
+    /// <summary>Whether the actor system or the only node has stopped, so that no call can succeed any more.</summary>
     public bool HasEnded => client.EndedBecause is not null;
 
     /// <summary>The reason if the last command was refused because the journal is full, or null.</summary>
@@ -44,6 +51,7 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
             switch (await client.Submit(new ClientCommand(command), AtLeastOnce(left), default).ConfigureAwait(false))
             {
                 case CommandAnswer.Committed committed:
+                    _hasAnswered = true;
                     if (JournalCommand.KindOf(command) != CommandKind.Reserved)
                         FullBecause = null;
                     return committed.Result;
@@ -68,7 +76,11 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
         {
             var answer = await client.Read(read, AtLeastOnce(Left()), cancel).ConfigureAwait(false);
             if (answer is ReadAnswer.Value value)
+            {
+                _hasAnswered = true;
                 return JournalPage.Read(value.Result);
+            }
+
             if (HasEnded || Left() <= Pause)
                 throw Unavailable((answer as ReadAnswer.Unavailable)?.Reason ?? $"{answer}");
         }
@@ -77,17 +89,39 @@ internal sealed class GroupCalls(RaftClient client, TimeSpan timeout, int comman
     }
 
     /// <summary>
+    /// Runs the first read of a recovery. A database is up before its applications, but this journal needs a majority
+    /// of them. So until it has answered once, an actor waits and does not stop.
+    /// </summary>
+    public async Task<JournalPage> Recover(JournalQuery query, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var isHeld = !_hasAnswered;
+            try
+            {
+                return await Read(query, null, cancel).ConfigureAwait(false);
+            }
+            catch (RaftJournalException silent) when (isHeld && !HasEnded)
+            {
+                lock (_throttle)
+                {
+                    if (!_hasAnswered && _throttle.Allows(this))
+                        log.Warning("Persistent actors wait for their recovery. {0}", silent.Message);
+                }
+            }
+        }
+    }
+
+    /// <summary>
     /// Reads what this process's node has now, without a round trip. Null if it has none, or is busy.
     /// </summary>
-    public async Task<JournalPage?> Peek(JournalQuery query) => client.Link is { Serving.IsLagging: false }
-        && await client.Read(query.ToBytes(), ReadConsistency.Stale, TimeSpan.Zero).ConfigureAwait(false)
+    public async Task<JournalPage?> Peek(JournalQuery query) =>
+        client.Near is { Link: { Serving.IsLagging: false, CannotServe: false } } near
+        && await near.Read(query.ToBytes(), ReadConsistency.Stale, TimeSpan.Zero).ConfigureAwait(false)
             is ReadAnswer.Value value ? JournalPage.Read(value.Result) : null;
 
     private static TimeSpan AtLeastOnce(TimeSpan left) => left > Pause ? left : Pause;
 
-    private RaftJournalException Unavailable(string reason) => new(
-        JournalProblem.Unavailable,
-        "The journal is not available: " + (reason.Contains(Serving.Removed, StringComparison.Ordinal)
-            ? "the node of this process was removed from the group. Add it again, or restart the process as a client"
-            : $"{reason}. {advice()}"));
+    private RaftJournalException Unavailable(string reason) =>
+        new(JournalProblem.Unavailable, $"The journal is not available: {reason}. {advice()}");
 }

@@ -28,9 +28,11 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
 
     /// <summary>Reads a page for an actor or a query, which must not see a part of an import.</summary>
     public async Task<JournalPage> Read(JournalQuery query, CancellationToken cancel = default) =>
-        await group.Read(query, null, cancel).ConfigureAwait(false) is { IsImporting: false } page
-            ? page
-            : throw RaftJournalException.Importing();
+        Whole(await group.Read(query, null, cancel).ConfigureAwait(false));
+
+    /// <summary>The same for the beginning of a recovery: see <see cref="GroupCalls.Recover"/>.</summary>
+    public async Task<JournalPage> Recover(JournalQuery query, CancellationToken cancel) =>
+        Whole(await group.Recover(query, cancel).ConfigureAwait(false));
 
     /// <summary>Creates an operation when there is room for its bytes, and carries it out.</summary>
     public Task<JournalResult> Write(Func<JournalOperation> create, long since) => Pending.Use(
@@ -97,6 +99,9 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
         _ => throw new RaftJournalException(
             JournalProblem.Refused, "The journal refuses a write whose sequence numbers are not valid"),
     };
+
+    private static JournalPage Whole(JournalPage page) =>
+        page.IsImporting ? throw RaftJournalException.Importing() : page;
 
     /// <summary>Returns null if the snapshot was replaced or deleted meanwhile.</summary>
     private static async Task<ReadOnlyMemory<byte>?> Join(

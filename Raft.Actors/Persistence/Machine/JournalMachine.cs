@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Memory;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Persistence.Machine;
@@ -8,7 +7,7 @@ namespace Raft.Persistence.Machine;
 /// The events and snapshots of persistent actors, as a state machine. Their bytes are opaque, so a node needs no types
 /// of the application. Only the changes since the node's last snapshot are in memory.
 /// </summary>
-internal sealed class JournalMachine : IDurableStateMachine, IHashedState, IMeasuredMachine
+internal sealed class JournalMachine : IDurableStateMachine, IHashedState
 {
     private const long LoadStepBytes = 32 << 20;
 
@@ -19,26 +18,31 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState, IMeas
     /// <summary>They must be the same on all nodes.</summary>
     public JournalLimits Limits { get; init; } = new();
 
+    /// <inheritdoc cref="MachineAbilities.SupportedBytes"/>
+    public long SupportedBytes { get; init; } = long.MaxValue;
+
     public long StateBytes => _rows.Head.Rows.Bytes;
 
     public long UncommittedBytes => _folder is null ? 0 : _rows.UncommittedBytes;
 
     public ulong StateHash => _rows.Head.Hash;
 
-    bool IHashedState.IsBuiltIn => true;
-
-    public MachineMemory Measure(long movableBytes) =>
-        _folder is null ? new(_rows.MemoryBytes) : new(0, Changes: _rows.MemoryBytes);
+    MachineAbilities IStateMachine.Abilities => new()
+    {
+        Hashed = this,
+        IsBuiltIn = true,
+        StopsWhenOutnumbered = true,            // actors on both sides would store different events under one number
+        Scrub = Scrub,
+        Shrink = () => _rows.File?.Shrink(),
+        SupportedBytes = SupportedBytes,
+        Measure = _ => _folder is null ? new(_rows.MemoryBytes) : new(0, Changes: _rows.MemoryBytes),
+        ReserveFor = command =>
+            JournalCommand.KindOf(command) == CommandKind.Reserved ? JournalLimits.ReserveBytes : 0,
+    };
 
     public bool MayGrow(ReadOnlyMemory<byte> command) => JournalCommand.MayGrow(command);
 
-    public long ReserveFor(ReadOnlyMemory<byte> command) =>
-        JournalCommand.KindOf(command) == CommandKind.Reserved ? JournalLimits.ReserveBytes : 0;
-
     public int LevelOf(ReadOnlyMemory<byte> command) => JournalCommand.IsKnown(command) ? 0 : int.MaxValue;
-
-    // Persistent actors on both sides would store different events under the same numbers.
-    bool IStateMachine.StopsWhenOutnumbered => true;
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
@@ -96,9 +100,7 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState, IMeas
             RowImage.Read(image, read => Load(read, index));
     }
 
-    void IDurableStateMachine.Shrink() => _rows.File?.Shrink();
-
-    byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes)
+    public byte[]? Scrub(byte[] from, long maxBytes)
     {
         using var reader = _rows.File?.OpenView();
         var place = new CompactReader(from);    // without bytes it gives the first key

@@ -37,21 +37,30 @@ internal static class ClientCodec
     ];
 
     private static Format Reason<T>(string manifest, Func<T, string> reasonOf, Func<string, T> make)
-        where T : class =>
-        Format.Message<T>(manifest, (to, answer) => to.Text(1, reasonOf(answer)), from => make(ReadReason(from)));
+        where T : ClientAnswer => Format.Message<T>(
+            manifest,
+            (to, answer) =>
+            {
+                to.Text(1, reasonOf(answer));
+                to.Number(2, (long)answer.Code);
+            },
+            from => (T)ReadReason(from, make));
 
-    private static string ReadReason(WireReader from)
+    private static ClientAnswer ReadReason(WireReader from, Func<string, ClientAnswer> make)
     {
         var reason = "";
+        RefusalCode? code = null;
         while (from.Next())
         {
-            if (from.Field == 1)
-                reason = from.Text();
-            else
-                from.Skip();
+            switch (from.Field)
+            {
+                case 1: reason = from.Text(); break;
+                case 2: code = (RefusalCode)from.SmallNumber(); break;
+                default: from.Skip(); break;
+            }
         }
 
-        return reason;
+        return make(reason) with { Code = code ?? OlderRefusals.CodeOf(reason) };
     }
 
     private static void Write(WireWriter to, ClientCommand command)

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Raft.Actors.Machines;
-using Raft.Actors.Memory;
 using static Raft.Actors.Replicated.ContainerCommand;
 
 namespace Raft.Actors.Replicated;
@@ -14,7 +13,7 @@ namespace Raft.Actors.Replicated;
 /// Keys and values are bytes. The first write creates a container, and an empty container is removed. A container keeps
 /// its kind: for example, a write to a list is refused if the name is a dictionary.
 /// </remarks>
-public sealed partial class ContainerMachine : IStateMachine, IHashedState, IMeasuredMachine
+public sealed partial class ContainerMachine : IStateMachine, IHashedState
 {
     private ImmutableSortedDictionary<string, Container> _containers =
         ImmutableSortedDictionary.Create<string, Container>(StringComparer.Ordinal);
@@ -28,25 +27,24 @@ public sealed partial class ContainerMachine : IStateMachine, IHashedState, IMea
     /// <inheritdoc/>
     public ulong StateHash { get; private set; }
 
-    bool IHashedState.IsBuiltIn => true;
-
     long IStateMachine.StateBytes => _bytes;
 
     bool IStateMachine.MayGrow(ReadOnlyMemory<byte> command) => ContainerFrame.AddsData(command)
         && !(ContainerFrame.Read(command, out _) is { } frame && OnlyOverwrites(frame));
 
-    MachineMemory IMeasuredMachine.Measure(long movableBytes) => new(_bytes);
-
-    CommandCost IMeasuredMachine.CostOf(ReadOnlyMemory<byte> command) =>
-        new((ContainerFrame.Read(command, out _)?.Blobs.Count ?? 0) * (Container.ItemOverhead / 2L), 0);
-
-    void IMeasuredMachine.DropState() => _containers = _containers.Clear();
-
-    // Only a command removes expired entries, and a full state may get none.
-    ReadOnlyMemory<byte> IMeasuredMachine.RemoveExpired(long clockMs) =>
-        _expiring.Count > 0 && _expiring.Min is var (endMs, name) && endMs <= clockMs
+    MachineAbilities IStateMachine.Abilities => new()
+    {
+        Hashed = this,
+        IsBuiltIn = true,
+        Measure = _ => new(_bytes),
+        CostOf = command =>
+            new((ContainerFrame.Read(command, out _)?.Blobs.Count ?? 0) * (Container.ItemOverhead / 2L), 0),
+        DropState = () => _containers = _containers.Clear(),
+        // Only a command removes expired entries, and a full state may get none.
+        RemoveExpired = clockMs => _expiring.Count > 0 && _expiring.Min is var (endMs, name) && endMs <= clockMs
             ? new Tick(name).ToBytes()
-            : default;
+            : default,
+    };
 
     /// <inheritdoc/>
     public int LevelOf(ReadOnlyMemory<byte> command) => ContainerFrame.LevelOf(command);

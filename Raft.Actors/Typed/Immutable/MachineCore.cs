@@ -26,7 +26,7 @@ internal sealed record MachineStep(object State, Agenda Agenda)
 internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsal
 {
     /// <summary>The beginning of the reason if a timer or an effect stays although its command has failed.</summary>
-    public const string NoRoom = "there is no room now: ";
+    private const string NoRoom = "there is no room now: ";
 
     private const int MaxReasonLength = 1000;
     private const long PostponeMs = 10_000;

@@ -64,10 +64,15 @@ public abstract class RaftMachine : IObjectMachine
     // A leader asks for each new command, and the state changes only with each batch.
     private long? Size => _measured == Core.Steps ? _size : Measure();
 
-    IHashedState? IStateMachine.Hashed => this is IHashedState own ? new ScopedHash(Core, own) : null;
-
-    IImmutableState? IStateMachine.Immutable =>
-        this is IHashedState || StorableTypes.HasHashTable(Core.Handlers.State) ? null : new JsonHash(Core);
+    MachineAbilities IStateMachine.Abilities => new()
+    {
+        Hashed = this is IHashedState own ? new ScopedHash(Core, own) : null,
+        Immutable = this is IHashedState || StorableTypes.HasHashTable(Core.Handlers.State) ? null : new JsonHash(Core),
+        ChecksSnapshots = () => true,
+        Rehearsal = Core,
+        Agenda = new AppliedAgenda(Core),
+        Copies = 2,
+    };
 
     TypedBytes IObjectMachine.Bytes => Core.Handlers.Bytes;
 
@@ -77,13 +82,7 @@ public abstract class RaftMachine : IObjectMachine
 
     long IStateMachine.StateBytes => Size ?? 0;
 
-    int IStateMachine.Copies => 2;
-
     int IStateMachine.Level => Core.Handlers.Level;
-
-    bool IStateMachine.HasSecond => true;       // it checks its snapshots without one
-
-    IRehearsal IStateMachine.Rehearsal => Core;
 
     /// <summary>Registers the handler of a command: <c>Command((Deposit deposit) =&gt; …)</c>.</summary>
     /// <param name="handler">Returns the reply. Throw a <see cref="CommandFailedException"/> to reject it.</param>

@@ -81,16 +81,18 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     long IStateMachine.StateBytes => EstimatedBytes ?? 0;
 
-    // The state, its capture, the second machine and the capture of that.
-    int IStateMachine.Copies => 4;
+    MachineAbilities IStateMachine.Abilities => new()
+    {
+        Hashed = this as IHashedState,
+        ChecksSnapshots = () => CreateEmpty() is not null,
+        Copies = 4,                             // the state, its capture, the second machine and the capture of that
+    };
 
     bool IObjectMachine.HasSize => EstimatedBytes is not null;
 
     TypedBytes IObjectMachine.Bytes => _bytes;
 
     int IStateMachine.Level => Math.Max(Level, _formatLevel);
-
-    bool IStateMachine.HasSecond => CreateEmpty() is not null;
 
     object IObjectMachine.State => Capture();
 

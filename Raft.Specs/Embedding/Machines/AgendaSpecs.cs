@@ -129,6 +129,27 @@ public sealed class AgendaSpecs
     }
 
     [Fact]
+    public void A_leader_hands_over_only_if_effects_wait_for_its_pool_and_ever_more_rarely()
+    {
+        using var cluster = DiaryCluster.Of(() => new Diary(send: (_, _) => new TaskCompletionSource().Task));
+        var first = cluster.WaitForLeader();
+        first.PoolDelay = TimeSpan.FromSeconds(4);
+        cluster.Pass(30);
+        Assert.Equal(first, cluster.WaitForLeader());
+
+        cluster.Send(new Post("hangs"));
+        cluster.Pass(1);
+        var second = cluster.WaitForLeader();
+        cluster.Pass(100);
+        Assert.Equal((second, false), (cluster.WaitForLeader(), second == first));
+
+        foreach (var node in cluster.Nodes)
+            node.PoolDelay = first.PoolDelay;
+        cluster.Pass(600);
+        Assert.InRange(cluster.Log.Count(line => line.Contains("has run nothing new for 4 s")), 4, 3 * 7);
+    }
+
+    [Fact]
     public void An_effect_cannot_read_the_state()
     {
         using var cluster = DiaryCluster.Of(() => new Diary());

@@ -15,19 +15,6 @@ public class HostMachineSpecs
     private static readonly byte[] Salt = [1, 2, 3];
     private static readonly Grant Orders = new(Right.Read, "/orders/");
 
-    // A default of the interface would silently hide what the store knows.
-    [Fact]
-    public void The_memory_plan_hears_everything_that_the_store_can_tell_it()
-    {
-        Assert.Superset(Implemented(typeof(KeyValueMachine)), Implemented(typeof(HostMachine)));
-
-        static HashSet<string> Implemented(Type machine)
-        {
-            var map = machine.GetInterfaceMap(typeof(Raft.Actors.Memory.IMeasuredMachine));
-            return [.. map.InterfaceMethods.Except(map.TargetMethods).Select(method => method.Name)];
-        }
-    }
-
     [Fact]
     public void A_user_has_the_rights_that_were_granted_and_not_revoked()
     {

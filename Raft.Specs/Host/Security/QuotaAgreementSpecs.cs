@@ -31,7 +31,7 @@ public sealed class QuotaAgreementSpecs : IDisposable
     [Fact]
     public void Both_answer_a_read_with_the_revision_of_the_last_change_also_if_that_was_a_delete()
     {
-        Restore(_applied.LastChange);
+        Restore(_applied.Abilities.LastChange());
 
         Assert.Equal((5, 5), (RevisionOf(_applied), RevisionOf(_restored)));
     }
@@ -72,6 +72,9 @@ public sealed class QuotaAgreementSpecs : IDisposable
         KeyValueCodec.DecodeAnswer(
             machine.Query(KeyValueCodec.Encode(new KeyValueQuery.Range(new RangeRead(KeyRange.All)))))).Revision;
 
-    private void Restore(long lastChange) =>
-        _restored.Restore(new MemoryStream(DurableStore.BytesOf(_applied.Capture())), SnapshotIndex, lastChange);
+    private void Restore(long lastChange)
+    {
+        _restored.Abilities.BeforeRestore!(lastChange);
+        _restored.Restore(new MemoryStream(DurableStore.BytesOf(_applied.Capture())), SnapshotIndex);
+    }
 }

@@ -5,6 +5,7 @@ using Akka.Persistence.Query;
 using Akka.Streams;
 using Raft.Persistence;
 using Raft.Testing;
+using Raft.Testing.VirtualTime;
 
 namespace Raft.Specs.Library.PersistentActors;
 
@@ -62,10 +63,8 @@ public sealed class JournalGuaranteeSpecs : IDisposable
         _cluster.AdvanceUntil(() => string.Concat(seen.Select(one => one.Event)) == "abc");
     }
 
-    [Theory]
-    [InlineData(false, "Check that a majority")]
-    [InlineData(true, "was removed from the group. Add it again")]
-    public void A_waiting_live_query_warns_when_its_node_is_cut_off_or_removed(bool isRemoved, string advice)
+    [Fact]
+    public void A_waiting_live_query_warns_when_its_process_is_cut_off()
     {
         var seen = Follow(_third);
         Say(Notebook.In(_leader.System, "a"), "a");
@@ -73,14 +72,44 @@ public sealed class JournalGuaranteeSpecs : IDisposable
         Assert.Single(seen);
         Assert.DoesNotContain(_cluster.Log, line => line.Contains("A live query waits"));
 
+        _cluster.Isolate(_third);
+        _cluster.Advance(TimeSpan.FromSeconds(40));
+
+        Assert.Contains("Check that a majority", Assert.Single(_cluster.Log, line => line.Contains("query waits")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Actors_and_live_queries_go_on_when_their_node_is_removed_or_its_disk_fails(bool isRemoved)
+    {
+        var (seen, actor) = (Follow(_third), Notebook.In(_third.System, "a"));
+        Say(actor, "a");
+
         if (isRemoved)
             _cluster.Wait(_cluster.Start(() => _leader.Group().Client.Members.Remove(new(_third.Name), Wait.Limit)));
         else
-            _cluster.Isolate(_third);
-        _cluster.Advance(TimeSpan.FromSeconds(40));
+            _cluster.World.Disk.Faults.Next($"raft-journal-{_third.Name}", DiskOperation.Write, FaultKind.Fail);
 
-        Assert.Contains(advice, Assert.Single(_cluster.Log, line => line.Contains("A live query waits")));
-        Assert.Equal(isRemoved, Actors.Hosting.HostedGroup.Ready(_third.Group()).Description!.Contains("was removed"));
+        Assert.Equal(("ab", "abc"), (Say(actor, "b"), Say(Notebook.In(_third.System, "a"), "c")));
+        _cluster.AdvanceUntil(() => seen.Count == 3);
+        Assert.True(_third.Group().Link.CannotServe);
+    }
+
+    [Fact]
+    public void The_first_process_holds_its_recoveries_until_the_journal_answers()
+    {
+        Say(Notebook.In(_third.System, "a"), "a");
+        _cluster.Crash(_leader);
+        _cluster.Crash(_follower);
+        _cluster.Restart(_third);
+        var actor = Notebook.In(_third.System, "a");
+        _cluster.Advance(TimeSpan.FromMinutes(2));
+
+        _cluster.Restart(_leader);
+
+        Assert.Equal("ab", Say(actor, "b"));
+        Assert.Contains(_cluster.Log, line => line.Contains("Persistent actors wait for their recovery"));
     }
 
     [Theory]

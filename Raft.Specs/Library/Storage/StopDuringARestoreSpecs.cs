@@ -59,7 +59,7 @@ public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable
     public void A_stop_ends_the_restore_at_its_next_read_and_closes_the_state()
     {
         var folder = TempFolder.InMemory();
-        using var disk = new StateOnDisk(new KeyValueMachine());
+        using var disk = new StateOnDisk(new KeyValueMachine(), new());
         disk.Open(folder, 1000, stopped => FolderLock.Take(folder, stopped));
         using var image = new StoppingImage(disk, DurableStore.BytesOf(new KeyValueMachine().Capture()));
 

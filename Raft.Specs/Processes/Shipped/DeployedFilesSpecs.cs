@@ -1,6 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Host.Nodes;
 using Raft.Specs.Host;
 using Raft.Specs.Tidy;
@@ -11,6 +13,7 @@ namespace Raft.Specs.Processes.Shipped;
 public sealed partial class DeployedFilesSpecs : IDisposable
 {
     private static readonly string Hocon = Path.Combine(Repository.Root, "hocon");
+    private static readonly string Samples = Path.Combine(Repository.Root, "Raft.Actors", "samples");
 
     private static readonly Dictionary<string, string> KubernetesPaths = new(StringComparer.Ordinal)
     {
@@ -80,6 +83,35 @@ public sealed partial class DeployedFilesSpecs : IDisposable
         var container = created[^1].GetProperty("spec").GetProperty("template").GetProperty("spec")
             .GetProperty("containers")[0];
         Assert.Equal("IfNotPresent", container.GetProperty("imagePullPolicy").GetString());
+
+        foreach (var sample in (string[])["Warehouse", "Accounts"])
+        {
+            foreach (var one in OfSample(sample).Split("\n---\n"))
+                created.Add(await server.TryCreate(KubernetesPaths[Kind().Match(one).Groups[1].Value], one));
+            Assert.True(created[^4].GetProperty("spec").GetProperty("publishNotReadyAddresses").GetBoolean());
+            Assert.Equal("Parallel", created[^1].GetProperty("spec").GetProperty("podManagementPolicy").GetString());
+        }
+    }
+
+    [Theory]
+    [InlineData("Warehouse")]
+    [InlineData("Accounts")]
+    public void The_arguments_and_probes_in_the_manifest_of_a_sample_are_those_of_its_program(string sample)
+    {
+        var (text, folder) = (OfSample(sample), Path.Combine(Samples, sample));
+        var arguments = Regex.Matches(text, "^ +- (--.+)$", RegexOptions.Multiline)
+            .Select(found => found.Groups[1].Value.Replace("$(INDEX)", "2", StringComparison.Ordinal));
+        var given = new ConfigurationBuilder().AddJsonFile(Path.Combine(folder, "appsettings.json"))
+            .AddCommandLine([.. arguments]).Build();
+        var (options, program) = (new RaftGroupOptions(), File.ReadAllText(Path.Combine(folder, "Program.cs")));
+
+        SettingsSection.Read(given.GetSection("raft"), options);
+
+        Assert.Equal(("node-2", "/data"), (options.Node, options.DataFolder));
+        var host = given["host"] ?? options.ToConfig().GetString("akka.remote.dot-netty.tcp.public-hostname");
+        Assert.Contains($"{host}:", given["seeds"] ?? options.Members["node-2"], StringComparison.Ordinal);
+        Assert.Contains($"serviceName: {host.Split('.')[1]}\n", text, StringComparison.Ordinal);
+        Assert.All(Regex.Matches(text, @"/health/(\w+)"), path => Assert.Contains($"\"{path.Groups[1]}\"", program));
     }
 
     [Fact]
@@ -110,6 +142,9 @@ public sealed partial class DeployedFilesSpecs : IDisposable
 
     private static string Kubernetes() =>
         File.ReadAllText(Path.Combine(Hocon, "kubernetes", "raft.yaml")).ReplaceLineEndings("\n");
+
+    private static string OfSample(string name) =>
+        File.ReadAllText(Path.Combine(Samples, name, "kubernetes.yaml")).ReplaceLineEndings("\n");
 
     private static string? NameOf(JsonElement one) => one.GetProperty("metadata").GetProperty("name").GetString();
 

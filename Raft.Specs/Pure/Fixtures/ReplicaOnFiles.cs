@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -11,7 +10,7 @@ namespace Raft.Specs;
 /// </summary>
 internal abstract class ReplicaOnFiles(
     SimulatedNode node, RegisterMachine registers, IDurableStateMachine machine, NodeFiles files)
-    : IDurableStateMachine, IHashedState, IMeasuredMachine
+    : IDurableStateMachine, IHashedState
 {
     private readonly HashSet<Image> _open = [];
     private Moment _committed = null!;
@@ -35,18 +34,20 @@ internal abstract class ReplicaOnFiles(
 
     long IDurableStateMachine.UncommittedBytes => machine.UncommittedBytes;
 
-    long IDurableStateMachine.LastChange => machine.LastChange;
+    // Only those for which the model of the simulation has an expectation.
+    MachineAbilities IStateMachine.Abilities => Wrap(machine.Abilities);
 
-    bool IStateMachine.HasRights(long version) => version == registers.Rights;
-
-    void IDurableStateMachine.Shrink() => machine.Shrink();
-
-    byte[]? IDurableStateMachine.Scrub(byte[] from, long maxBytes) => machine.Scrub(from, maxBytes);
-
-    public MachineMemory Measure(long movableBytes) => ((IMeasuredMachine)machine).Measure(movableBytes);
-
-    public CommandCost CostOf(ReadOnlyMemory<byte> command) =>
-        Own(command) is { } own ? ((IMeasuredMachine)machine).CostOf(own) : default;
+    private MachineAbilities Wrap(MachineAbilities inner) => new()
+    {
+        Hashed = this,
+        HasRights = version => version == registers.Rights,
+        Scrub = inner.Scrub,
+        Shrink = inner.Shrink,
+        LastChange = inner.LastChange,
+        BeforeRestore = inner.BeforeRestore,
+        Measure = inner.Measure,
+        CostOf = command => Own(command) is { } own ? inner.CostOf(own) : default,
+    };
 
     public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
         Own(command) is { } own ? machine.RequestLevel(own, logLevel) : default;
@@ -84,8 +85,8 @@ internal abstract class ReplicaOnFiles(
     public void Resume(Stream changes, long index) =>
         Restore("a resumed state", changes, index, () => machine.Resume(changes, index));
 
-    void IDurableStateMachine.Restore(Stream image, long index, long lastChange) =>
-        Restore("a restored state", image, index, () => machine.Restore(image, index, lastChange));
+    public void Restore(Stream image, long index) =>
+        Restore("a restored state", image, index, () => machine.Restore(image, index));
 
     /// <summary>Checks the result of a command.</summary>
     protected abstract void Applied(CommandContext context, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result);

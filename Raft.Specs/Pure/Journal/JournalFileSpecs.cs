@@ -93,7 +93,8 @@ public sealed class JournalFileSpecs : IDisposable
         var (sound, found) = (Closed(), 0);
         var places = Enumerable.Range(0, sound.Length).Where(at => sound[at] != 0).ToArray();
         _random.Shuffle(places);
-        foreach (var at in places = [.. Enumerable.Repeat(WriteVersionAt, 3), .. places[..SpecRun.Size(50, 1500)]])
+        places = [.. Enumerable.Repeat(WriteVersionAt, 3), .. places[..SpecRun.NightlySize(50, 1500)]];
+        foreach (var at in places)
         {
             _machine.Dispose();
             File.WriteAllBytes(Place, sound);
@@ -107,7 +108,7 @@ public sealed class JournalFileSpecs : IDisposable
                     Resume();
                 _model.Check(_machine);
                 for (byte[]? from = []; from is not null;)
-                    from = ((IDurableStateMachine)_machine).Scrub(from, 1500);
+                    from = _machine.Scrub(from, 1500);
             });
             Assert.True(failure is null || DamagedFileException.In(failure) is not null, $"byte {at}: {failure}");
             found += failure is null ? 0 : 1;

@@ -33,8 +33,8 @@ public sealed class RevisionBeforeTheHistorySpecs : IDisposable
         using var source = Changed(new KeyValueMachine());
         using var restored = new KeyValueMachine();
 
-        ((IDurableStateMachine)restored).Restore(
-            new MemoryStream(DurableStore.BytesOf(source.Capture())), index, lastChange);
+        ((IStateMachine)restored).Abilities.BeforeRestore!(lastChange);
+        restored.Restore(new MemoryStream(DurableStore.BytesOf(source.Capture())), index);
 
         Assert.Equal(revision, restored.Revision);
         Assert.Equal(0, restored.ReadChanges(revision, 1).Compacted);

@@ -54,6 +54,9 @@ public sealed class TestNode
         }
     }
 
+    /// <summary>How long its thread pool seems to be blocked.</summary>
+    internal TimeSpan PoolDelay { get; set; }
+
     /// <summary>Starts a group. <c>RaftGroups.Get(node.System).Start</c> does the same.</summary>
     /// <param name="group">The group's name.</param>
     /// <param name="machine">Creates the state machine.</param>
@@ -86,6 +89,7 @@ public sealed class TestNode
             Peers = new TestPeers(world.Network, Name, setup.Group),
             Background = (work, to) => to.Tell(work(), ActorRefs.NoSender),
             ShortTimers = Time,
+            PoolDelay = () => PoolDelay,
             Images = ImagesOf(setup.Group),
             Random = new Random(unchecked((world.Seed * 961) + (Name[^1] * 31) + _lives + (others * 7919))),
         };

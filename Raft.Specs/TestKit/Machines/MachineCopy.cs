@@ -16,7 +16,9 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
     private readonly IStateMachine _machine = tested.Create();
     private string? _bug;
 
-    IRehearsal? IStateMachine.Rehearsal => _machine.Rehearsal is null ? null : this;
+    MachineAbilities IStateMachine.Abilities => new() { Rehearsal = Own is null ? null : this };
+
+    private IRehearsal? Own => field ??= _machine.Abilities.Rehearsal;
 
     public int Level => _machine.Level;
 
@@ -31,11 +33,11 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
         return answer;
     }
 
-    public void Begin() => _machine.Rehearsal!.Begin();
+    public void Begin() => Own!.Begin();
 
     public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader)
     {
-        var rehearsed = _machine.Rehearsal!.Rehearse(context, command, isInLog, leader);
+        var rehearsed = Own!.Rehearse(context, command, isInLog, leader);
         if (rehearsed.Bug is not null)
             _bug ??= $"At {tested.Describe(command)}, {rehearsed.Failure}\n"
                 + "To reject a command on purpose, throw a CommandFailedException.";

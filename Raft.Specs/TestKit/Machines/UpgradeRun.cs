@@ -215,7 +215,8 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
 
         public object State => _machine.State;
 
-        IRehearsal? IStateMachine.Rehearsal => _machine.Rehearsal;
+        // The run compares the versions itself.
+        MachineAbilities IStateMachine.Abilities => _machine.Abilities with { Hashed = null, Immutable = null };
 
         public int Level => _machine.Level;
 

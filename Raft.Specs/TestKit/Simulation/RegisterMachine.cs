@@ -72,15 +72,18 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
     public ulong StateHash => FieldHash.Empty.And(MemoryMarshal.AsBytes(_registers.AsSpan()))
         .And((user as IHashedState)?.StateHash ?? 0).Value;
 
-    IRehearsal? IStateMachine.Rehearsal => user?.Rehearsal is { } own ? new UserRehearsal(own) : Stamps;
+    MachineAbilities IStateMachine.Abilities => new()
+    {
+        Hashed = this,
+        Rehearsal = user?.Abilities.Rehearsal is { } own ? new UserRehearsal(own) : Stamps,
+        HasRights = version => version == Rights,
+    };
 
     /// <summary>Null unless this is the newer of two versions, and has only the registers.</summary>
     public RegisterStamps? Stamps { get; } = user is null && level > 0 ? new RegisterStamps() : null;
 
     /// <summary>The first register stands for the rights of clients, and each write to it changes them.</summary>
     public long Rights => _registers[0].Version + 1;
-
-    bool IStateMachine.HasRights(long version) => version == Rights;
 
     public int Level => level ?? NewLevel;
 

@@ -28,9 +28,9 @@ internal static class LifeMutants
         new("empty nodes found a cluster beside a member with data", nameof(Founding),
             "_withHistory.Add(received.From);", ""),
         new("a command is served with old rights", nameof(RequestServer),
-            "when call.Rights != 0 && !node.Machine.HasRights(call.Rights)", "when call.Rights < 0"),
+            "when call.Rights != 0 && !node.Abilities.HasRights(call.Rights)", "when call.Rights < 0"),
         new("a read is served with old rights", nameof(RequestServer),
-            "rights != 0 && !node.Machine.HasRights(rights)", "rights < 0"),
+            "rights != 0 && !node.Abilities.HasRights(rights)", "rights < 0"),
     ];
 
     private static IEnumerable<Mutant> ForSpecs =>

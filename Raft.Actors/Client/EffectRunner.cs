@@ -1,0 +1,136 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Machines;
+using Raft.Actors.Metrics;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
+
+namespace Raft.Actors.Client;
+
+/// <summary>
+/// Runs the effects during one term of a leader. It only proposes their results, and the state machine ignores one that
+/// comes twice. So two of these actors on different nodes do no harm.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and attempts outlive the actor")]
+internal sealed class EffectRunner(string group, NodeId node, RaftClient client, Handlers handlers)
+    : UntypedActor, IWithTimers
+{
+    private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(10);
+
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly LogThrottle _throttle = new(MachineClock.Of(Context.System));
+    private readonly EffectQueue _effects = new(kind => handlers.OfEffect(kind)?.Concurrency ?? 1);
+    private readonly AgendaMetrics _metrics = new(group, node);
+    private readonly CancellationTokenSource _deposed = new();
+    private readonly long _begun = client.Time.GetTimestamp();
+    private Agenda _agenda = Agenda.Empty;
+    private long _wakeMs = long.MaxValue;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private long NowMs => (long)client.Time.GetElapsedTime(_begun).TotalMilliseconds;
+
+    public static Props Props(string group, NodeId node, RaftClient client, Handlers handlers) =>
+        Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers));
+
+    protected override void PostStop()
+    {
+        client.Link!.EffectProblem = null;
+        _metrics.End();
+        client.Time.CancelSoon(_deposed);
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case AgendaChanged now: _agenda = now.Agenda; break;
+            case Attempted attempted: End(attempted); break;
+            case Wake: _wakeMs = long.MaxValue; break;
+            default: Unhandled(message); break;
+        }
+
+        Advance(NowMs);
+    }
+
+    private void Advance(long nowMs)
+    {
+        foreach (var attempt in _effects.Take(_agenda, nowMs))
+            _ = Run(attempt, Self);
+        _metrics.Show(_agenda.TimerCount, _agenda.Effects.Count, _effects.Failing);
+        client.Link!.EffectProblem = _effects.Problem is { } one ? $"failing effects: {_effects.Failing}. {one}" : null;
+        if (_effects.DueMs >= _wakeMs)
+            return;
+        _wakeMs = _effects.DueMs;
+        Timers.StartSingleTimer(nameof(Wake), new Wake(), TimeSpan.FromMilliseconds(_wakeMs - nowMs));
+    }
+
+    private void End(Attempted done)
+    {
+        var effect = done.Attempt.Effect;
+        // A result that has found no room leaves its effect in the agenda.
+        var hasEnded = done.Outcome is CommandAnswer.Committed
+            || (done.Outcome is CommandAnswer.Failed && !_agenda.Has(effect.Id));
+        var problem = hasEnded ? null
+            : $"Attempt {done.Attempt.Number} of the effect '{effect.Kind}' {IdOf(effect)} has failed: "
+                + (done.Cause?.Message ?? $"its result is not applied: {done.Outcome}");
+        _effects.Ended(done.Attempt, problem, NowMs);
+        if (problem is not null && _throttle.Allows(effect.Kind))
+            _log.Warning(done.Cause, "{0}. It is tried again until it succeeds", problem.TrimEnd('.'));
+        if (hasEnded && done.Outcome is CommandAnswer.Failed failed)
+            _log.Warning(
+                "The command of the effect '{0}' {1} in group {2} has failed at entry {3}, and is not tried again: {4}",
+                effect.Kind, IdOf(effect), group, failed.Index, failed.Reason);
+    }
+
+    private string IdOf(PendingEffect effect) => $"{group}-{effect.Id.Index}-{effect.Id.Number}";
+
+    private async Task Run(EffectAttempt attempt, IActorRef self)
+    {
+        Attempted done;
+        try
+        {
+            var result = attempt.Result.IsEmpty ? await ResultOf(attempt).ConfigureAwait(false) : attempt.Result;
+            var outcome = await client.Submit(new ClientCommand(result), CommitLimit, default).ConfigureAwait(false);
+            done = new(attempt with { Result = outcome is CommandAnswer.Refused ? default : result }, outcome);
+        }
+        catch (Exception broken)
+        {
+            done = new Attempted(attempt, Cause: broken);
+        }
+
+        self.Tell(done, ActorRefs.NoSender);
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ResultOf(EffectAttempt attempt)
+    {
+        await client.Time.Resume();
+        var handler = handlers.OfEffect(attempt.Effect.Kind)
+            ?? throw new InvalidOperationException("the state machine has no handler for it");
+        var read = handlers.Bytes.ReadStored(attempt.Effect.Effect, handler.Type);
+        var effect = read.Value ?? throw read.UnreadableCommand();
+        using var late = new CancellationTokenSource(handler.Timeout, client.Time);
+        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(late.Token, _deposed.Token);
+        var run = new RaftEffectRun(IdOf(attempt.Effect), attempt.Number, cancel.Token);
+        try
+        {
+            // A handler can block before its first await.
+            var work = client.Time is ManualTime ? handler.Run(effect, run) : Task.Run(() => handler.Run(effect, run));
+            var command = await work.WaitAsync(late.Token).ConfigureAwait(false);
+            var written = command is null ? default : handlers.WriteCommand(command);
+            return new MachineEntry(EntryCause.Effect, written, Effect: attempt.Effect.Id).Write();
+        }
+        catch (OperationCanceledException) when (late.IsCancellationRequested)
+        {
+            cancel.Cancel();                    // this code can run before the link between the two sources does
+            throw new TimeoutException($"it has not ended within {handler.Timeout.TotalSeconds} s");
+        }
+    }
+
+    private sealed record Wake : INoSerializationVerificationNeeded;
+
+    private sealed record Attempted(EffectAttempt Attempt, CommandAnswer? Outcome = null, Exception? Cause = null)
+        : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}

@@ -1,0 +1,84 @@
+using System.Text.Json;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
+
+namespace Raft.Actors.Client;
+
+/// <summary>Sends typed commands and queries as bytes, and reads their replies. Both typed clients use it.</summary>
+/// <param name="bytes">The formats of the machine.</param>
+/// <param name="nullRefusal">
+/// Gets the problem of a command with a null that its types do not declare. Returns the refusal, or null to send it.
+/// </param>
+internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRefusal = null)
+{
+    /// <summary>Whether older nodes may need a query in Akka's format.</summary>
+    public bool MovesFromAkka { get; init; }
+
+    /// <summary>The JSON options of a node's state machine, when it has been created. Null without a node.</summary>
+    public static async ValueTask<JsonSerializerOptions?> JsonOf(RaftClient client, CancellationToken cancel)
+    {
+        if (client.Link is not { Machine: var created } node)
+            return null;
+        if (!created.IsCompleted)
+        {
+            await created.WaitAsync(cancel).ConfigureAwait(false);
+            await client.Time.Resume();
+        }
+
+        return node.Json;
+    }
+
+    public async Task<TypedAnswer<TReply>> Execute<TReply>(
+        RaftClient client, object command, Type declared, TimeSpan timeout, CancellationToken cancel)
+    {
+        var begun = client.Time.GetTimestamp();
+        for (var asJson = bytes.HasJson; ; asJson = false)
+        {
+            if (Write(command, declared, asJson, out var problem) is not { } written)
+                return new TypedAnswer<TReply>(new CommandAnswer.Refused(problem), default);
+            var outcome = await client.Submit(new ClientCommand(written), Left(client, timeout, begun), cancel)
+                .ConfigureAwait(false);
+            var answer = TypedAnswer<TReply>.Of(outcome, bytes);
+            // Both mean that it is not applied. While a cluster moves to JSON, some nodes cannot read it.
+            if (answer.Outcome is not (CommandAnswer.NeedsUpgrade or CommandAnswer.Refused)
+                || !bytes.HasAkkaForm(written))
+                return answer;
+        }
+    }
+
+    public async Task<TypedReadAnswer<TReply>> Read<TReply>(
+        RaftClient client, object query, Type declared, ClientRead options, TimeSpan timeout, CancellationToken cancel)
+    {
+        var begun = client.Time.GetTimestamp();
+        for (var asJson = bytes.HasJson; ; asJson = false)
+        {
+            // A RaftMachine checks its queries as strictly as its commands.
+            if ((nullRefusal is null
+                ? bytes.TryWriteCommand(query, declared, asJson, out var problem)
+                : bytes.TryWrite(query, declared, asJson, out problem)) is not { } written)
+                return new TypedReadAnswer<TReply>(new ReadAnswer.Unavailable(problem), default);
+            var outcome = await client.Read(options with { Query = written }, Left(client, timeout, begun), cancel)
+                .ConfigureAwait(false);
+            if (!asJson || !MovesFromAkka || outcome is not ReadAnswer.Value value
+                || !TypedBytes.IsRefusal(value.Result))
+                return TypedReadAnswer<TReply>.Of(outcome, bytes);
+        }
+    }
+
+    private static TimeSpan Left(RaftClient client, TimeSpan timeout, long begun) => timeout <= TimeSpan.Zero
+        ? timeout
+        : TimeSpan.FromTicks(Math.Max(1, (timeout - client.Time.GetElapsedTime(begun)).Ticks));
+
+    private ReadOnlyMemory<byte>? Write(object command, Type declared, bool asJson, out string problem)
+    {
+        if (bytes.TryWriteCommand(command, declared, asJson, out problem) is { } written)
+            return written;
+        if (nullRefusal is null || bytes.TryWrite(command, declared, asJson, out _) is not { } withNull)
+            return null;
+        if (nullRefusal(problem) is not { } reason)
+            return withNull;
+        problem = reason;
+        return null;
+    }
+}

@@ -1,0 +1,66 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Fires the timers of a state machine on the leader's own thread, so that they wait for nothing of the application. It
+/// only proposes ticks, and the state machine ignores one that comes early or twice.
+/// </summary>
+internal sealed class DueTimers(INodeState node) : ICaller
+{
+    private const int MostTicks = 256;
+
+    /// <summary>If all nodes stop, the clock continues from the last entry. So a long timer needs a few.</summary>
+    private const long KeepClockMs = 600_000;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1), RetryPause = TimeSpan.FromMilliseconds(500);
+
+    private TimeSpan _restsUntil;
+    private int _unanswered;
+
+    /// <summary>The time to call <see cref="Fire"/>.</summary>
+    public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
+
+    /// <summary>Looks at the timers again.</summary>
+    public void Update()
+    {
+        DueAt = TimeSpan.MaxValue;
+        if (_unanswered > 0 || node.Abilities.Agenda is not { } agenda || node.ActingLeader is not { } leader
+            || !agenda.HasTimers)
+            return;
+        var clockMs = leader.ClockMs(node.Now);
+        var dueMs = Math.Min(
+            agenda.FirstDueMs is { } first ? Math.Min(first, node.Applier.ClockMs + KeepClockMs) : long.MaxValue,
+            agenda.FirstUtcDueMs(AheadMs(clockMs)) ?? long.MaxValue);
+        if (dueMs > clockMs + KeepClockMs)
+            return;                             // each heartbeat is a turn, and looks again
+        var at = node.Now + TimeSpan.FromMilliseconds(Math.Max(dueMs, clockMs) - clockMs);
+        DueAt = at > _restsUntil ? at : _restsUntil;
+    }
+
+    /// <summary>Proposes a tick for each timer that is due.</summary>
+    public void Fire(Action<ClientCall, ICaller> propose)
+    {
+        if (node.Now < DueAt)
+            return;
+        DueAt = TimeSpan.MaxValue;
+        if (node.ActingLeader is not { } leader)
+            return;
+        var (agenda, clockMs) = (node.Abilities.Agenda!, leader.ClockMs(node.Now));
+        // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
+        var tick = new ClientCall(0, new ClientCommand(agenda.Tick), 0) { IsForwarded = true };
+        _unanswered = Math.Max(1, agenda.CountDue(clockMs, AheadMs(clockMs), MostTicks));
+        for (var left = _unanswered; left > 0; left--)
+            propose(tick, this);
+    }
+
+    void ICaller.Answer(ClientAnswer answer)
+    {
+        var until = node.Now + (answer is CommandAnswer.Committed or CommandAnswer.Failed ? Pause : RetryPause);
+        (_restsUntil, _unanswered) = (until > _restsUntil ? until : _restsUntil, _unanswered - 1);
+        Update();
+    }
+
+    private long? AheadMs(long clockMs) =>
+        node.Abilities.Agenda!.HasUtcTimers ? node.WallClock.Agreed(isForCommand: false) - clockMs : null;
+}

@@ -1,0 +1,122 @@
+using Raft.Actors.Memory;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// What the machines of this library can do beyond the public interfaces. A node asks for it once. A machine that wraps
+/// another starts from that one's abilities, so it keeps those that it does not mention.
+/// </summary>
+internal sealed record MachineAbilities
+{
+    /// <summary>The hash of the state, or null.</summary>
+    public IHashedState? Hashed { get; init; }
+
+    /// <summary>Gives the hash of a state that has no <see cref="Hashed"/>, or null.</summary>
+    public IImmutableState? Immutable { get; init; }
+
+    /// <summary>Whether no user's code runs in it, so that a different hash is certainly a fault.</summary>
+    public bool IsBuiltIn { get; init; }
+
+    /// <summary>Whether it reads its snapshots back by itself. Null if it leaves that to the node.</summary>
+    public Func<bool>? ChecksSnapshots { get; init; }
+
+    /// <summary>Runs commands before the leader appends them, or null.</summary>
+    public IRehearsal? Rehearsal { get; init; }
+
+    /// <summary>Its timers and effects, or null.</summary>
+    public IAgenda? Agenda { get; init; }
+
+    /// <summary>Whether it serves no request on the smaller side of two histories.</summary>
+    public bool StopsWhenOutnumbered { get; init; }
+
+    /// <summary>Whether the state has a version of the rights: see <see cref="Protocol.ClientCall.Rights"/>.</summary>
+    public Func<long, bool> HasRights { get; init; } = _ => true;
+
+    /// <summary>The positions jump ahead to this one, after a restore or a recovery.</summary>
+    public Action<long>? BeginEpoch { get; init; }
+
+    // ---- the disk ----
+
+    /// <summary>
+    /// Verifies about so many bytes of the state on the disk. It begins at the result of the last call, or at no bytes,
+    /// and returns null at the end. Another thread calls it, but not during a commit or a restore.
+    /// </summary>
+    public Func<byte[], long, byte[]?>? Scrub { get; init; }
+
+    /// <summary>Returns the unused space of the files. It is called like <see cref="Scrub"/>.</summary>
+    public Action? Shrink { get; init; }
+
+    /// <summary>The position of the last change if the image lacks it, or 0. The snapshot keeps it.</summary>
+    public Func<long> LastChange { get; init; } = () => 0;
+
+    /// <summary>Gets the <see cref="LastChange"/> of the whole image that is restored next.</summary>
+    public Action<long>? BeforeRestore { get; init; }
+
+    // ---- memory: nodes have different amounts, so nothing here may influence the result of a command ----
+
+    /// <summary>How many copies of the state are in memory while a snapshot is checked or installed.</summary>
+    public int Copies { get; init; } = 1;
+
+    /// <summary>The size above which the node warns, because it is not tested.</summary>
+    public long SupportedBytes { get; init; } = long.MaxValue;
+
+    /// <summary>
+    /// Reports the memory in use after each turn, so it must be fast. From now on, a state with more than the given
+    /// bytes moves to the disk with the next snapshot.
+    /// </summary>
+    public Func<long, MachineMemory>? Measure { get; init; }
+
+    /// <summary>The most that a command adds to the memory, besides its own bytes.</summary>
+    public Func<ReadOnlyMemory<byte>, CommandCost> CostOf { get; init; } = _ => default;
+
+    /// <summary>Whether each lease of a command replaces one. It may read the disk.</summary>
+    public Func<ReadOnlyMemory<byte>, bool> OnlyReplacesLeases { get; init; } = _ => false;
+
+    /// <summary>Whether the items that a command holds at once exceed a size. It may read the disk.</summary>
+    public Func<long, ReadOnlyMemory<byte>, bool> HoldsMoreThan { get; init; } = (_, _) => false;
+
+    /// <summary>The bytes above <c>raft.max-state-size</c> up to which the leader still accepts a command.</summary>
+    public Func<ReadOnlyMemory<byte>, long> ReserveFor { get; init; } = _ => 0;
+
+    /// <summary>A command that shortens the history to a size, or no bytes if that is not possible.</summary>
+    public Func<long, ReadOnlyMemory<byte>> ShortenHistory { get; init; } = _ => default;
+
+    /// <summary>A command that removes data that has expired at a time, or no bytes if there is none.</summary>
+    public Func<long, ReadOnlyMemory<byte>> RemoveExpired { get; init; } = _ => default;
+
+    /// <summary>Frees the state, because a durable snapshot replaces it next. There may be no room for both.</summary>
+    public Action? DropState { get; init; }
+
+    /// <summary>These abilities for a wrapper that has commands of its own too.</summary>
+    /// <param name="isInner">Whether a command is for the wrapped machine.</param>
+    public MachineAbilities Only(Func<ReadOnlyMemory<byte>, bool> isInner) => this with
+    {
+        CostOf = command => isInner(command) ? CostOf(command) : default,
+        OnlyReplacesLeases = command => isInner(command) && OnlyReplacesLeases(command),
+        HoldsMoreThan = (bytes, command) => isInner(command) && HoldsMoreThan(bytes, command),
+        ReserveFor = command => isInner(command) ? ReserveFor(command) : 0,
+    };
+}
+
+/// <summary>The timers and effects that a machine has applied, as its leader needs them.</summary>
+internal interface IAgenda
+{
+    /// <summary>The command that fires the first due timer. It does nothing if none is due.</summary>
+    ReadOnlyMemory<byte> Tick { get; }
+
+    bool HasTimers { get; }
+
+    bool HasUtcTimers { get; }
+
+    bool HasEffects { get; }
+
+    /// <summary>The cluster's time at which the first of its own timers is due, or null.</summary>
+    long? FirstDueMs { get; }
+
+    /// <summary>The same for the timers of the time of day.</summary>
+    /// <param name="aheadMs">The time of day minus the cluster's time; null if it stands still.</param>
+    long? FirstUtcDueMs(long? aheadMs);
+
+    /// <summary>The number of timers that are due at a time of the cluster, up to a limit.</summary>
+    int CountDue(long clockMs, long? aheadMs, int most);
+}

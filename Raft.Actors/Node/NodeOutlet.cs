@@ -1,0 +1,117 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Node;
+
+/// <summary>
+/// Passes on what a node's turns mean for its process: the behaviour of its actor, the facts of its
+/// <see cref="NodeLink"/>, the change feeds, the effects, and the events of the actor system.
+/// </summary>
+/// <param name="setup">The node's dependencies.</param>
+/// <param name="actor">The node's actor.</param>
+/// <param name="enter">Called when the role changes.</param>
+internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Role> enter) : TurnObserver
+{
+    private readonly EventStream _events = actor.System.EventStream;
+    private readonly NodeLink _link = setup.Link;
+    private MachineOutlet? _machine;
+    private NodeDriver _driver = null!;
+    private (NodeRole, bool, long, NodeId?, bool, bool)? _published;
+    private ClusterConfiguration? _members;
+
+    public override void Started(NodeDriver driver)
+    {
+        _driver = driver;
+        if (driver.Abilities.Rehearsal is Machines.MachineCore machine)
+            (_machine ??= new MachineOutlet(driver, machine, _link, actor, setup)).Update();
+        enter(driver.Role);
+        Publish();
+        (_link.Divergence, _link.OtherHistories) = (null, null);
+        _link.Changes.Replaced();
+        _link.HasStarted();
+    }
+
+    public override void Applied(LogEntry entry, CommandAnswer answer)
+    {
+        if (entry.Kind != EntryKind.Command || _driver.Comparison.Divergence is { StopsServing: true })
+            return;
+        // A command that was sent again has the answer of its first entry.
+        if (answer is CommandAnswer.Committed done && done.Index == _driver.Applier.Position)
+        {
+            if (_machine is null)
+                _link.Changes.Applied(entry.Payload, done);
+            else
+                _machine.Applied(done);
+        }
+        else if (answer is CommandAnswer.Failed failed)
+            _machine?.Failed(entry, failed);
+    }
+
+    public override void Ends(Turn turn)
+    {
+        if (turn.ChangesRole)
+            enter(turn.Role);
+        Publish();
+        _machine?.Update();
+    }
+
+    public override void Saved(LedgerSnapshot snapshot, bool isInstalled)
+    {
+        if (isInstalled)
+            _link.Changes.Replaced();
+        else
+            _link.SnapshotProblem = null;
+    }
+
+    public override void CannotRestore(long index, string problem) => _link.SnapshotProblem = problem;
+
+    public override void Compared(Divergence? divergence)
+    {
+        var before = _link.Divergence;
+        _link.Divergence = divergence;
+        if (before is { StopsServing: true } && divergence is not { StopsServing: true })
+            _link.Changes.Replaced();           // the subscribers have missed commands
+    }
+
+    public override void MetOtherHistories(IReadOnlyList<NodeId>? nodes) => _link.OtherHistories = nodes;
+
+    /// <summary>The node stops or is suspended.</summary>
+    public void End()
+    {
+        _machine?.StopRunner();
+        _link.HasEnded();
+    }
+
+    private void Publish()
+    {
+        var replica = _driver.Role.Replica;
+        _link.Serving = _driver.Serving;
+        if (_link.History == 0 && replica.Ledger.History is not null)
+            _link.History = replica.History.Name;
+        if (!ReferenceEquals(_members, replica.Ledger.Configuration))
+        {
+            _link.Members = _members = replica.Ledger.Configuration;
+            _events.Publish(new ConfigurationChanged(setup.Group, replica.Self, _members));
+        }
+
+        // Most turns change none of these, and then there is no event.
+        var (role, term, leader) = (_driver.Role.Kind, replica.Ledger.Term, replica.Leader);
+        var isPreVote = _driver.Role is Candidate { IsPreVote: true };
+        var isMember = replica.Ledger.Configuration.IsMember(replica.Self);
+        var now = (role, isPreVote, term, leader, replica.IsElectionPlanned, isMember);
+        if (now == _published)
+            return;
+        _published = now;
+        var changed = new LeadershipChanged(setup.Group, replica.Self, role, term, leader)
+        {
+            IsPreVote = isPreVote,
+            IsPlanned = replica.IsElectionPlanned,
+            IsMember = isMember,
+        };
+        _link.Role.Show(changed);
+        _events.Publish(changed);
+    }
+}

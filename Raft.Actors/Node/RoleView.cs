@@ -1,0 +1,37 @@
+using System.Diagnostics.CodeAnalysis;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Node;
+
+/// <summary>The role of a node for the other threads. The node sets it in its own turn, so it is never late.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and its token outlives it")]
+internal sealed class RoleView
+{
+    private volatile LeadershipChanged? _now;
+    private volatile CancellationTokenSource? _leading;
+
+    /// <summary>The role after the last turn, or null before the first.</summary>
+    public LeadershipChanged? Now => _now;
+
+    public bool IsLeader => _now?.Role == NodeRole.Leader;
+
+    /// <summary>
+    /// Is cancelled unless the node leads. Its callbacks run on the node's thread, so users never get this token.
+    /// </summary>
+    public CancellationToken Leading => _leading?.Token ?? new CancellationToken(canceled: true);
+
+    public void Show(LeadershipChanged now)
+    {
+        var ended = now.Role == NodeRole.Leader && now.Term == _now?.Term ? null : _leading;
+        _leading = now.Role != NodeRole.Leader ? null : (ended is null ? _leading : null) ?? new();
+        _now = now;
+        ended?.Cancel();
+    }
+
+    /// <summary>A node that does not run neither leads nor knows a leader.</summary>
+    public void End()
+    {
+        if (_now is { } last)
+            Show(last with { Role = NodeRole.Follower, Leader = null });
+    }
+}

@@ -1,0 +1,24 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>Shows a node the <see cref="Agenda"/> after the last applied entry.</summary>
+internal sealed class AppliedAgenda(MachineCore machine) : IAgenda
+{
+    public ReadOnlyMemory<byte> Tick { get; } = new MachineEntry(EntryCause.Tick).Write();
+
+    public bool HasTimers => Now.TimerCount > 0;
+
+    public bool HasUtcTimers => !Now.UtcTimers.IsEmpty;
+
+    public bool HasEffects => !Now.Effects.IsEmpty;
+
+    public long? FirstDueMs => Now.Timers.Min?.DueMs;
+
+    private Agenda Now => machine.Last.Agenda;
+
+    public long? FirstUtcDueMs(long? aheadMs) => Now.UtcTimers.Min is { } first ? DueMs(first, aheadMs) : null;
+
+    public int CountDue(long clockMs, long? aheadMs, int most) => Now.Timers.TakeWhile(one => one.DueMs <= clockMs)
+        .Concat(Now.UtcTimers.TakeWhile(one => DueMs(one, aheadMs) <= clockMs)).Take(most).Count();
+
+    private long? DueMs(PendingTimer utc, long? aheadMs) => utc.DueMs <= Now.UtcMs ? 0 : utc.DueMs - aheadMs;
+}

@@ -1,0 +1,81 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Raft.Actors;
+using Raft.Actors.Hosting;
+using Raft.Specs.Pure.Typed;
+
+namespace Raft.Specs.Embedding;
+
+/// <summary>What a node does on its own threads, while a hook blocks the only thread of all other actors.</summary>
+public sealed class BlockedApplicationSpecs : IDisposable
+{
+    private readonly TempFolder _folder = TempFolder.Create("blocked");
+    private readonly TaskCompletionSource _free = new(), _fired = new();
+    private readonly ActorSystem _system;
+    private readonly RaftGroup _group;
+
+    public BlockedApplicationSpecs()
+    {
+        var options = new RaftGroupOptions { Node = "a", Members = { ["a"] = "127.0.0.1:9101" }, DataFolder = _folder };
+        _system = ActorSystem.Create("shop", ConfigurationFactory.ParseString("""
+            akka.loglevel = OFF
+            akka.actor.default-dispatcher {
+              executor = fork-join-executor
+              fork-join-executor { parallelism-min = 1, parallelism-max = 1 }
+            }
+            raft.use-dispatcher = raft.group-dispatcher
+            """).WithFallback(options.ToConfig()).WithFallback(RaftSettings.DefaultConfig()));
+        _group = RaftGroups.Get(_system).Start("diary", () => new Diary(text =>
+        {
+            if (text == "due")
+                _fired.TrySetResult();
+        }));
+    }
+
+    public void Dispose()
+    {
+        _free.SetResult();
+        _system.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_timer_fires()
+    {
+        await Block();
+
+        await _group.Client.For<Diary>().Send(new Diary.Later("due", 0.1));
+
+        await _fired.Task.WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
+    public async Task A_job_is_cancelled_on_another_thread_than_that_of_the_node()
+    {
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var cancelled = new TaskCompletionSource<(string?, bool)>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = _group.Leadership.RunWhileLeader(async cancel =>
+        {
+            cancel.Register(() => cancelled.TrySetResult((Thread.CurrentThread.Name, _group.Leadership.IsLeader)));
+            begun.TrySetResult();
+            await Task.Delay(Timeout.Infinite, cancel);
+        });
+        await begun.Task.WaitAsync(Wait.Limit);
+        await Block();
+
+        _group.Suspend();
+
+        Assert.Equal(("raft-callbacks", false), await cancelled.Task.WaitAsync(Wait.Limit));
+    }
+
+    private Task Block()
+    {
+        var blocks = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _group.Leadership.OnLeader(_ =>
+        {
+            blocks.TrySetResult();
+            _free.Task.Wait();
+        });
+        return blocks.Task.WaitAsync(Wait.Limit);
+    }
+}

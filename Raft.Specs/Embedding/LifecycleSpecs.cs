@@ -1,0 +1,145 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Raft.Actors;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Actors.Remoting;
+using Raft.Persistence;
+using Raft.Specs.Host;
+using Shop;
+
+namespace Raft.Specs.Embedding;
+
+/// <summary>A node starts, serves and stops with its application alike, whichever call has added it.</summary>
+public sealed class LifecycleSpecs : IDisposable
+{
+    private const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
+
+    private readonly TempFolder _folder = TempFolder.InMemory();
+    private readonly int _port = FreePort.Next();
+
+    public enum Way
+    {
+        AddRaftGroup,
+        AddRaftGroupAfterAddAkka,
+        WithRaftGroup,
+        WithRaftShards,
+    }
+
+    public static TheoryData<Way> Ways => new(Enum.GetValues<Way>());
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_request_before_the_start_works_and_disposal_stops_the_node(Way way)
+    {
+        using (var first = Build(way))
+        {
+            Assert.Equal(4, await Deposit(first));
+            await first.StartAsync();
+            Assert.False(SystemOf(first).Settings.Config.GetBoolean(Hook));
+        }
+
+        using var next = Build(way);            // it needs the port and the lock of the first
+        Assert.Equal(8, await Deposit(next));
+    }
+
+    [Fact]
+    public async Task The_node_serves_a_service_that_stops_after_it_in_the_order_of_the_host()
+    {
+        var last = new LastWords();
+        using var host = Build(Way.AddRaftGroup, services => services.AddHostedService(_ => last));
+        last.Say = () => Deposit(host);
+        await host.StartAsync();
+        var group = host.Services.GetRequiredService<RaftGroup>();
+
+        await host.StopAsync();
+
+        Assert.Equal((4, true), (last.Result, group.Stopped.IsCompletedSuccessfully));
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData($"{Hook} = on", true)]
+    public void The_journal_turns_the_signal_hook_off_unless_the_user_has_set_it(string hocon, bool isOn)
+    {
+        var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "shop")
+            .AddHocon($"akka.loglevel = OFF\n{hocon}", HoconAddMode.Append).WithRaftPersistence(Section());
+
+        Assert.Equal(isOn, akka.Configuration.Value.GetBoolean(Hook, !isOn));
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("akka.remote.dot-netty.tcp.ssl.certificate.use-thumbprint-over-file = on", false)]
+    public void A_new_actor_system_has_the_safe_transport_if_that_can_load_its_certificate(string hocon, bool isOurs)
+    {
+        using var host = Build(Way.AddRaftGroup, hocon: hocon);
+
+        var system = SystemOf(host);
+
+        var remote = system.Settings.Config.GetConfig("akka.remote");
+        Assert.Equal(
+            ("raft", false, isOurs),
+            (system.Name, remote.GetBoolean("use-passive-connections"),
+                remote.GetString("dot-netty.tcp.transport-class").Contains(nameof(RaftTcpTransport))));
+    }
+
+    [Fact]
+    public void The_client_without_a_key_is_the_first_that_the_application_has_named()
+    {
+        using var services = new ServiceCollection().AddLogging()
+            .AddRaftGroup<Bank>("a", Section()).AddRaftGroup<Bank>("b", Section())
+            .AddRaftClient<Bank>("b").AddRaftClient<Bank>("a").BuildServiceProvider();
+
+        Assert.Same(
+            services.GetRequiredKeyedService<IRaftClient<Bank>>("b"), services.GetRequiredService<IRaftClient<Bank>>());
+    }
+
+    private static Task<long> Deposit(IHost host) =>
+        host.Services.GetRequiredService<IRaftClient<Bank>>().Send(new Deposit("ana", 4));
+
+    private static ActorSystem SystemOf(IHost host) =>
+        host.Services.GetService<ActorSystem>() ?? host.Services.GetRequiredService<RaftGroup>().System;
+
+    private IConfigurationSection Section(string hocon = "") => new ConfigurationBuilder().AddCommandLine(
+        ["raft:node=a", $"raft:members:a=127.0.0.1:{_port}", $"raft:dataFolder={_folder}", $"raft:hocon={hocon}"])
+        .Build().GetSection("raft");
+
+    private IHost Build(Way way, Action<IServiceCollection>? first = null, string hocon = "")
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        var (services, raft) = (builder.Services, Section(hocon));
+        first?.Invoke(services);
+        if (way != Way.AddRaftGroup)
+            services.AddAkka("shop", akka =>
+            {
+                akka.AddHocon(ConfigurationFactory.ParseString("akka.loglevel = OFF"), HoconAddMode.Prepend);
+                if (way == Way.WithRaftGroup)
+                    akka.WithRaftGroup<Bank>("bank", raft);
+                else if (way == Way.WithRaftShards)
+                    akka.WithRaftRemoting().WithRaftShards<Bank>("bank", 2, raft, one => ((Deposit)one).Account);
+            });
+        if (way is Way.WithRaftGroup or Way.WithRaftShards)
+            services.AddRaftClient<Bank>("bank");
+        else
+            services.AddRaftGroup<Bank>("bank", raft);
+        return builder.Build();
+    }
+
+    private sealed class LastWords : IHostedService
+    {
+        public Func<Task<long>> Say { get; set; } = null!;
+
+        public long Result { get; private set; }
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public async Task StopAsync(CancellationToken cancellationToken) => Result = await Say();
+    }
+}
