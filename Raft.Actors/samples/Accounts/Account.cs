@@ -8,6 +8,9 @@ public sealed record Deposit(string Reference, long Amount);
 
 public sealed record GetBalance;
 
+/// <summary>Stops an account after its open deposits. Sharding's default, PoisonPill, would drop them.</summary>
+public sealed record Close;
+
 public sealed record Deposited(string Reference, long Amount);
 
 /// <summary>The sum of an account after its event with a number.</summary>
@@ -33,6 +36,7 @@ public sealed class Account : ReceivePersistentActor
             if (LastSequenceNr % SnapshotEvery == 0)
                 SaveSnapshot(Now);
         }));
+        Command<Close>(_ => Context.Stop(Self));
         Command<SaveSnapshotSuccess>(saved => DeleteSnapshots(new(saved.Metadata.SequenceNr - 1)));
         Command<DeleteSnapshotsSuccess>(_ => { });
     }

@@ -7,15 +7,16 @@ using Akka.Hosting;
 using Akka.Persistence.Query;
 using Akka.Remote.Hosting;
 using Akka.Streams.Dsl;
+using Raft.Actors.Hosting;
 using Raft.Persistence;
 
 var builder = WebApplication.CreateBuilder(args);
 var configuration = builder.Configuration;
 builder.Services.AddAkka("accounts", akka => akka
     .ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
-    // The host ends its requests first, and then stops the actors.
-    .AddHocon("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off", HoconAddMode.Prepend)
-    .WithRemoting(configuration["host"], configuration.GetValue<int>("port"))
+    .WithRemoting(
+        configuration["listen"] ?? configuration["host"], configuration.GetValue<int>("port"), configuration["host"])
+    .WithRaftRemoting()
     .WithClustering(new ClusterOptions
     {
         SeedNodes = [.. configuration["seeds"]!.Split(',').Select(seed => $"akka.tcp://accounts@{seed}")],
@@ -33,6 +34,7 @@ builder.Services.AddAkka("accounts", akka => akka
             StateStoreMode = StateStoreMode.DData,
             RememberEntities = true,
             RememberEntitiesStore = RememberEntitiesStore.Eventsourced,
+            HandOffStopMessage = new Close(),
         }));
 builder.Services.AddSingleton<Statement>().AddHostedService(all => all.GetRequiredService<Statement>());
 builder.Services.AddHealthChecks();
@@ -57,7 +59,8 @@ async Task<IResult> Ask(string id, object message)
     var accounts = await app.Services.GetRequiredService<IRequiredActor<Account>>().GetAsync();
     try
     {
-        return Results.Ok(await accounts.Ask<Balance>(new ShardingEnvelope(id, message), TimeSpan.FromSeconds(5)));
+        // Long enough for the account to move to another member.
+        return Results.Ok(await accounts.Ask<Balance>(new ShardingEnvelope(id, message), TimeSpan.FromSeconds(20)));
     }
     catch (AskTimeoutException)
     {

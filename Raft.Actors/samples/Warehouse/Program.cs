@@ -1,15 +1,11 @@
 using System.Text.Json.Serialization;
-using Akka.Hosting;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Warehouse;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddAkka("warehouse", akka => akka
-    .ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
-    .WithRaftGroup<Inventory>("inventory", builder.Configuration.GetSection("raft")));
-builder.Services.AddRaftClient<Inventory>("inventory", timeout: TimeSpan.FromSeconds(10));
+builder.Services.AddRaftGroup<Inventory>("inventory", builder.Configuration.GetSection("raft"));
 builder.Services.AddSingleton<ICarrier, PrintingCarrier>();
 builder.Services.AddSingleton<StockWatcher>().AddHostedService(all => all.GetRequiredService<StockWatcher>());
 builder.Services.AddHealthChecks().AddRaftLeader("inventory");

@@ -1,0 +1,104 @@
+# Three members that keep the journal, with a volume each, for Kubernetes 1.30 or later.
+#
+# 1. Build the image, push it to your registry, and write its name below:
+#      dotnet publish --target:PublishContainer --property:ContainerRepository=accounts --property:ContainerImageTag=1
+# 2. kubectl create secret generic accounts-raft --from-literal=secret="$(openssl rand -hex 32)"
+# 3. kubectl apply --filename kubernetes.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: accounts-nodes
+spec:
+  clusterIP: None
+  # For the nodes only. They must find each other before they are ready: they need a leader to be ready.
+  publishNotReadyAddresses: true
+  selector: { app: accounts }
+  ports:
+    - { name: peers, port: 9201 }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: accounts
+spec:
+  selector: { app: accounts }
+  ports:
+    - { name: http, port: 80, targetPort: http }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: accounts
+spec:
+  # Two of three nodes are a majority.
+  maxUnavailable: 1
+  selector: { matchLabels: { app: accounts } }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: accounts
+spec:
+  serviceName: accounts-nodes
+  replicas: 3
+  ordinals: { start: 1 }
+  # No pod is ready before a majority runs, so the default order would never create the second one.
+  podManagementPolicy: Parallel
+  selector: { matchLabels: { app: accounts } }
+  template:
+    metadata:
+      labels: { app: accounts }
+    spec:
+      terminationGracePeriodSeconds: 60
+      securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: accounts } } }
+      containers:
+        - name: accounts
+          image: accounts:1
+          args:
+            - --urls=http://0.0.0.0:8080
+            - --listen=0.0.0.0
+            - --host=accounts-$(INDEX).accounts-nodes
+            - --seeds=accounts-1.accounts-nodes:9201,accounts-2.accounts-nodes:9201,accounts-3.accounts-nodes:9201
+            - --raft:node=node-$(INDEX)
+            - --raft:autopilot:bootstrapExpect=3
+            # A volume needs six times this size, and 1 GiB. Change both together.
+            - --raft:maxStateSize=2GiB
+            - --raft:dataFolder=/data
+            - --raft:secret:file=/secret/secret
+          env:
+            - name: INDEX
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+          ports:
+            - { name: http, containerPort: 8080 }
+            - { name: peers, containerPort: 9201 }
+          # The web server starts when the node has read its disk, which can take minutes.
+          startupProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 5, failureThreshold: 120 }
+          # It restarts a process whose node has stopped, and needs no majority.
+          livenessProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 10, failureThreshold: 6 }
+          readinessProbe: { httpGet: { path: /health/ready, port: http }, periodSeconds: 2, timeoutSeconds: 5 }
+          # The service needs a moment to stop sending requests here.
+          lifecycle: { preStop: { sleep: { seconds: 5 } } }
+          resources:
+            requests: { cpu: 500m, memory: 512Mi }
+            limits: { memory: 1Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: secret, mountPath: /secret, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - { name: tmp, emptyDir: {} }
+        - { name: secret, secret: { secretName: accounts-raft, defaultMode: 0440 } }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: 13Gi } }
