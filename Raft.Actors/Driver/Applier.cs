@@ -239,7 +239,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
         using var reader = new BinaryReader(image, System.Text.Encoding.UTF8, leaveOpen: true);
         var (index, clockMs, hash, sessions) = ReadHead(reader, since is null ? ImageVersion : ChangesVersion);
         Disk.Restore(image, since, members.PositionAt(index), lastChange);
-        Hashes.Restored(index, clockMs, hash);
+        Disk.WhileOpen(() => Hashes.Restored(index, clockMs, hash));
         (AppliedIndex, ClockMs, _sessions) = (index, clockMs, sessions);
         _members = members;
     }

@@ -10,8 +10,10 @@ namespace Raft.Actors.Driver;
 /// <param name="node">The node.</param>
 /// <param name="thread">Its thread.</param>
 /// <param name="images">The images.</param>
+/// <param name="open">Those that are open.</param>
 /// <param name="whole">The snapshots with whole images. Each transfer begins with the latest.</param>
-internal sealed class ImageSender(INodeState node, INodeThread thread, IImageStore images, WholeImages whole)
+internal sealed class ImageSender(
+    INodeState node, INodeThread thread, IImageStore images, OpenImages open, WholeImages whole)
 {
     private readonly Dictionary<SnapshotHeader, SentImage> _sent = [];
 
@@ -47,7 +49,7 @@ internal sealed class ImageSender(INodeState node, INodeThread thread, IImageSto
     private void Close(SentImage image)
     {
         _sent.Remove(image.Snapshot.Snapshot);
-        image.Data?.Dispose();
+        open.Close(image.Data);
     }
 
     /// <summary>Reads all chunks that are wanted now, and then sends them.</summary>
@@ -56,9 +58,9 @@ internal sealed class ImageSender(INodeState node, INodeThread thread, IImageSto
         var (wanted, messages) = (image.Wanted, new List<(NodeId To, InstallSnapshot Message)>());
         (image.Wanted, image.IsBusy) = ([], true);
         thread.Background(
-            () =>
+            () => open.Use(() =>
             {
-                image.Data ??= images.Open(image.Snapshot);
+                image.Data ??= open.Add(images.Open(image.Snapshot));
                 foreach (var chunk in wanted)
                 {
                     // A follower that finds a wrong checksum at the end begins again. The fault may be on this disk.
@@ -68,7 +70,7 @@ internal sealed class ImageSender(INodeState node, INodeThread thread, IImageSto
                         image.SentTo.Add(chunk.To);
                     messages.Add((chunk.To, Read(image.Data, chunk)));
                 }
-            },
+            }),
             failure =>
             {
                 image.IsBusy = false;

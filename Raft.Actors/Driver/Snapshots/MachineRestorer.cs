@@ -175,7 +175,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
             if (older.Value!.Snapshot is { } snapshot)
                 Read(snapshot);
             foreach (var entry in older.Value.Entries)
-                node.Applier.Apply(entry);
+                node.Applier.Disk.WhileOpen(() => node.Applier.Apply(entry));
             return damage;
         }
     }

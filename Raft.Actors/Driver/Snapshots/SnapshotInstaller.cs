@@ -9,7 +9,7 @@ namespace Raft.Actors.Driver;
 /// it again.
 /// </summary>
 internal sealed class SnapshotInstaller(
-    INodeThread thread, IImageStore images, ImageNumbers numbers, DiskWarnings warnings)
+    INodeThread thread, IImageStore images, OpenImages open, ImageNumbers numbers, DiskWarnings warnings)
 {
     private List<ImagePart> _parts = [];
     private Stream? _image;                     // only the thread that writes uses it
@@ -36,10 +36,16 @@ internal sealed class SnapshotInstaller(
             return null;
         }
 
-        (Number, _image, _index) = (number, written, header.Index);
+        (Number, _index) = (number, header.Index);
         numbers.Found(number);
-        written.Position = 0;
-        return new SnapshotAssembly(header, written.Length, Crc32C.Of(written));
+        SnapshotAssembly? received = null;
+        open.Use(() =>
+        {
+            _image = open.Add(written);
+            written.Position = 0;
+            received = new SnapshotAssembly(header, written.Length, Crc32C.Of(written));
+        });
+        return received;
     }
 
     /// <summary>Writes the next part of the image.</summary>
@@ -60,7 +66,7 @@ internal sealed class SnapshotInstaller(
     /// <summary>Ends the transfer, and keeps the image.</summary>
     public void Finish()
     {
-        _image?.Dispose();
+        open.Close(_image);
         (_image, Number) = (null, 0);
         _transfer++;                            // the leader may have repeated the end of the image
     }
@@ -83,7 +89,7 @@ internal sealed class SnapshotInstaller(
             Number = numbers.Next();
         var (number, parts, transfer) = (Number, _parts, _transfer);
         (_parts, _isWriting) = ([], true);
-        thread.Background(() => Write(number, parts), failure =>
+        thread.Background(() => open.Use(() => Write(number, parts)), failure =>
         {
             _isWriting = false;
             if (transfer == _transfer && failure is not null)
@@ -106,9 +112,9 @@ internal sealed class SnapshotInstaller(
         {
             if (part.Offset == 0)
             {
-                _image?.Dispose();
+                open.Close(_image);
                 _image = null;
-                _image = images.Create(number, part.Header);
+                _image = open.Add(images.Create(number, part.Header));
             }
 
             if (_image is null)

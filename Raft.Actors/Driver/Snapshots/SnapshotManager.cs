@@ -47,10 +47,11 @@ internal sealed class SnapshotManager
         (_numbers, _warnings) = (new ImageNumbers(thread, images), new DiskWarnings(node, thread));
         (Kept, _pace) = (new KeptSnapshots(node, effects, _numbers), new SnapshotPace(node));
         _space = new UnusedSpace(node, thread, Kept, _pace, _warnings);
-        _installer = new SnapshotInstaller(thread, images, _numbers, _warnings);
+        var open = new OpenImages(node.Applier.Disk.Stopped);
+        _installer = new SnapshotInstaller(thread, images, open, _numbers, _warnings);
         _changes = new ChangeCommitter(node, thread, Rest);
         Whole = new WholeImages(node, thread, () => Latest, _changes, images, _numbers, _warnings);
-        _sender = new ImageSender(node, thread, images, Whole);
+        _sender = new ImageSender(node, thread, images, open, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
         Archive = new LogArchive(node, thread, archive, _warnings);
     }

@@ -39,6 +39,9 @@ internal sealed class StateOnDisk(IStateMachine machine, MachineAbilities abilit
     /// <summary>Whether the machine could have a state on the disk.</summary>
     public bool IsPossible => machine is IDurableStateMachine;
 
+    /// <summary>Is cancelled when the node stops and closes its files.</summary>
+    public CancellationToken Stopped => _stop.Token;
+
     /// <summary>Whether it has a folder for it.</summary>
     public bool IsOpen => _durable is not null;
 
@@ -91,6 +94,10 @@ internal sealed class StateOnDisk(IStateMachine machine, MachineAbilities abilit
         });
         _position = position;
     }
+
+    /// <summary>Calls the machine from another thread. A stop does not close its files during the call.</summary>
+    /// <exception cref="OperationCanceledException">The node has stopped.</exception>
+    public void WhileOpen(Action call) => Change(call);
 
     /// <summary>Whether the machine can begin at a snapshot with this disk. Null is the empty state.</summary>
     public bool Fits(LedgerSnapshot? snapshot) => snapshot switch

@@ -10,6 +10,7 @@ namespace Raft.Testing.Simulation;
 internal class MemoryImages : IImageStore
 {
     private readonly SortedDictionary<long, Image> _images = [];
+    private readonly HashSet<Stream> _open = [];
 
     /// <summary>The high-water mark of the journal, or null.</summary>
     public HighWaterMark? Mark { get; private set; }
@@ -20,6 +21,9 @@ internal class MemoryImages : IImageStore
     /// <summary>The highest number of images that were stored at the same time.</summary>
     public int MostAtOnce { get; private set; }
 
+    /// <summary>The number of streams that are not closed.</summary>
+    public int OpenCount => _open.Count;
+
     public long FirstNumber => 1;
 
     public int SmallBytes { get; set; } = 256 << 10;
@@ -28,15 +32,15 @@ internal class MemoryImages : IImageStore
 
     public Stream Create(long image, SnapshotHeader? header)
     {
-        _images[image] = new Image(header);
+        _images[image] = new Image(header, new KeptStream(_open));
         MostAtOnce = Math.Max(MostAtOnce, _images.Count);
-        return _images[image].Data;
+        return _images[image].Data.Open();
     }
 
     public void Complete(long image, Stream written) => _images[image].IsDurable = true;
 
     public Stream Read(long image) => _images.TryGetValue(image, out var stored)
-        ? new MemoryStream(stored.Data.ToArray(), writable: false)
+        ? new KeptStream(_open, stored.Data.ToArray()).Open()
         : throw new FileNotFoundException($"there is no image {image}");
 
     public void Delete(long image) => _images.Remove(image);
@@ -47,7 +51,7 @@ internal class MemoryImages : IImageStore
         foreach (var (number, image) in _images.Where(image => !kept.Contains(image.Key)).ToList())
         {
             if (found is null && image.Header is { } header)
-                found = (number, header, image.Data);
+                found = (number, header, image.Data.Open());
             else
                 _images.Remove(number);
         }
@@ -109,11 +113,11 @@ internal class MemoryImages : IImageStore
         Mark = null;
     }
 
-    private sealed class Image(SnapshotHeader? header)
+    private sealed class Image(SnapshotHeader? header, KeptStream data)
     {
         public SnapshotHeader? Header => header;
 
-        public KeptStream Data { get; } = new();
+        public KeptStream Data => data;
 
         public bool IsDurable { get; set; }
     }
@@ -121,8 +125,19 @@ internal class MemoryImages : IImageStore
     /// <summary>A file stays when it is closed.</summary>
     private sealed class KeptStream : MemoryStream
     {
-        public override void Close()
+        private readonly HashSet<Stream> _open;
+
+        public KeptStream(HashSet<Stream> open) => _open = open;
+
+        public KeptStream(HashSet<Stream> open, byte[] bytes)
+            : base(bytes, writable: false) => _open = open;
+
+        public KeptStream Open()
         {
+            _open.Add(this);
+            return this;
         }
+
+        public override void Close() => _open.Remove(this);
     }
 }

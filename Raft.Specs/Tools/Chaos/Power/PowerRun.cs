@@ -104,15 +104,23 @@ internal sealed record PowerRun(int States, int Seed, string Only = "", bool Ign
     {
         Recorder.Attach();
         Console.SetOut(TextWriter.Null);        // Akka.NET prints there while a system stops
-        var (random, failures) = (new Random(Seed), 0);
+        var (random, failures, breakdowns) = (new Random(Seed), 0, 0);
         var jobs = Chosen.ConvertAll(scenario => (Scenario: scenario, Seed: random.Next()));
         var options = new ParallelOptions { MaxDegreeOfParallelism = ScenariosAtOnce };
         await Parallel.ForEachAsync(jobs, options, async (job, _) =>
         {
-            await using var bench = new Bench(Path.Combine(folder, job.Scenario.Name), job.Seed);
-            Interlocked.Add(ref failures, await Examine(job.Scenario, bench, States / jobs.Count));
+            try
+            {
+                await using var bench = new Bench(Path.Combine(folder, job.Scenario.Name), job.Seed);
+                Interlocked.Add(ref failures, await Examine(job.Scenario, bench, States / jobs.Count));
+            }
+            catch (Exception broken)
+            {
+                Output.WriteLine($"{job.Scenario.Name}: NO VERDICT: {broken}");
+                Interlocked.Increment(ref breakdowns);
+            }
         });
-        return failures == 0 ? 0 : 1;
+        return failures > 0 ? 1 : breakdowns > 0 ? 3 : 0;
     }
 
     /// <summary>Returns the number of failures.</summary>

@@ -29,11 +29,9 @@ internal sealed record NodePlace(int Number, string Disk, int[] PeerPorts, strin
     /// <summary>Whether nothing of a stopped node is left that could write into the next state.</summary>
     public bool IsAtRest => Host.FreePort.IsFree(PeerPorts[Number - 1]) && !OpenFiles.Any();
 
-    /// <summary>An image that a node was receiving stays open until it is collected, but nothing writes it.</summary>
     public IEnumerable<string> OpenFiles => Directory.GetFiles("/proc/self/fd")
         .Select(file => new FileInfo(file).LinkTarget ?? "")
-        .Where(path => path.StartsWith(Disk, StringComparison.Ordinal)
-            && !Path.GetFileName(path).StartsWith("image-", StringComparison.Ordinal));
+        .Where(path => path.StartsWith(Disk, StringComparison.Ordinal));
 }
 
 /// <summary>A running node of one of the product's uses, seen as a map of texts.</summary>
