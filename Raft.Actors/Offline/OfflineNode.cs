@@ -70,7 +70,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         {
             if (applier.Disk.IsPossible && _images.StateFolder is { } state)
                 applier.Disk.Open(
-                    CopyOf(state, snapshot.ChangesSince > 0),
+                    CopyOf(state, snapshot.ChangesSince > 0, machine),
                     Math.Min(settings.StateMemoryBytes, MemoryShare.Movable.Of(settings.MemoryBytes)));
             using var image = _images.Open(snapshot);
             applier.Restore(image, snapshot.Snapshot.Configuration, snapshot.ChangesSince);
@@ -200,10 +200,18 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <summary>A temporary folder for a state. The caller uses its state machine for as long as it wants.</summary>
     /// <param name="state">The node's folder.</param>
     /// <param name="isNeeded">Whether the snapshot needs the files. Otherwise the new folder is not created.</param>
-    private static string CopyOf(string state, bool isNeeded)
+    /// <param name="machine">The state machine that will have the files open.</param>
+    private static string CopyOf(string state, bool isNeeded, IStateMachine machine)
     {
         var copy = Path.Combine(Path.GetTempPath(), $"raft-replay-{Guid.NewGuid():n}");
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => TryDelete(copy);
+        var user = new WeakReference(machine);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) =>
+        {
+            // Windows does not delete an open file.
+            if (OperatingSystem.IsWindows())
+                (user.Target as IDisposable)?.Dispose();
+            TryDelete(copy);
+        };
         if (!isNeeded || !Directory.Exists(state))
             return copy;
         OwnFile.MakeFolder(copy);
@@ -225,7 +233,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The state machine did not need it, or still has a file open on Windows.
+            // The state machine did not need it, or a view of its state is still open on Windows.
         }
     }
 
