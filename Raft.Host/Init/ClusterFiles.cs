@@ -31,6 +31,8 @@ internal sealed class ClusterFiles(
     /// <exception cref="IOException">The folder cannot be written.</exception>
     public IReadOnlyCollection<string> Write(string folder)
     {
+        foreach (var node in nodes)
+            CheckName(node);
         Add("common.conf", Common());
         foreach (var node in nodes)
             Add($"{node.Name}.conf", OfNode(node));
@@ -51,6 +53,7 @@ internal sealed class ClusterFiles(
     public IReadOnlyCollection<string> WriteJoining(
         string folder, PlannedNode joining, PrivateAuthority? authority, IEnumerable<FileContent> changed)
     {
+        CheckName(joining);
         Add($"{joining.Name}.conf", OfNode(joining) +
             $$"""
 
@@ -97,6 +100,14 @@ internal sealed class ClusterFiles(
     {
         AddClient(authority, name);
         return WriteAll(folder, mode);
+    }
+
+    private void CheckName(PlannedNode node)
+    {
+        if (node.Name == "common")
+            throw new UsageException($"{node.Name}: is the name of the file that all nodes share; use another name");
+        if (withCertificates && node.Name == ClusterFolder.AuthorityName)
+            throw new UsageException($"{node.Name}: is the name of the CA's files; use another name");
     }
 
     // What a machine needs, in one folder to copy. The nodes of this machine use the files where they are.
@@ -265,8 +276,6 @@ internal sealed class ClusterFiles(
 
     private void AddCertificate(PrivateAuthority authority, PlannedNode node)
     {
-        if (node.Name == ClusterFolder.AuthorityName)
-            throw new UsageException($"{node.Name}: is the name of the CA's files; use another name");
         var (certificate, key) = authority.Sign(node, names);
         Add(CertificateOf(node), certificate);
         Add(KeyOf(node), key);

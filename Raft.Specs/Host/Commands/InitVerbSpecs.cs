@@ -224,6 +224,8 @@ public sealed class InitVerbSpecs : IDisposable
     [InlineData("--nodes 3 --http-port 8001 --peer-port 8003",
         "--http-port and --peer-port: the two ranges of ports overlap; change one of them")]
     [InlineData("--nodes 2 --also-named a:1", "--also-named a:1: must be a host such as raft.example.com")]
+    [InlineData("--nodes ca=127.0.0.1 --with-certificates", "ca: is the name of the CA's files; use another name")]
+    [InlineData("--nodes common=127.0.0.1", "common: is the name of the file that all nodes share; use another name")]
     [InlineData("--nodes 3 --name a/b", "--name a/b: must be 1 to 64 letters, digits, '-', '_' or '.'")]
     [InlineData("--nodes 10.0.0.1", "--nodes 10.0.0.1: other machines can reach this host: add --with-certificates, "
         + "or --trusted-network if all of them may read and write everything")]
@@ -232,10 +234,6 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.Equal(new Cli(2, "", $"raft: {problem}\n"), await Init(line.Split(' ')));
         Assert.False(Directory.Exists(Out));
     }
-
-    [CertificateFact]
-    public Task No_node_gets_the_name_of_the_authority() => Invalid_arguments_are_refused_and_nothing_is_written(
-        "--nodes ca=127.0.0.1 --with-certificates", "ca: is the name of the CA's files; use another name");
 
     [Fact]
     public async Task An_open_node_needs_a_setting_that_accepts_it_and_logs_a_warning()
