@@ -11,21 +11,26 @@ internal sealed class DirectRun : LongLivedMarshalByRefObject, IMessageSink
 {
     public const string Verb = "run-directly";
 
+    private static readonly TextWriter Output = new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true };
+
     private readonly List<ITestCase> _found = [];
     private readonly Lock _lock = new();
     private TaskCompletionSource _step = new();
     private int _passed, _failed, _skipped;
 
     /// <summary>The exit code is 0 if at least one spec passed and none failed.</summary>
-    /// <param name="names">Parts of the names of specs. Without any, all quick specs run.</param>
+    /// <param name="names">
+    /// Parts of the names of specs, with a minus for those to leave out. Without any, all quick specs run.
+    /// </param>
     public static int Run(string[] names)
     {
         // Wine 8 crashes when an exception passes through a reflection call that .NET interprets.
         AppContext.SetSwitch("Switch.System.Reflection.ForceEmitInvoke", true);
         var run = new DirectRun();
+        Console.SetOut(TextWriter.Null);        // actor systems log there
         run.Execute(typeof(DirectRun).Assembly, names);
         run.Execute(typeof(SpecRun).Assembly, names);
-        Console.WriteLine($"{run._passed} passed, {run._failed} failed, {run._skipped} skipped");
+        Output.WriteLine($"{run._passed} passed, {run._failed} failed, {run._skipped} skipped");
         return run is { _passed: > 0, _failed: 0 } ? 0 : 1;
     }
 
@@ -43,16 +48,16 @@ internal sealed class DirectRun : LongLivedMarshalByRefObject, IMessageSink
                     break;
                 case ITestSkipped skipped:
                     _skipped++;
-                    Console.WriteLine($"skipped: {skipped.Test.DisplayName}: {skipped.Reason}");
+                    Output.WriteLine($"skipped: {skipped.Test.DisplayName}: {skipped.Reason}");
                     break;
                 case IFailureInformation failure:
                     _failed++;
-                    Console.WriteLine($"FAILED: {(message as ITestMessage)?.Test.DisplayName ?? "a clean-up"}");
-                    Console.WriteLine(ExceptionUtility.CombineMessages(failure));
-                    Console.WriteLine(ExceptionUtility.CombineStackTraces(failure));
+                    Output.WriteLine($"FAILED: {(message as ITestMessage)?.Test.DisplayName ?? "a clean-up"}");
+                    Output.WriteLine(ExceptionUtility.CombineMessages(failure));
+                    Output.WriteLine(ExceptionUtility.CombineStackTraces(failure));
                     break;
                 case ITestClassFinished { ExecutionTime: >= 10 } slow:
-                    Console.WriteLine($"{slow.ExecutionTime,6:F1} s  {slow.TestClass.Class.Name}");
+                    Output.WriteLine($"{slow.ExecutionTime,6:F1} s  {slow.TestClass.Class.Name}");
                     break;
                 case IDiscoveryCompleteMessage or ITestAssemblyFinished:
                     _step.TrySetResult();
@@ -69,6 +74,14 @@ internal sealed class DirectRun : LongLivedMarshalByRefObject, IMessageSink
     private static bool IsQuick(ITestCase spec) => !spec.Traits.ContainsKey(SpecRun.Trait)
         && !spec.DisplayName.Contains("Shop.BankSpecs", StringComparison.Ordinal);
 
+    private static bool IsNamed(string spec, string[] names)
+    {
+        var found = Array.FindAll(names, name => spec.Contains(name.TrimStart('-'), StringComparison.Ordinal));
+        return (found.Length > 0 || names.All(IsLeftOut)) && !found.Any(IsLeftOut);
+
+        static bool IsLeftOut(string name) => name.StartsWith('-');
+    }
+
     private void Execute(Assembly assembly, string[] names)
     {
         var options = new Options();
@@ -77,8 +90,7 @@ internal sealed class DirectRun : LongLivedMarshalByRefObject, IMessageSink
         using var xunit = new XunitTestFramework(this);
         _found.Clear();
         Await(() => xunit.GetDiscoverer(Reflector.Wrap(assembly)).Find(false, this, options));
-        var specs = _found.Where(spec => IsQuick(spec)
-            && (names.Length == 0 || names.Any(name => spec.DisplayName.Contains(name, StringComparison.Ordinal))));
+        var specs = _found.Where(spec => IsQuick(spec) && IsNamed(spec.DisplayName, names));
         Await(() => xunit.GetExecutor(assembly.GetName()).RunTests([.. specs], this, options));
     }
 

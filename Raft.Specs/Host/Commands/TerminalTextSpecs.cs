@@ -60,7 +60,9 @@ public sealed class TerminalTextSpecs : HttpFixture
 
         new DemoScreen(console, folder).Stopped(new DemoNode(3, 3, 100, "hocon", folder), "killed by signal 9");
 
-        Assert.Contains($"demo start node-3 --data {folder}\n", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            $"demo start node-3 --data {folder}\n", output.ToString().ReplaceLineEndings("\n"),
+            StringComparison.Ordinal);
     }
 
     private async Task<string> OnTerminal(params string[] arguments)
