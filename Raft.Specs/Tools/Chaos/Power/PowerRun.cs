@@ -18,14 +18,11 @@ internal sealed record PowerRun(int States, int Seed, string Only = "", bool Ign
     public const string Verb = "power-process";
 
     // Most of the time of a state is spent waiting for timers.
-    private const int ScenariosAtOnce = 6;
+    private const int ScenariosAtOnce = 7;
     private const int MostFailuresOfScenario = 3;
 
     // Beyond this, another recording finds more than another state of the same one.
     private const int MostStatesOfRecording = 180;
-
-    // The memory of a process grows with the nodes that it has run.
-    private const int MostStatesOfProcess = ScenariosAtOnce * MostStatesOfRecording;
 
     private static readonly TextWriter Output =
         TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });
@@ -52,7 +49,9 @@ internal sealed record PowerRun(int States, int Seed, string Only = "", bool Ign
         var rounds = Enumerable.Range(0, each).Chunk(MostStatesOfRecording).Select(states => states.Length);
         foreach (var (round, count) in rounds.Index())
         {
-            foreach (var names in Chosen.Select(one => one.Name).Chunk(MostStatesOfProcess / count))
+            // The memory of a process grows with the nodes that it has run. Whole batches leave no scenario alone.
+            var ofProcess = ScenariosAtOnce * (MostStatesOfRecording / count);
+            foreach (var names in Chosen.Select(one => one.Name).Chunk(ofProcess))
             {
                 var part = new PowerRun(count * names.Length, Seed + round, string.Join(',', names), IgnoresSyncs);
                 worst = Math.Max(worst, await part.RunChild(recorder, print, stop));
@@ -76,6 +75,7 @@ internal sealed record PowerRun(int States, int Seed, string Only = "", bool Ign
                 ["LD_PRELOAD"] = recorder,
                 // Each state starts and stops whole nodes. These save CPU.
                 ["DOTNET_TieredPGO"] = "0",
+                ["DOTNET_EnableWriteXorExecute"] = "0",
                 ["DOTNET_GCgen0size"] = "0x4000000",
                 ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
             },
