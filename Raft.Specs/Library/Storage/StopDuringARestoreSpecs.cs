@@ -1,6 +1,5 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Specs.Pure.KeyValue;
 
@@ -68,19 +67,6 @@ public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable
 
         FolderLock.Take(folder, new CancellationToken(canceled: true)).Dispose();
         Directory.Delete(folder);
-    }
-
-    [Fact]
-    public void The_hash_after_a_restore_does_not_read_a_state_that_a_stop_has_closed()
-    {
-        Applier? applier = null;
-        var machine = new KeyValueMachine { Advanced = (_, _) => applier!.Disk.Dispose() };
-        applier = new Applier(machine, hashesState: true);
-        using var image = new MemoryStream(DurableStore.BytesOf(new Applier(new KeyValueMachine()).Capture()));
-
-        Assert.Throws<OperationCanceledException>(() => applier.Restore(image, ClusterConfiguration.Empty));
-
-        Assert.Equal(0, applier.Hashes.Restores);
     }
 
     private sealed class StoppingImage(IDisposable disk, byte[] bytes) : MemoryStream(bytes)

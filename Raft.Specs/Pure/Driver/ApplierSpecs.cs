@@ -1,12 +1,26 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.KeyValue;
 
 namespace Raft.Specs.Pure.Driver;
 
 /// <summary>The state machine and its applied index, with entries and images.</summary>
 public sealed class ApplierSpecs
 {
+    [Fact]
+    public void The_hash_after_a_restore_does_not_read_a_state_that_a_stop_has_closed()
+    {
+        Applier? applier = null;
+        var machine = new KeyValueMachine { Advanced = (_, _) => applier!.Disk.Dispose() };
+        applier = new Applier(machine, hashesState: true);
+        using var image = new MemoryStream(DurableStore.BytesOf(new Applier(new KeyValueMachine()).Capture()));
+
+        Assert.Throws<OperationCanceledException>(() => applier.Restore(image, ClusterConfiguration.Empty));
+
+        Assert.Equal(0, applier.Hashes.Restores);
+    }
+
     [Fact]
     public void The_applied_index_changes_only_after_the_machine_has_installed_an_image()
     {

@@ -156,6 +156,10 @@ internal static partial class MutantList
         new("sees damage when a slow disk opens an image after it was deleted", nameof(ImageSender),
             "if (ReferenceEquals(whole.Latest, image.Snapshot))", "if (whole.Latest is not null)")
         { Spec = nameof(SnapshotDeletionSpecs) },
+        new("a stop leaves the image of a transfer open", nameof(OpenImages),
+            "--_users == 0 && _isStopped", "--_users < 0 && _isStopped") { Spec = nameof(ResumedImageSpecs) },
+        new("a stop closes the state under the hash of a restore", nameof(StateOnDisk),
+            "Change(call)", "call()") { Spec = nameof(ApplierSpecs) },
         new("sends a later state than that of the snapshot", nameof(WholeImages),
             "using var view = state ?? throw closed!;",
             "using var view = node.Applier.Disk.OpenView();") { Spec = nameof(StateOnDiskSpecs) },
