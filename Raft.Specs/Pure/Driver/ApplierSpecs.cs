@@ -12,8 +12,8 @@ public sealed class ApplierSpecs
     public void The_hash_after_a_restore_does_not_read_a_state_that_a_stop_has_closed()
     {
         Applier? applier = null;
-        var machine = new KeyValueMachine { Advanced = (_, _) => applier!.Disk.Dispose() };
-        applier = new Applier(machine, hashesState: true);
+        IStateMachine machine = new KeyValueMachine { Advanced = (_, _) => applier!.Disk.Dispose() };
+        applier = new Applier(machine, machine.Abilities, hashesState: true);
         using var image = new MemoryStream(DurableStore.BytesOf(new Applier(new KeyValueMachine()).Capture()));
 
         Assert.Throws<OperationCanceledException>(() => applier.Restore(image, ClusterConfiguration.Empty));
