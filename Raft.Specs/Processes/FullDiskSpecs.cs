@@ -8,14 +8,9 @@ public sealed class SmallDiskFactAttribute : FactAttribute
 {
     private static readonly Lazy<string?> Reason = new(() =>
     {
-        var folder = TempFolder.Create("disk");
-        using (var disk = new SmallDisk(folder))
-        {
-            if (disk.Mount() is { } problem)
-                return $"No small disk can be mounted here: {problem}";
-        }
-        Directory.Delete(folder);
-        return null;
+        using var folder = TempFolder.Create("disk");
+        using var disk = new SmallDisk(folder);
+        return disk.Mount() is { } problem ? $"No small disk can be mounted here: {problem}" : null;
     });
 
     public SmallDiskFactAttribute() => Skip = Reason.Value;
