@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Client;
-using Raft.Actors.Node;
 using Raft.Actors.Timing;
 
 namespace Raft.Actors.Hosting;

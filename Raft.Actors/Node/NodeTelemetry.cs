@@ -4,6 +4,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 using Raft.Actors.Tracing;
 
 namespace Raft.Actors.Node;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Node;
 
@@ -27,7 +28,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
 
     /// <summary>The other address of a member that has sent from its own one afterwards.</summary>
     private readonly Dictionary<NodeId, Address> _rivals = [];
-    private readonly LogThrottle _throttle = new(Timing.MachineClock.Of(system));
+    private readonly LogThrottle _throttle = new(MachineClock.Of(system));
 
     public void UpdateMembers(ClusterConfiguration configuration)
     {

@@ -1,13 +1,12 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Driver;
 
 /// <summary>Logs the requests that a limit has stopped: one line a minute for each kind, with their number.</summary>
 internal sealed class LimitWarnings(INodeState node, TurnObserver observer)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
-
-    private readonly Dictionary<string, (TimeSpan NextAt, long Skipped)> _kinds = [];
+    private readonly LogThrottle _throttle = new(() => node.Now);
 
     /// <summary>Logs an answer if it is the refusal of a limit.</summary>
     public void Answered(ClientAnswer answer)
@@ -30,14 +29,9 @@ internal sealed class LimitWarnings(INodeState node, TurnObserver observer)
     /// <summary>Logs a line, unless the last one of its kind is recent.</summary>
     public void Warn(string what, string reason)
     {
-        if (_kinds.TryGetValue(what, out var last) && node.Now < last.NextAt)
-        {
-            _kinds[what] = (last.NextAt, last.Skipped + 1);
+        if (!_throttle.Allows(what, out var skipped))
             return;
-        }
-
-        _kinds[what] = (node.Now + Interval, 0);
-        var others = last.Skipped > 0 ? $", and {last.Skipped} more since the last such line" : "";
+        var others = skipped > 0 ? $", and {skipped} more since the last such line" : "";
         observer.Warns($"{what}{others}: {reason}", null);
     }
 }

@@ -1,7 +1,7 @@
 using Akka.Event;
 using Raft.Actors.Client;
-using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;

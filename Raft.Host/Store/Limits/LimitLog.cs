@@ -1,3 +1,5 @@
+using Raft.Actors.Timing;
+
 namespace Raft.Host.Store;
 
 /// <summary>Logs the first refusal by each limit, then at most one a minute with the number of the others.</summary>
@@ -5,25 +7,18 @@ namespace Raft.Host.Store;
 /// <param name="time">The clock.</param>
 internal sealed class LimitLog(Action<string> write, TimeProvider time)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
-
-    private readonly Dictionary<Limit, (long At, long Unlogged)> _last = [];
+    private readonly LogThrottle _throttle = new(() => time.GetElapsedTime(0));
 
     /// <summary>Records a refusal, if a limit has caused it.</summary>
     public void Refused(Limit? limit)
     {
         if (limit is null)
             return;
-        lock (_last)
+        lock (_throttle)
         {
-            if (_last.TryGetValue(limit, out var last) && time.GetElapsedTime(last.At) < Interval)
-            {
-                _last[limit] = (last.At, last.Unlogged + 1);
+            if (!_throttle.Allows(limit, out var skipped))
                 return;
-            }
-
-            _last[limit] = (time.GetTimestamp(), 0);
-            var others = last.Unlogged == 0 ? "" : $" (and {last.Unlogged} more since the last such line)";
+            var others = skipped == 0 ? "" : $" (and {skipped} more since the last such line)";
             write($"a request was refused{others}: {limit.Text}");
         }
     }
