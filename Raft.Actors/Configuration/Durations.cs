@@ -3,8 +3,7 @@ using System.Globalization;
 namespace Raft.Actors.Configuration;
 
 /// <summary>
-/// Durations as text: <c>500ms</c>, <c>2s</c>, <c>1.5s</c>, <c>1m</c>, <c>1h</c>; a bare number is
-/// seconds.
+/// Durations as text: <c>500ms</c>, <c>2s</c>, <c>1.5s</c>, <c>1m</c>, <c>1h</c>, <c>30d</c>; a bare number is seconds.
 /// </summary>
 internal static class Durations
 {
@@ -17,6 +16,7 @@ internal static class Durations
             _ when text.EndsWith('s') => (text[..^1], 1_000.0),
             _ when text.EndsWith('m') => (text[..^1], 60_000.0),
             _ when text.EndsWith('h') => (text[..^1], 3_600_000.0),
+            _ when text.EndsWith('d') => (text[..^1], 86_400_000.0),
             _ => (text, 1_000.0),
         };
         duration = default;

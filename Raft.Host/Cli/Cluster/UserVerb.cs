@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
+using Raft.Actors.Configuration;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
 using Raft.Host.Output;
@@ -59,7 +59,8 @@ internal abstract class UserTaskVerb(string name, string description, params str
 /// <summary>The options for a user's new token.</summary>
 internal sealed class NewTokenOptions
 {
-    private static readonly (string Unit, long Seconds)[] Units = [("s", 1), ("m", 60), ("h", 3600), ("d", 86_400)];
+    // A thousand years. The node has the real limit, and names it.
+    private const long MostMs = 365_000L * 86_400_000;
 
     private readonly Option<string?> _lifetime = new("--ttl")
     {
@@ -89,17 +90,11 @@ internal sealed class NewTokenOptions
             new NewUserBody(name, token, lifetime), ApiJson.Bodies.NewUserBody);
     }
 
-    private static long Seconds(string text)
-    {
-        foreach (var (unit, seconds) in Units)
-        {
-            if (text.EndsWith(unit, StringComparison.Ordinal)
-                && int.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-                && count > 0)
-                return count * seconds;
-        }
-        throw new UsageException($"--ttl {text}: must be a time such as 90s, 12h or 30d");
-    }
+    // The unit is required, because nobody who writes 30 wants a token for 30 seconds.
+    private static long Seconds(string text) =>
+        Durations.TryParse(text, out var time, MostMs) && char.IsAsciiLetter(text[^1])
+            ? (long)Math.Ceiling(time.TotalSeconds)
+            : throw new UsageException($"--ttl {text}: must be a time such as 90s, 12h or 30d");
 }
 
 /// <summary><c>raft user add NAME</c>.</summary>

@@ -119,6 +119,7 @@ public class TransactionApiSpecs
             new Cli(1, "a/2\ttwo words\n", "raft: A condition does not hold.\n"),
             await Cli.Run("txn", "if a/1 missing", "delete a/1", "else", "get a/2", "--nodes", nodes));
         Assert.Equal(new Cli(0, "b set to 1\n", ""), await Cli.Run("set", "b", "1", "--ttl", "99h", "--nodes", nodes));
+        Assert.Equal(new Cli(0, "b set to 1\n", ""), await Cli.Run("set", "b", "1", "--ttl", "30d", "--nodes", nodes));
         Assert.Equal(new Cli(0, "2 keys deleted\n", ""), await Cli.Run("delete", "a/", "--prefix", "--nodes", nodes));
         Assert.Equal(new Cli(1, "0 keys deleted\n", ""), await Cli.Run("delete", "a/", "--prefix", "--nodes", nodes));
         Assert.Equal(2, (await Cli.Run("txn", "put a", "--nodes", nodes)).Code);

@@ -131,6 +131,7 @@ public sealed class UsersApiSpecs : IAsyncLifetime
         Assert.Equal(
             new Cli(2, "", "raft: --ttl 5: must be a time such as 90s, 12h or 30d\n"),
             await User("add", "bob", "--ttl", "5"));
+        Assert.Equal(0, (await User("add", "bob", "--ttl", "1.5h")).Code);
         Assert.StartsWith("raft: name must have 1 to 64", (await User("add", "b b")).Error, StringComparison.Ordinal);
     }
 
