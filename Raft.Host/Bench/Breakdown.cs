@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using Raft.Host.Client;
 
 namespace Raft.Host.Bench;
 
@@ -50,7 +50,7 @@ internal sealed class BreakdownWatch(HttpClient http, IReadOnlyList<Uri> nodes)
 
     /// <summary>Compares two pages of metrics of each node.</summary>
     internal static Breakdown Compare(
-        IReadOnlyList<string> names, IReadOnlyList<MetricTotals> before, IReadOnlyList<MetricTotals> after,
+        IReadOnlyList<string> names, IReadOnlyList<MetricsSample> before, IReadOnlyList<MetricsSample> after,
         LatencyHistogram fsync)
     {
         double Of(int node, string metric, string label = "") =>
@@ -71,8 +71,8 @@ internal sealed class BreakdownWatch(HttpClient http, IReadOnlyList<Uri> nodes)
             Mean("raft_batch_entries"), fsync, [.. work]);
     }
 
-    private async Task<MetricTotals> Read(Uri node) =>
-        MetricTotals.Read(await http.GetStringAsync(new Uri(node, "/metrics")));
+    private async Task<MetricsSample> Read(Uri node) =>
+        MetricsSample.Read(await http.GetStringAsync(new Uri(node, "/metrics")));
 
     private static LatencyHistogram SampleDisk(CancellationToken over)
     {
@@ -92,34 +92,4 @@ internal sealed class BreakdownWatch(HttpClient http, IReadOnlyList<Uri> nodes)
 
         return times;
     }
-}
-
-/// <summary>The numbers of one <c>/metrics</c> page.</summary>
-internal sealed class MetricTotals
-{
-    private readonly List<(string Name, string Labels, double Value)> _lines = [];
-
-    /// <summary>Reads Prometheus' text format. It ignores other lines.</summary>
-    public static MetricTotals Read(string text)
-    {
-        var totals = new MetricTotals();
-        foreach (var line in text.Split('\n'))
-        {
-            var (brace, space) = (line.IndexOf('{', StringComparison.Ordinal), line.LastIndexOf(' '));
-            if (line.StartsWith('#') || space < 0
-                || !double.TryParse(line[space..], NumberStyles.Float, CultureInfo.InvariantCulture, out var value))
-                continue;
-            var end = brace < 0 ? space : brace;
-            totals._lines.Add((line[..end], line[end..space], value));
-        }
-
-        return totals;
-    }
-
-    /// <summary>The sum of a metric's series; 0 when there is none.</summary>
-    /// <param name="name">The metric.</param>
-    /// <param name="label">What its labels must contain.</param>
-    public double Sum(string name, string label) => _lines
-        .Where(line => line.Name == name && line.Labels.Contains(label, StringComparison.Ordinal))
-        .Sum(line => line.Value);
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Host.Api;
+using Raft.Host.Client;
 
 namespace Raft.Host.Top;
 

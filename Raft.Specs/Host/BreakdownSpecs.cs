@@ -1,4 +1,5 @@
 using Raft.Host.Bench;
+using Raft.Host.Client;
 
 namespace Raft.Specs.Host;
 
@@ -21,8 +22,8 @@ public sealed class BreakdownSpecs
         Assert.Equal([5.0, 1, 0], breakdown.Nodes[1].Collections);
     }
 
-    private static MetricTotals Page(int commits, double commitSeconds, double cpu, int allocated, int gen0) =>
-        MetricTotals.Read(FormattableString.Invariant(
+    private static MetricsSample Page(int commits, double commitSeconds, double cpu, int allocated, int gen0) =>
+        MetricsSample.Read(FormattableString.Invariant(
             $$"""
             # HELP raft_commit_duration_seconds On the leader
             # TYPE raft_commit_duration_seconds histogram

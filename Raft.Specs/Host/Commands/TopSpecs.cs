@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
+using Raft.Host.Client;
 using Raft.Host.Top;
 
 namespace Raft.Specs.Host;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using Raft.Host.Client;
 using Raft.Specs.Processes;
 
 namespace Raft.Specs.Chaos;
@@ -69,7 +70,6 @@ internal sealed record DataFolders(long StateBytes, IReadOnlyList<long> Folders)
     private static async Task<long> StateOf(ChaosCluster cluster, HttpClient http)
     {
         var metrics = await http.GetStringAsync(new Uri(cluster.AddressOf(1), "/metrics"));
-        var size = metrics.Split('\n').First(one => one.StartsWith("raft_state_size_bytes", StringComparison.Ordinal));
-        return (long)double.Parse(size.Split(' ')[^1], CultureInfo.InvariantCulture);
+        return (long)MetricsSample.Read(metrics).Sum("raft_state_size_bytes");
     }
 }
