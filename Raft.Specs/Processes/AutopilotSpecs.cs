@@ -24,13 +24,13 @@ public sealed class AutopilotSpecs
         cluster.Start(4);
         cluster.Start(5);
         await Vote(cluster, 1, 2, 3, 4, 5);
-        await WritesOn(cluster, writer);
+        await writer.Continues();
 
         // One of them is the seed node. The remaining nodes know each other.
         await Task.WhenAll(cluster[1].Kill(), cluster[2].Kill());
-        await WritesOn(cluster, writer);
+        await writer.Continues();
         await Vote(cluster, 3, 4, 5);
-        await WritesOn(cluster, writer);
+        await writer.Continues();
 
         await cluster[5].Kill();
         var address = $"127.0.0.1:{FreePort.Next()}";
@@ -38,7 +38,7 @@ public sealed class AutopilotSpecs
         await cluster.Until($"node-5 is a member at {address}", async () =>
             (await Members(cluster)).Any(member => member.Node == "node-5" && member.Address == address));
         await Vote(cluster, 3, 4, 5);
-        await WritesOn(cluster, writer);
+        await writer.Continues();
         await writer.Stop();
 
         Assert.Empty(writer.Failures);
@@ -76,12 +76,6 @@ public sealed class AutopilotSpecs
         $"nodes {string.Join(", ", nodes)} and no others are members, and vote", async () =>
             (await Members(cluster)).Select(member => $"{member.Node} {member.Role}").Order()
                 .SequenceEqual(nodes.Select(node => $"node-{node} voter")));
-
-    private static Task WritesOn(ProcessCluster cluster, Writer writer)
-    {
-        var before = writer.Acknowledged.Count;
-        return cluster.Until("the client writes on", () => Task.FromResult(writer.Acknowledged.Count > before + 10));
-    }
 
     /// <summary>The members, or an empty list without an answer in time.</summary>
     private static async Task<IReadOnlyList<MemberBody>> Members(ProcessCluster cluster)

@@ -13,22 +13,19 @@ public sealed class ClusterSpecs
     {
         await using var cluster = await ProcessCluster.Start(3);
         var leader = await cluster.Leader();
-        using var done = new CancellationTokenSource();
-        var writer = Write(cluster, done.Token);
-        await cluster.Until("the client has written a few", () => Task.FromResult(writer.Acknowledged.Count > 20));
+        await using var writer = new Writer(cluster, patience: TimeSpan.FromSeconds(5));
+        await writer.Continues(20);
 
         await cluster[leader].Kill();
-        var before = writer.Acknowledged.Count;
-        await cluster.Until("the client writes again", () => Task.FromResult(writer.Acknowledged.Count > before + 20));
+        await writer.Continues(20);
         Assert.NotEqual(leader, await cluster.Leader());
 
         cluster.Start(leader);
         await CaughtUp(cluster, leader);
-        await done.CancelAsync();
-        await writer.Task;
+        await writer.Stop();
         await CaughtUp(cluster, leader);
 
-        Assert.DoesNotContain(writer.Outcomes, outcome => outcome is not ("ok" or "unknown" or "notCommitted"));
+        Assert.Empty(writer.WithoutOutcome);
         foreach (var node in cluster.Running)
         {
             var there = await KeysOn(cluster, node);
@@ -68,23 +65,6 @@ public sealed class ClusterSpecs
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task A_restart_of_all_nodes_keeps_all_data()
-    {
-        await using var cluster = await ProcessCluster.Start(3);
-        using (var put = await cluster.Put(2, "kept", "yes"))
-            Assert.Equal(HttpStatusCode.OK, put.StatusCode);
-        foreach (var node in cluster.Running.ToList())
-            await cluster[node].Kill();
-
-        for (var node = 1; node <= 3; node++)
-            cluster.Start(node);
-        await cluster.Leader();
-
-        Assert.Equal("yes", await cluster.Get(3, "kept"));
-    }
-
-    [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Invalid_requests_are_refused_and_the_node_continues()
     {
         await using var cluster = await ProcessCluster.Start(1);
@@ -104,30 +84,6 @@ public sealed class ClusterSpecs
             using var put = await cluster.Put(1, "k", "v");
             Assert.Equal(HttpStatusCode.OK, put.StatusCode);
         }
-    }
-
-    private sealed record Writer(List<string> Acknowledged, List<string> Outcomes)
-    {
-        public Task Task { get; set; } = Task.CompletedTask;
-    }
-
-    /// <summary>A client that writes one key after another until it is cancelled.</summary>
-    private static Writer Write(ProcessCluster cluster, CancellationToken stop)
-    {
-        var writer = new Writer([], []);
-        writer.Task = Task.Run(async () =>
-        {
-            using var client = cluster.Client(TimeSpan.FromSeconds(5));
-            for (var n = 0; !stop.IsCancellationRequested; n++)
-            {
-                var key = $"key-{n:D5}";
-                var answer = await client.Write(HttpMethod.Put, "/v1/kv/" + key, [1], null, CancellationToken.None);
-                writer.Outcomes.Add(answer.Ok ? "ok" : answer.Problem.Outcome ?? answer.Problem.Detail);
-                if (answer.Ok)
-                    writer.Acknowledged.Add(key);
-            }
-        }, CancellationToken.None);
-        return writer;
     }
 
     private static Task CaughtUp(ProcessCluster cluster, int node) =>

@@ -25,15 +25,14 @@ public sealed class MembershipSpecs
             (await Task.WhenAll(cluster.Status(6), cluster.Status(7), cluster.Status(8))).All(
                 status => status is not null));
         await using var writer = new Writer(cluster);
-        await cluster.Until("the client has written a few", () => Task.FromResult(writer.Acknowledged.Count > 10));
+        await writer.Continues();
 
         var changed = await cluster.Send(1, HttpMethod.Put, "/v1/members?timeout=15s", List(cluster, 6, 7, 8));
         var logs = string.Concat(cluster.Running.Select(node => $"\nnode-{node}:\n{cluster[node].Output}"));
         Assert.True(changed.Status == 200, $"{changed.Body}{logs}");
         foreach (var gone in new[] { 1, 2, 3, 4, 5 })
             await cluster[gone].Kill();
-        var before = writer.Acknowledged.Count;
-        await cluster.Until("the client writes on", () => Task.FromResult(writer.Acknowledged.Count > before + 10));
+        await writer.Continues();
         await writer.Stop();
 
         Assert.Empty(writer.Failures);

@@ -24,7 +24,7 @@ public sealed class StopSpecs
         await using var cluster = await ProcessCluster.Start(3, 0, LongTimeouts);
         var leader = await cluster.Leader();
         await using var writer = new Writer(cluster);
-        await cluster.Until("the client has written a few", () => Task.FromResult(writer.Acknowledged.Count > 10));
+        await writer.Continues();
 
         cluster[leader].Signal("TERM");
 
@@ -32,8 +32,7 @@ public sealed class StopSpecs
         var output = cluster[leader].Output;
         var transfer = $"R004  node-{leader} transferred leadership to node-";
         Assert.True(output.Contains(transfer, StringComparison.Ordinal), output);
-        var before = writer.Acknowledged.Count;
-        await cluster.Until("the client writes on", () => Task.FromResult(writer.Acknowledged.Count > before + 10));
+        await writer.Continues();
         await writer.Stop();
         Assert.Empty(writer.Failures);
         Assert.Empty(writer.Unknown);

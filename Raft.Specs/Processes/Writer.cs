@@ -4,23 +4,16 @@ namespace Raft.Specs.Processes;
 internal sealed class Writer : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly ProcessCluster _cluster;
     private readonly Task _work;
 
     /// <param name="cluster">The cluster to write to.</param>
     /// <param name="patience">The longest wait for an answer, by default 10 s.</param>
-    public Writer(ProcessCluster cluster, TimeSpan? patience = null) => _work = Task.Run(async () =>
+    public Writer(ProcessCluster cluster, TimeSpan? patience = null)
     {
-        using var client = cluster.Client(patience ?? TimeSpan.FromSeconds(10));
-        while (!_stop.IsCancellationRequested)
-        {
-            var key = $"key-{Acknowledged.Count:D5}";
-            var answer = await client.Write(HttpMethod.Put, "/v1/kv/" + key, [1], null, CancellationToken.None);
-            if (answer.Ok)
-                Acknowledged.Add(key);
-            else
-                (answer.Problem.Outcome == "unknown" ? Unknown : Failures).Add(answer.Problem.Detail);
-        }
-    });
+        _cluster = cluster;
+        _work = Task.Run(() => Write(patience ?? TimeSpan.FromSeconds(10)));
+    }
 
     public List<string> Acknowledged { get; } = [];
 
@@ -29,6 +22,16 @@ internal sealed class Writer : IAsyncDisposable
 
     /// <summary>The errors of writes with an unknown result.</summary>
     public List<string> Unknown { get; } = [];
+
+    /// <summary>The <see cref="Failures"/> that do not state that nothing was committed.</summary>
+    public List<string> WithoutOutcome { get; } = [];
+
+    /// <summary>Waits until some more writes are acknowledged.</summary>
+    public Task Continues(int writes = 10)
+    {
+        var before = Acknowledged.Count;
+        return _cluster.Until("the client writes on", () => Task.FromResult(Acknowledged.Count > before + writes));
+    }
 
     public async Task Stop()
     {
@@ -40,5 +43,24 @@ internal sealed class Writer : IAsyncDisposable
     {
         await Stop();
         _stop.Dispose();
+    }
+
+    private async Task Write(TimeSpan patience)
+    {
+        using var client = _cluster.Client(patience);
+        while (!_stop.IsCancellationRequested)
+        {
+            var key = $"key-{Acknowledged.Count:D5}";
+            var answer = await client.Write(HttpMethod.Put, "/v1/kv/" + key, [1], null, CancellationToken.None);
+            if (answer.Ok)
+            {
+                Acknowledged.Add(key);
+                continue;
+            }
+
+            (answer.Problem.Outcome == "unknown" ? Unknown : Failures).Add(answer.Problem.Detail);
+            if (answer.Problem.Outcome is not ("unknown" or "notCommitted"))
+                WithoutOutcome.Add(answer.Problem.Detail);
+        }
     }
 }

@@ -3,26 +3,10 @@ using Raft.Specs.Processes.Scenarios;
 
 namespace Raft.Specs.Library.Node;
 
-/// <summary>Clusters of real node actors in virtual time.</summary>
+/// <summary>What only real node actors in virtual time can show, beyond <see cref="ScenarioSpecs"/>.</summary>
 public sealed class ClusterSpecs : NodeSpecs
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-
-    [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    [InlineData(5)]
-    public void A_cluster_elects_one_leader_and_replicates_what_a_client_writes(int nodes)
-    {
-        using var cluster = Cluster(nodes);
-        cluster.Elect();
-
-        Assert.Equal(Written.Yes, cluster.Set("x", "1"));
-        Assert.Equal("1", cluster.Get("x", via: nodes));
-
-        cluster.Converge();
-        Assert.All(cluster.Nodes, n => Assert.Equal("1", n.Content()["x"]));
-    }
 
     [Fact]
     public void A_new_node_without_members_logs_what_it_waits_for()
@@ -32,25 +16,6 @@ public sealed class ClusterSpecs : NodeSpecs
         cluster.Run(Second);
 
         Assert.Single(cluster[1].LogLines, line => line.Contains("n1 has no members", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public void After_a_crash_of_the_leader_the_next_one_has_every_acknowledged_write(int nodes)
-    {
-        using var cluster = Cluster(nodes);
-        var first = cluster.ElectNode();
-        Assert.Equal(Written.Yes, cluster.Set("x", "1"));
-
-        first.Crash();
-        var second = cluster.ElectNode();
-        Assert.Equal(Written.Yes, cluster.Set("y", "2"));
-        first.Start();
-
-        cluster.Converge();
-        Assert.NotEqual(first, second);
-        Assert.All(cluster.Nodes, n => Assert.Equal("1 2", $"{n.Content()["x"]} {n.Content()["y"]}"));
     }
 
     /// <summary>The leader sends an entry from its memory to a follower that was away.</summary>
@@ -126,24 +91,6 @@ public sealed class ClusterSpecs : NodeSpecs
         Assert.NotEqual(Written.Yes, cluster.Set("x", "1"));
         Assert.Throws<UnansweredException>(() => cluster.Get("x"));
         Assert.All(cluster.Nodes.Where(n => n.IsUp), n => Assert.Null(n.Status()!.Leader));
-    }
-
-    [Fact]
-    public void After_a_restart_of_all_nodes_every_acknowledged_write_exists()
-    {
-        using var cluster = Cluster(3);
-        cluster.Elect();
-        for (var i = 0; i < 20; i++)
-            Assert.Equal(Written.Yes, cluster.Set($"k{i}", $"{i}"));
-
-        foreach (var node in cluster.Nodes)
-            node.Crash();
-        foreach (var node in cluster.Nodes)
-            node.Start();
-        cluster.Elect();
-
-        cluster.Converge();
-        Assert.All(cluster.Nodes, n => Assert.Equal(20, n.Content().Count));
     }
 
     [Fact]

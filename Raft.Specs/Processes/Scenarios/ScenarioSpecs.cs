@@ -14,22 +14,25 @@ public abstract class ScenarioSpecs : NodeSpecs
     /// <summary>Creates a cluster of this level.</summary>
     protected abstract IScenarioCluster Cluster(int nodes);
 
-    [Fact]
-    public void Every_client_reads_the_writes_of_every_other_client()
+    [Theory]
+    [InlineData(3)]
+    public void Every_client_reads_the_writes_of_every_other_client(int nodes)
     {
-        using var cluster = Cluster(3);
+        using var cluster = Cluster(nodes);
         cluster.Elect();
 
         Assert.Equal(Written.Yes, cluster.Set("x", "1"));
 
         for (var node = 1; node <= cluster.Size; node++)
             Assert.Equal("1", cluster.Get("x", via: node));
+        AssertAllHave(cluster, ["x=1"]);
     }
 
-    [Fact]
-    public void The_next_leader_has_every_write_that_the_crashed_leader_acknowledged()
+    [Theory]
+    [InlineData(3)]
+    public void The_next_leader_has_every_write_that_the_crashed_leader_acknowledged(int nodes)
     {
-        using var cluster = Cluster(3);
+        using var cluster = Cluster(nodes);
         var first = cluster.Elect();
         Assert.Equal(Written.Yes, cluster.Set("x", "1"));
 
@@ -38,6 +41,9 @@ public abstract class ScenarioSpecs : NodeSpecs
 
         Assert.NotEqual(first, second);
         Assert.Equal("1", cluster.Get("x"));
+        Assert.Equal(Written.Yes, cluster.Set("y", "2"));
+        cluster.Restart(first);
+        AssertAllHave(cluster, ["x=1", "y=2"]);
     }
 
     [Fact]
@@ -97,7 +103,8 @@ public abstract class ScenarioSpecs : NodeSpecs
     {
         using var cluster = Cluster(3);
         cluster.Elect();
-        cluster.Set("x", "1");
+        for (var i = 0; i < 20; i++)
+            Assert.Equal(Written.Yes, cluster.Set($"k{i}", $"{i}"));
         for (var node = 1; node <= 3; node++)
             cluster.Crash(node);
 
@@ -105,7 +112,8 @@ public abstract class ScenarioSpecs : NodeSpecs
             cluster.Restart(node);
         cluster.Elect();
 
-        Assert.Equal("1", cluster.Get("x"));
+        Assert.Equal("19", cluster.Get("k19"));
+        AssertAllHave(cluster, [.. Enumerable.Range(0, 20).Select(i => $"k{i}={i}")]);
     }
 
     [Fact]
@@ -137,5 +145,13 @@ public abstract class ScenarioSpecs : NodeSpecs
         Assert.NotEqual(hung, second);
         Assert.Equal(Written.Yes, cluster.Set("x", "2", via: second));
         Assert.Equal("2", cluster.Get("x", via: second));
+    }
+
+    /// <summary>Lets the nodes catch up, and compares the state of each with these items.</summary>
+    private static void AssertAllHave(IScenarioCluster cluster, string[] items)
+    {
+        cluster.Run(5 * Second);
+        for (var node = 1; node <= cluster.Size; node++)
+            Assert.Equivalent(items, cluster.Content(node).Select(item => $"{item.Key}={item.Value}").ToArray(), true);
     }
 }
