@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Autopilot;
@@ -20,10 +21,11 @@ public sealed class RaftGroups : ExtensionIdProvider<RaftGroupsExtension>
 {
     private static readonly RaftGroups Id = new();
 
-    /// <summary>The groups of a system.</summary>
+    /// <summary>Returns the Raft groups of an actor system, to start or find one.</summary>
     public static new RaftGroupsExtension Get(ActorSystem system) => Id.Apply(system);
 
-    /// <summary>The same as <see cref="Get"/>.</summary>
+    /// <summary>An older name of <see cref="Get"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static RaftGroupsExtension For(ActorSystem system) => Get(system);
 
     /// <inheritdoc/>
@@ -98,10 +100,12 @@ public sealed class RaftGroupsExtension : IExtension
     }
 
     /// <summary>
-    /// Returns a client of this process's node that outlives the node. You can get it before the node starts, and keep
-    /// it when the node stops and starts again. Without a node its requests wait until their timeouts.
+    /// Superseded by <c>AddRaftClient</c> and <see cref="RaftGroup.Client"/>. Returns a client that outlives this
+    /// process's node. You can get it before the node starts, and keep it when the node stops and starts again. Without
+    /// a node its requests wait until their timeouts.
     /// </summary>
     /// <param name="group">The group's name.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public RaftClient ClientOf(string group) => _clients.GetOrAdd(group, name => new(() => RaftClient.Through(
         _system, name, [_system.ActorOf(NodeRelay.Props(() => Find(name)?.Node))]))).Value;
 
@@ -134,7 +138,7 @@ public sealed class RaftGroupsExtension : IExtension
     /// Starts this process's nodes of several groups with the settings below <c>raft</c> in the configuration of the
     /// actor system. See <see cref="StartShards(string, int, RaftSettings, Func{IStateMachine})"/>.
     /// </summary>
-    /// <param name="name">The name before the group's number.</param>
+    /// <param name="name">The common name of the shards, such as <c>bank</c> for <c>bank-1</c>.</param>
     /// <param name="count">The number of groups, at least 1. It cannot change later.</param>
     /// <param name="machine">Creates the state machine of a group.</param>
     public IReadOnlyList<RaftGroup> StartShards(string name, int count, Func<IStateMachine> machine) =>
@@ -145,7 +149,7 @@ public sealed class RaftGroupsExtension : IExtension
     /// with a <see cref="ShardedClient"/>. If all members have the same priority, each group prefers another one as its
     /// leader, so that the leaders are spread over the nodes.
     /// </summary>
-    /// <param name="name">The name before the group's number.</param>
+    /// <param name="name">The common name of the shards, such as <c>bank</c> for <c>bank-1</c>.</param>
     /// <param name="count">
     /// The number of groups, at least 1. It is stored, and cannot change later.
     /// </param>
@@ -170,7 +174,7 @@ public sealed class RaftGroupsExtension : IExtension
     /// Starts one of the groups of <see cref="StartShards(string, int, RaftSettings, Func{IStateMachine})"/>, in a
     /// process that has only some of them. It throws the same exceptions.
     /// </summary>
-    /// <param name="name">The name before the group's number.</param>
+    /// <param name="name">The common name of the shards, such as <c>bank</c> for <c>bank-1</c>.</param>
     /// <param name="number">The group's number, from 1.</param>
     /// <param name="count">The number of all groups.</param>
     /// <param name="settings">The node's settings.</param>
@@ -184,9 +188,9 @@ public sealed class RaftGroupsExtension : IExtension
     }
 
     /// <summary>
-    /// Deletes all data of this process's stopped replica, after a majority of its group has confirmed that it is no
-    /// member. A tombstone stays, so a node with this name never starts in this group from these files again. After a
-    /// crash or a failure, call it again.
+    /// Deletes all data of this process's stopped replica, after a majority of its group has confirmed that the replica
+    /// is no longer a member. A tombstone stays, so a node with this name never starts in this group from these files
+    /// again. After a crash or a failure, call it again.
     /// </summary>
     /// <param name="group">The group's name.</param>
     /// <param name="timeout">The time limit for each of the two requests to the group.</param>

@@ -6,12 +6,12 @@ namespace Raft.Actors.Client;
 
 /// <summary>
 /// Changes the members of a group. Each call ends when the last configuration of its change is committed. Until its
-/// timeout it tries again if another change is in progress or if the leader changes.
+/// timeout, a call retries if another change is in progress or if the leader changes.
 /// </summary>
 /// <remarks>
-/// Each call has the index of the configuration that the caller knows, or null for any. If the members have changed
-/// since, the answer is <see cref="CommandAnswer.MembersChanged"/> and the call changes nothing. A committed index of 0
-/// means that no change was necessary.
+/// Each call takes the index of the configuration that you expect, or null for any. If the members have changed since,
+/// the answer is <see cref="CommandAnswer.MembersChanged"/> and the call changes nothing. A committed index of 0 means
+/// that no change was necessary.
 /// </remarks>
 public sealed class GroupMembers
 {

@@ -40,7 +40,7 @@ public sealed record SubscribeToChanges(IActorRef Subscriber);
 /// <param name="Subscriber">The actor.</param>
 public sealed record UnsubscribeFromGroup(IActorRef Subscriber);
 
-/// <summary>This node has applied a command. It may have come from any node.</summary>
+/// <summary>This node has applied a command. The command may have been sent through any node.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Index">The command's position in the log.</param>
 /// <param name="Command">The command; a <c>byte[]</c> if the state machine is not typed.</param>
@@ -48,9 +48,9 @@ public sealed record UnsubscribeFromGroup(IActorRef Subscriber);
 public sealed record CommandApplied(string Group, long Index, object Command, object Answer);
 
 /// <summary>
-/// The state has changed in ways that the subscriber was not told: it has just subscribed, a snapshot has replaced the
-/// state, or 64 MiB of changes were waiting. Query the state again, and skip each <see cref="CommandApplied"/> up to
-/// the <see cref="ReadAnswer.Value.AppliedIndex"/> of the response.
+/// The subscriber has missed some changes, because it has just subscribed, a snapshot has replaced the state, or 64 MiB
+/// of changes were waiting. Query the state again, and skip each <see cref="CommandApplied"/> up to the
+/// <see cref="ReadAnswer.Value.AppliedIndex"/> of the response.
 /// </summary>
 /// <param name="Group">The group.</param>
 public sealed record ChangesMissed(string Group);

@@ -3,7 +3,9 @@ using Akka.Actor;
 
 namespace Raft.Actors.Client;
 
-/// <summary>What a <see cref="TypedClient{TCommand, TQuery, TAnswer}"/> needs of a group.</summary>
+/// <summary>
+/// What a <see cref="TypedClient{TCommand, TQuery, TAnswer}"/> needs from a group: its client and an actor system.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IClientSource
 {

@@ -12,18 +12,22 @@ namespace Raft.Actors.Machines;
 public interface IRaftClient<out TMachine>
     where TMachine : RaftMachine
 {
-    /// <summary>Replicates a command, and returns its reply. It is applied at most once for each call.</summary>
+    /// <summary>Replicates a command, and returns its reply. Each call applies the command at most once.</summary>
     /// <param name="command">The command.</param>
     /// <param name="cancel">Cancels the wait, but not the command.</param>
-    /// <exception cref="CommandFailedException">Its handler has thrown. Nothing has changed.</exception>
-    /// <exception cref="RaftRequestException">It has another outcome without a reply.</exception>
+    /// <exception cref="CommandFailedException">The command's handler threw. Nothing has changed.</exception>
+    /// <exception cref="RaftRequestException">
+    /// The command was refused, or its outcome is unknown: check <see cref="RaftRequestException.MayBeApplied"/>.
+    /// </exception>
     Task<TReply> Send<TReply>(IRaftCommand<TReply> command, CancellationToken cancel = default);
 
     /// <summary>As <see cref="Send"/>, but each outcome is a value and not an exception.</summary>
     Task<TypedAnswer<TReply>> TrySend<TReply>(IRaftCommand<TReply> command, CancellationToken cancel = default);
 
-    /// <summary>Returns the reply to a query. It includes each command that was acknowledged before.</summary>
-    /// <exception cref="RaftRequestException">There is no reply. You can send the query again.</exception>
+    /// <summary>
+    /// Returns the reply to a query. The reply reflects every command that was acknowledged before the call.
+    /// </summary>
+    /// <exception cref="RaftRequestException">The group could not answer. You can send the query again.</exception>
     Task<TReply> Read<TReply>(IRaftQuery<TReply> query, CancellationToken cancel = default);
 
     /// <summary>As <see cref="Read"/>, but each outcome is a value, and you can choose the consistency.</summary>
@@ -45,15 +49,16 @@ public static class RaftChanges
     /// <summary>
     /// Returns the present state, and then each successful command with the state after it. The first state includes
     /// all commands that were acknowledged before, so it waits for a leader. If 8,192 changes or 64 MiB of commands
-    /// wait for the reader, it continues with the present state. The feed ends when this process's node stops.
+    /// wait for the reader, the feed skips them and continues with the present state. The feed ends when this process's
+    /// node stops.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The client is not that of a node in this process.</exception>
+    /// <exception cref="InvalidOperationException">This process has no node of the group.</exception>
     public static IAsyncEnumerable<RaftChange<TState>> Changes<TState>(
         this IRaftClient<RaftMachine<TState>> client, CancellationToken cancel = default)
         where TState : notnull => (client as MachineClient ?? throw MachineClient.NoFeed()).Changes<TState>(cancel);
 }
 
-/// <summary>A command or a query has no reply.</summary>
+/// <summary>The group has refused a command or a query, or has not answered it in time.</summary>
 /// <param name="outcome">A <see cref="CommandAnswer"/> or a <see cref="ReadAnswer"/>.</param>
 public sealed class RaftRequestException(ClientAnswer outcome) : Exception($"The request has no reply: {outcome}")
 {

@@ -91,7 +91,10 @@ public sealed class RaftClient : IDisposable
             : throw new ArgumentException("a client needs the address of a node", nameof(nodes));
     }
 
-    /// <summary>Creates such a client in a member of an Akka.Cluster. It needs no addresses.</summary>
+    /// <summary>
+    /// Creates a client of a group whose nodes run on other members of an Akka.Cluster. The client finds them by their
+    /// role.
+    /// </summary>
     /// <param name="system">An actor system with Akka.Cluster.</param>
     /// <param name="group">The group's name.</param>
     /// <param name="role">The role of the members that run the group's nodes. They may join later.</param>
@@ -112,7 +115,9 @@ public sealed class RaftClient : IDisposable
             Gateway.Tell(PoisonPill.Instance);
     }
 
-    /// <summary>Whether both are the same client. A <see cref="ShardedClient"/> can have copies of it.</summary>
+    /// <summary>
+    /// Whether the other object is the same client. A <see cref="ShardedClient"/> can have copies of it.
+    /// </summary>
     public override bool Equals(object? obj) => obj is RaftClient other && other._ended == _ended;
 
     /// <inheritdoc/>
@@ -188,7 +193,8 @@ public sealed class RaftClient : IDisposable
         Read(default, ReadConsistency.Linearizable, timeout, cancel);
 
     /// <summary>
-    /// Replicates a command with a number from the caller. So the caller can send it again, also from another process.
+    /// Replicates a command that the caller has numbered, so that the caller can safely send it again, also from
+    /// another process.
     /// </summary>
     /// <param name="command">The command with its session and sequence.</param>
     /// <param name="timeout">The time limit for all tries.</param>

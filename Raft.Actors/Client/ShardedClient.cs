@@ -21,7 +21,7 @@ public sealed class ShardedClient(IReadOnlyList<RaftClient> shards)
 
     /// <summary>Connects to shards in other processes: see <see cref="RaftClient.Connect"/>.</summary>
     /// <param name="system">An actor system with Akka.Remote.</param>
-    /// <param name="name">The name before a group's number.</param>
+    /// <param name="name">The common name of the shards, such as <c>bank</c> for <c>bank-1</c>.</param>
     /// <param name="count">The number of groups, at least 1.</param>
     /// <param name="nodes">The addresses of hosts. Each shard needs a node at one of them.</param>
     /// <returns>The client. To end it, dispose of each of its <see cref="Shards"/>.</returns>
@@ -32,7 +32,7 @@ public sealed class ShardedClient(IReadOnlyList<RaftClient> shards)
         return new([.. groups.Select(group => RaftClient.Connect(system, group, given))]);
     }
 
-    /// <summary>The client of the group that has a key.</summary>
+    /// <summary>Returns the client of the shard that owns a key.</summary>
     public RaftClient For(string key) => Shards[ShardOf(key, Shards.Count)];
 
     /// <summary>

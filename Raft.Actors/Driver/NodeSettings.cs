@@ -57,8 +57,8 @@ public record NodeSettings
     public long MaxStateBytes { get; init; } = long.MaxValue;
 
     /// <summary>
-    /// The most memory for the state in bytes. A larger state rests on the disk, if the state machine can do that.
-    /// Unless you set it, it is smaller in a process with little memory or many groups.
+    /// The most memory for the state in bytes. A larger state moves to disk, if the state machine supports that. The
+    /// default is smaller in a process with little memory or many groups.
     /// </summary>
     public long StateMemoryBytes
     {
@@ -89,7 +89,7 @@ public record NodeSettings
     /// </summary>
     public int RetainEntries { get; init; } = 10_000;
 
-    /// <summary>The most bytes of those entries.</summary>
+    /// <summary>The most bytes of the entries that stay in memory before a snapshot.</summary>
     public long RetainBytes { get; init; } = 64L << 20;
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -43,13 +44,13 @@ public static class RaftAkkaHosting
     /// stops.
     /// </summary>
     /// <remarks>
-    /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>: what you set there overrides what the group
-    /// brings for Akka.Remote. The group's time limits and sizes replace the defaults of Akka.NET, and the log lists
-    /// them. Without these calls, the node listens at its own address in <see
-    /// cref="RaftGroupOptions.Members"/>. <c>IRequiredActor&lt;TMachine&gt;</c> is the node; see <see
-    /// cref="GetRaftGroup"/>. If a setting is not valid, the start of the host fails with a <see
-    /// cref="RaftConfigException"/>. It also fails if the node cannot read its disk. There are two health checks,
-    /// <c>raft-NAME-live</c> with the tag "live" and <c>raft-NAME-ready</c> with the tag "ready".
+    /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>: your settings there override the group's defaults
+    /// for Akka.Remote. The group's time limits and sizes replace the defaults of Akka.NET, and the log lists them.
+    /// Without these calls, the node listens at its own address in <see cref="RaftGroupOptions.Members"/>.
+    /// <c>IRequiredActor&lt;TMachine&gt;</c> is the node; see <see cref="GetRaftGroup"/>. If a setting is not valid,
+    /// the start of the host fails with a <see cref="RaftConfigException"/>. It also fails if the node cannot read its
+    /// disk. There are two health checks, <c>raft-NAME-live</c> with the tag "live" and <c>raft-NAME-ready</c> with the
+    /// tag "ready".
     /// </remarks>
     /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
     /// <param name="akka">The configuration of the actor system.</param>
@@ -64,7 +65,10 @@ public static class RaftAkkaHosting
         return akka.WithRaftGroup<TMachine>(group, options);
     }
 
-    /// <summary>Adds this process's node of a group to the actor system, with options that exist already.</summary>
+    /// <summary>
+    /// Superseded by the overload with a configuration section. Adds this process's node of a group to the actor
+    /// system, with ready-made options.
+    /// </summary>
     /// <remarks>
     /// See <see cref="WithRaftGroup{TMachine}(AkkaConfigurationBuilder, string, Action{RaftGroupOptions}?)"/>.
     /// </remarks>
@@ -72,6 +76,7 @@ public static class RaftAkkaHosting
     /// <param name="akka">The configuration of the actor system.</param>
     /// <param name="group">The group's name, the same on all its nodes.</param>
     /// <param name="options">The node's options.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static AkkaConfigurationBuilder WithRaftGroup<TMachine>(
         this AkkaConfigurationBuilder akka, string group, RaftGroupOptions options)
         where TMachine : class, IStateMachine
@@ -108,8 +113,7 @@ public static class RaftAkkaHosting
         RaftGroup.Of(await node.GetAsync(cancel).ConfigureAwait(false));
 
     /// <summary>
-    /// Sets the settings of the lease that a Raft group stores. An actor system with a group has the default settings
-    /// without this call.
+    /// Configures the Akka.Coordination lease that a Raft group stores. You need this call only to change its defaults.
     /// </summary>
     /// <param name="akka">The configuration of the actor system.</param>
     /// <param name="lease">The settings of the lease.</param>

@@ -15,7 +15,7 @@ public static class RaftOffline
     private static readonly Config Local =
         ConfigurationFactory.ParseString("akka { loglevel = WARNING, actor.provider = local }");
 
-    /// <summary>Opens the node of a section of the host's configuration.</summary>
+    /// <summary>Opens a stopped node, with the settings in a section of the host's configuration.</summary>
     /// <param name="group">The group's name.</param>
     /// <param name="settings">The section that the host passes to <c>WithRaftGroup</c>.</param>
     /// <param name="work">Gets the node, and may use it until its task ends.</param>
@@ -27,7 +27,9 @@ public static class RaftOffline
         return Open(group, options, work);
     }
 
-    /// <summary>Opens the node of options that the program sets. Put any other HOCON of the node into them.</summary>
+    /// <summary>
+    /// Opens a stopped node that you configure in code. The options must include any other HOCON of the node.
+    /// </summary>
     /// <param name="group">The group's name.</param>
     /// <param name="options">The options of the node.</param>
     /// <param name="work">Gets the node, and may use it until its task ends.</param>

@@ -18,7 +18,9 @@ public sealed class RaftShards
         Routers.Add(Router = system.ActorOf(ShardRouter.Props(this)), this);
     }
 
-    /// <summary>This process's nodes of all shards in their order, also those that are no members.</summary>
+    /// <summary>
+    /// This process's nodes of all shards in their order, including nodes that are not members of their shard.
+    /// </summary>
     public IReadOnlyList<RaftGroup> Groups => [.. Routes.Select(route => route.Group)];
 
     /// <summary>
@@ -28,12 +30,12 @@ public sealed class RaftShards
 
     internal IReadOnlyList<ShardRoute> Routes { get; }
 
-    /// <summary>This process's node of the shard that has a key.</summary>
+    /// <summary>This process's node of the shard that owns a key.</summary>
     public RaftGroup For(string key) => RouteOf(key).Group;
 
     /// <summary>
-    /// The present client of the shard that has a key. It uses other hosts if this one has no running member, so get it
-    /// for each request, and do not dispose of it.
+    /// The present client of the shard that owns a key. It uses other hosts if this one has no running member, so get
+    /// it for each request, and do not dispose of it.
     /// </summary>
     public RaftClient ClientFor(string key) => RouteOf(key).Client;
 

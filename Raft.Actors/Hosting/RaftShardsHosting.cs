@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
@@ -21,7 +22,7 @@ public static class RaftShardsHosting
     /// </summary>
     /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
     /// <param name="akka">The configuration of the actor system.</param>
-    /// <param name="name">The name before a group's number.</param>
+    /// <param name="name">The common name: <c>bank</c> gives <c>bank-1</c>, <c>bank-2</c> and so on.</param>
     /// <param name="count">The number of groups, at least 1. With another one later, the host does not start.</param>
     /// <param name="settings">The section with the settings of each node.</param>
     /// <param name="keyOf">Returns the key of a command or a query. A key must never change.</param>
@@ -59,21 +60,22 @@ public static class RaftShardsHosting
     }
 
     /// <summary>Waits until the shards have started, and returns them.</summary>
-    /// <typeparam name="TMachine">Their state machine.</typeparam>
-    /// <param name="router">Their router.</param>
+    /// <typeparam name="TMachine">The state machine of the shards.</typeparam>
+    /// <param name="router">The actor that <c>WithRaftShards</c> has registered.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public static async Task<RaftShards> GetRaftShards<TMachine>(
         this IRequiredActor<TMachine> router, CancellationToken cancel = default) =>
         RaftShards.Of(await router.GetAsync(cancel).ConfigureAwait(false));
 
     /// <summary>
-    /// Waits until the shards have started. Returns a client that sends each request to the shard of its key. It has no
-    /// change feed, because each shard has its own.
+    /// Superseded by <c>AddRaftClient</c>. Waits until the shards have started, and returns a client that sends each
+    /// request to the shard of its key. It has no change feed, because each shard has its own.
     /// </summary>
-    /// <typeparam name="TMachine">Their state machine.</typeparam>
-    /// <param name="router">Their router.</param>
+    /// <typeparam name="TMachine">The state machine of the shards.</typeparam>
+    /// <param name="router">The actor that <c>WithRaftShards</c> has registered.</param>
     /// <param name="timeout">The time limit of each request; 30 s by default.</param>
     /// <param name="cancel">Cancels the wait.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static async Task<IRaftClient<TMachine>> GetShardsClient<TMachine>(
         this IRequiredActor<TMachine> router, TimeSpan? timeout = null, CancellationToken cancel = default)
         where TMachine : RaftMachine

@@ -4,10 +4,8 @@ using Raft.Actors.Store.Disk;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>
-/// The key-value store on the disk. It leaves the disk only when it restores a whole image, because snapshots with
-/// changes need the file.
-/// </summary>
+// The key-value store on the disk. It leaves the disk only when it restores a whole image, because snapshots with
+// changes need the file.
 public sealed partial class KeyValueMachine
 {
     private StoreFolder? _folder;

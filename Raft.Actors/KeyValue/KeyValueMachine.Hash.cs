@@ -1,6 +1,6 @@
 namespace Raft.Actors.Machines;
 
-/// <summary>The hashes of the key-value store.</summary>
+// The hashes of the key-value store.
 public sealed partial class KeyValueMachine : IHashedState
 {
     /// <inheritdoc/>

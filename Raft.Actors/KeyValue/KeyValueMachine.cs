@@ -6,7 +6,7 @@ namespace Raft.Actors.Machines;
 /// <summary>
 /// The key-value store: a sorted map from keys to bytes, with the history of its changes, transactions and leases.
 /// <see cref="Capture"/> is fast for any number of keys, because the image uses the same memory (see
-/// <see cref="ItemPages"/>). After <see cref="Open"/> a large store rests on the disk.
+/// <see cref="ItemPages"/>). After <see cref="Open"/> a large store moves to disk.
 /// </summary>
 /// <remarks>
 /// The state machine limits what one command costs: see <see cref="StoreProblem"/>. It does not check the size of a key

@@ -45,7 +45,9 @@ public sealed class RaftLease : Lease
 
     /// <summary>Acquires the lease if it is free, and then renews it.</summary>
     /// <returns>True if this owner has the lease, false if another owner has it.</returns>
-    /// <exception cref="LeaseException">It is unknown whether this owner has the lease. Try again.</exception>
+    /// <exception cref="LeaseException">
+    /// The cluster has not confirmed whether this owner has the lease. Try again.
+    /// </exception>
     public override async Task<bool> Acquire()
     {
         await _turn.WaitAsync().ConfigureAwait(false);
@@ -93,7 +95,8 @@ public sealed class RaftLease : Lease
     /// <summary>Releases the lease, so that another owner can get it at once.</summary>
     /// <returns>True: this owner does not have the lease any more.</returns>
     /// <exception cref="LeaseException">
-    /// It is unknown whether the lease is released. This owner does not use it any more, and it expires in the cluster.
+    /// The cluster has not confirmed whether the lease is released. This owner does not use it any more, and it expires
+    /// in the cluster.
     /// </exception>
     public override async Task<bool> Release()
     {

@@ -1,7 +1,7 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// A state machine whose state can rest on the disk instead of in memory. The log is its write-ahead log: it applies
+/// A state machine whose state can live on disk instead of in memory. The log is its write-ahead log: it applies
 /// commands in memory, and writes what they changed to its disk when the node takes a snapshot. So a snapshot has only
 /// the changes, and a restart reads no image of the whole state. While the state is small, the machine can keep it in
 /// memory, as any other state machine does.
@@ -14,9 +14,9 @@ namespace Raft.Actors.Machines;
 public interface IDurableStateMachine : IStateMachine, IDisposable
 {
     /// <summary>
-    /// The memory of the changes since the last capture, or 0. A small command can have large ones. The node takes a
-    /// snapshot when they reach twice <c>raft.snapshot.every-size</c>. Above four times that size, and at least
-    /// 128 MiB, new commands wait. The node reads this after each command, so it must be fast.
+    /// The memory of the changes since the last capture, or 0. A small command can cause large changes. The node takes
+    /// a snapshot when they reach twice <c>raft.snapshot.every-size</c>. Above four times that size, and at least 128
+    /// MiB, new commands wait. The node reads this after each command, so it must be fast.
     /// </summary>
     long UncommittedBytes => 0;
 
@@ -31,7 +31,7 @@ public interface IDurableStateMachine : IStateMachine, IDisposable
     /// <summary>Opens the state on the disk. The node calls this once, before all other methods.</summary>
     /// <param name="folder">A folder that only this state machine uses. It may not exist.</param>
     /// <param name="memoryBytes">
-    /// The most memory for the state, from <c>raft.state-memory</c>. A larger state rests on the disk.
+    /// The most memory for the state, from <c>raft.state-memory</c>. A larger state belongs on disk.
     /// </param>
     /// <returns>The position of the last commit, or 0 if the disk has no whole state.</returns>
     long Open(string folder, long memoryBytes);

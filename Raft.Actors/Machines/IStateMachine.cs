@@ -16,8 +16,8 @@ public interface IStateMachine
     /// <summary>Applies a committed command.</summary>
     /// <param name="context">The command's position in the log, and the cluster's time.</param>
     /// <param name="command">
-    /// The command as bytes. They never change, so the state machine may keep them. If it cannot read them, it must
-    /// return an answer and not throw.
+    /// The command as bytes. They never change, so the state machine may keep them. If the state machine cannot read
+    /// them, it must return an answer and not throw.
     /// </param>
     /// <returns>The answer for the client that sent the command.</returns>
     /// <exception cref="CommandFailedException">
@@ -27,7 +27,8 @@ public interface IStateMachine
     ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command);
 
     /// <summary>
-    /// Answers a query. It must not change the state. If it throws, the caller gets the reason and the node continues.
+    /// Answers a query. It must not change the state. If this method throws, the caller gets the reason and the node
+    /// continues.
     /// </summary>
     /// <param name="query">
     /// The query as bytes. It is never empty: the node answers an empty query itself (see
@@ -62,9 +63,9 @@ public interface IStateMachine
     void Restore(Stream image, long index) => Restore(image);
 
     /// <summary>
-    /// Returns a new, empty state machine without side effects, or null. With one, the node restores each whole image
-    /// into it, and lets the snapshot replace the log only if it then writes the same image. This needs the memory of a
-    /// second state. Any thread calls this method.
+    /// Returns a new, empty state machine without side effects, or null. The node tests each snapshot by restoring it
+    /// into this instance, and deletes the log only if the instance then writes the same image. This needs the memory
+    /// of a second state. Any thread calls this method.
     /// </summary>
     IStateMachine? CreateEmpty() => null;
 
@@ -116,7 +117,7 @@ public interface IStateMachine
 /// <summary>A feature level for a command that earlier versions can read too.</summary>
 /// <param name="Level">The level, or 0. The leader raises the log to it if all members know it.</param>
 /// <param name="IsRequired">
-/// Whether the command is refused until they do, because it would harm an earlier version in the present state.
+/// Whether the command is refused until all members know the level, because it would harm an earlier version.
 /// </param>
 public readonly record struct LevelRequest(int Level, bool IsRequired = false);
 

@@ -64,7 +64,7 @@ public sealed record NodeSuspended(string Group, NodeId Node);
 /// <param name="Cause">The exception, or null.</param>
 internal sealed record NodeFailed(string Reason, Exception? Cause);
 
-/// <summary>A node stopped by itself, because it could otherwise break a promise to another node or a client.</summary>
+/// <summary>A node stopped by itself, because it cannot continue safely, for example after a disk failure.</summary>
 public sealed class RaftNodeFailedException(string reason, Exception? cause) : Exception(reason, cause);
 
 /// <summary>The driver's timer fires.</summary>

@@ -18,7 +18,7 @@ namespace Raft.Actors.Offline;
 public sealed record JournalRecord(long SequenceNr, RaftEvent Event);
 
 /// <summary>The result of reading a journal.</summary>
-/// <param name="Ledger">The ledger that the node would have after a start.</param>
+/// <param name="Ledger">The term, the vote and the log that the node would have after a start.</param>
 /// <param name="LastSequenceNr">The number of the last readable event.</param>
 /// <param name="Damage">The problem with the next record, or null if all records are readable.</param>
 public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? Damage);
@@ -86,7 +86,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// After the loss of a majority: continues the group from this node's data. Entries that only other nodes have are
     /// lost. Start the other members with empty data folders: the group serves when a majority of them has joined.
     /// </summary>
-    /// <param name="note">The user and the reason, for the journal.</param>
+    /// <param name="note">Who does this and why. The node records it in its journal.</param>
     /// <param name="alone">Whether the node becomes a group of one, which serves at once.</param>
     /// <exception cref="InvalidDataException">
     /// The journal is damaged or empty, or the settings do not say which members to expect.
@@ -95,11 +95,11 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         Recover(ledger => Expected(ledger.Configuration, alone).AsLearners(), note);
 
     /// <summary>
-    /// The same with named members. This node is the only voter and serves at once, so never do it on two nodes. The
-    /// others become voters when they have caught up.
+    /// Continues the group from this node's data, with the given members. This node is the only voter and serves at
+    /// once, so never do it on two nodes. The others become voters when they have caught up.
     /// </summary>
     /// <param name="members">The new members. This node must be one of them.</param>
-    /// <param name="note">The user and the reason, for the journal.</param>
+    /// <param name="note">Who does this and why. The node records it in its journal.</param>
     /// <exception cref="InvalidDataException">
     /// The journal is damaged or empty, or this node is not among the members.
     /// </exception>
@@ -110,7 +110,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// log and has no effect. Stop all nodes first, and do this on each of them; otherwise their states differ.
     /// </summary>
     /// <param name="index">The entry's index.</param>
-    /// <param name="note">The user and the reason, for the journal.</param>
+    /// <param name="note">Who does this and why. The node records it in its journal.</param>
     /// <exception cref="InvalidDataException">
     /// The journal is damaged, or the log has no command at this index.
     /// </exception>
@@ -122,7 +122,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// nodes before you start one; otherwise they do not find each other.
     /// </summary>
     /// <param name="members">Members with their new addresses. The others keep theirs.</param>
-    /// <param name="note">The user and the reason, for the journal.</param>
+    /// <param name="note">Who does this and why. The node records it in its journal.</param>
     /// <exception cref="InvalidDataException">
     /// The journal is damaged, or the node is in no cluster, or one of the members is not in it.
     /// </exception>
@@ -141,7 +141,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     public Task<JournalReport> Restore(Backup backup, bool alone = false) =>
         Restore(backup.Snapshot, RestoredImage.CopyOf(backup), Expected(backup.Configuration, alone), null);
 
-    /// <summary>The same with named members, in place of those that the settings expect.</summary>
+    /// <summary>Restores a backup with the given members, in place of those that the settings expect.</summary>
     /// <param name="backup">The backup.</param>
     /// <param name="members">The members of the new cluster. Name the same ones wherever you restore.</param>
     /// <exception cref="InvalidDataException">
@@ -151,7 +151,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
         Restore(backup.Snapshot, RestoredImage.CopyOf(backup), Named(members), null);
 
-    /// <summary>The same with a time, which is no longer needed: every restore reads the clock.</summary>
+    /// <summary>
+    /// Restores a backup with the given members and a time. The time is no longer needed: every restore reads the
+    /// clock.
+    /// </summary>
     /// <param name="backup">The backup.</param>
     /// <param name="members">The members of the new cluster. Name the same ones wherever you restore.</param>
     /// <param name="time">A time. Restored nodes with different ones ignore each other.</param>

@@ -1,6 +1,6 @@
 namespace Raft.Persistence;
 
-/// <summary>Why the journal has not done what it was asked.</summary>
+/// <summary>Why a request to the journal has failed.</summary>
 public enum JournalProblem
 {
     /// <summary>No majority has responded in time. A write may be stored all the same: a recovery shows it.</summary>

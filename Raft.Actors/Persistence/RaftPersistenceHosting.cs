@@ -77,13 +77,15 @@ public static class RaftPersistenceHosting
 /// Names a replicated journal, for <c>WithRaftPersistence</c> and for the options of Cluster.Sharding.
 /// </summary>
 /// <param name="isDefault">Whether actors without a <c>JournalPluginId</c> use it.</param>
-/// <param name="identifier">The last part of the ids of its plug-ins. Any but "raft" also names its group.</param>
+/// <param name="identifier">
+/// The last part of the ids of its plug-ins. Any value other than "raft" is also the name of the journal's group.
+/// </param>
 public sealed class RaftJournalOptions(bool isDefault = true, string identifier = "raft") : JournalOptions(isDefault)
 {
     /// <inheritdoc/>
     public override string Identifier { get; set; } = identifier;
 
-    /// <summary>The id of its <see cref="RaftReadJournal"/>.</summary>
+    /// <summary>The id of this journal's <see cref="RaftReadJournal"/>.</summary>
     public string QueryPluginId => $"akka.persistence.query.journal.{Identifier}";
 
     internal string Group => Identifier == "raft" ? "journal" : Identifier;
@@ -101,7 +103,7 @@ public sealed class RaftJournalOptions(bool isDefault = true, string identifier 
 
 /// <summary>Names the snapshot store of a replicated journal, for the options of Cluster.Sharding.</summary>
 /// <param name="isDefault">Whether actors without a <c>SnapshotPluginId</c> use it.</param>
-/// <param name="identifier">That of the <see cref="RaftJournalOptions"/>.</param>
+/// <param name="identifier">The identifier of the <see cref="RaftJournalOptions"/>.</param>
 public sealed class RaftSnapshotOptions(bool isDefault = true, string identifier = "raft") : SnapshotOptions(isDefault)
 {
     /// <inheritdoc/>

@@ -11,8 +11,8 @@ namespace Raft.Persistence;
 
 /// <summary>
 /// The queries of the replicated journal:
-/// <c>system.ReadJournalFor&lt;RaftReadJournal&gt;(RaftReadJournal.Identifier)</c>. Each has every item once, in the
-/// stored order, and reads only as fast as its stream demands.
+/// <c>system.ReadJournalFor&lt;RaftReadJournal&gt;(RaftReadJournal.Identifier)</c>. Each query returns every item once,
+/// in the stored order, and reads only as fast as its stream demands.
 /// </summary>
 /// <remarks>
 /// A <c>Current</c> query ends where the journal ended when its stream started. It fails with a
@@ -49,7 +49,9 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
     /// <inheritdoc cref="PersistenceIds"/>
     public Source<string, NotUsed> CurrentPersistenceIds() => Ids(isLive: false);
 
-    /// <summary>The events of an actor between two numbers, including both. It completes at the second.</summary>
+    /// <summary>
+    /// The events of an actor between two numbers, including both. The stream completes at the upper number.
+    /// </summary>
     public Source<EventEnvelope, NotUsed> EventsByPersistenceId(
         string persistenceId, long fromSequenceNr, long toSequenceNr) =>
         OfId(persistenceId, Interval.Of(fromSequenceNr, toSequenceNr), isLive: true);

@@ -19,8 +19,8 @@ public sealed record ChangeMembership(IReadOnlyList<Member> Members, IReadOnlyLi
 
     /// <summary>
     /// The configuration from which the caller computed this request, or null for any. If the members are others now,
-    /// the answer is <see cref="CommandAnswer.MembersChanged"/> and there is no change. An index alone does not show it
-    /// if the caller read the members on a node whose last entries another leader has replaced.
+    /// the answer is <see cref="CommandAnswer.MembersChanged"/> and there is no change. This is safer than an index,
+    /// which a new leader can reuse for another configuration.
     /// </summary>
     public ClusterConfiguration? ExpectedConfiguration { get; init; }
 

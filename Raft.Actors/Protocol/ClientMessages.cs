@@ -228,18 +228,18 @@ public abstract record CommandAnswer : ClientAnswer
     public sealed record Unknown(string Reason) : CommandAnswer;
 
     /// <summary>The command was refused, because too many requests are waiting. Try again later.</summary>
-    /// <param name="Reason">The limit, as a sentence.</param>
+    /// <param name="Reason">A sentence that names the limit.</param>
     public sealed record Busy(string Reason) : CommandAnswer;
 
     /// <summary>
     /// The command's session does not exist: it was never opened, or it has expired. This try was not applied. An
     /// earlier try may have been applied.
     /// </summary>
-    /// <param name="Reason">The session, as a sentence.</param>
+    /// <param name="Reason">A sentence that names the session.</param>
     public sealed record NoSession(string Reason) : CommandAnswer;
 
     /// <summary>The command was applied, but its answer is no longer stored. It was not applied again.</summary>
-    /// <param name="Reason">The command, as a sentence.</param>
+    /// <param name="Reason">A sentence that names the command.</param>
     public sealed record Forgotten(string Reason) : CommandAnswer;
 
     /// <summary>
@@ -293,7 +293,7 @@ public abstract record ReadAnswer : ClientAnswer
     public sealed record Unavailable(string Reason) : ReadAnswer;
 
     /// <summary>The read was refused, because too many reads are waiting. Try again later.</summary>
-    /// <param name="Reason">The limit, as a sentence.</param>
+    /// <param name="Reason">A sentence that names the limit.</param>
     public sealed record Busy(string Reason) : ReadAnswer;
 }
 

@@ -10,8 +10,8 @@ namespace Raft.Actors.Protocol;
 /// newer entries. It transfers leadership as soon as a voter with a higher priority has them.
 /// </param>
 /// <param name="Incarnation">
-/// The incarnation of the disk with which it joined, or 0 if it is not known yet. A node with the same name and another
-/// disk has lost its votes and entries. The others ignore it until it is added again.
+/// The random id of the disk with which the member joined, or 0 if it is not known yet. A node with the same name and
+/// another disk has lost its votes and entries. The others ignore it until it is added again.
 /// </param>
 public sealed record Member(NodeId Node, string Address, int Priority = Member.DefaultPriority, long Incarnation = 0)
 {
@@ -88,7 +88,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     public ImmutableSortedSet<NodeId>? Target { get; }
 
     /// <summary>
-    /// The epoch. It changes each time an operator starts the cluster again from one survivor or from a backup. The
+    /// A number that changes each time an operator starts the cluster again from one survivor or from a backup. The
     /// upper 16 bits count these starts. The lower bits differ between two starts with the same count. Nodes of
     /// different epochs ignore each other.
     /// </summary>

@@ -21,7 +21,9 @@ public enum EntryKind
     /// </summary>
     Level = 4,
 
-    /// <summary>The same for a log that needs a feature level of RaftAkka. Version 0.3.0 cannot read it.</summary>
+    /// <summary>
+    /// Raises the feature level of RaftAkka that the log needs. Version 0.3.0 cannot read this entry.
+    /// </summary>
     LibraryLevel = 5,
 }
 

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Raft.Actors.Protocol;
 
 /// <summary>
-/// An event in a node's journal. The node's ledger is the result of all its events in order, before and after a
-/// restart.
+/// An event in a node's journal. The node's term, vote and log are the result of all its events in order, before and
+/// after a restart.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record RaftEvent;
@@ -12,7 +12,7 @@ public abstract record RaftEvent;
 /// <summary>A node used a new disk for the first time. This is the first event of each journal.</summary>
 /// <param name="ClusterId">The id of the node's cluster.</param>
 /// <param name="Node">The node's name.</param>
-/// <param name="Incarnation">The incarnation of the disk: a random number.</param>
+/// <param name="Incarnation">A random number that identifies the disk.</param>
 /// <param name="Configuration">The first members; empty for a node that joins an existing cluster.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeBootstrapped(

@@ -12,9 +12,8 @@ namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// A transport for Akka.Remote (<c>akka.remote.dot-netty.tcp.transport-class</c>) with the addresses, the settings and
-/// the bytes of Akka's own. It tries each address of a name, outlasts slow name servers, and takes arriving bytes as a
-/// sign of life. A failed TLS handshake ends only its connection. It has no threads: DotNetty wakes one more for each
-/// message at both ends.
+/// the bytes of Akka's own. It tries each address of a name, uses the last known addresses while name servers are slow,
+/// and takes arriving bytes as a sign of life. A failed TLS handshake ends only its connection.
 /// </summary>
 public class RaftTcpTransport : Transport
 {
@@ -33,7 +32,7 @@ public class RaftTcpTransport : Transport
     private Socket? _server;
     private volatile bool _isStopped;
 
-    /// <summary>Akka.Remote creates it.</summary>
+    /// <summary>Creates the transport. Akka.Remote calls this.</summary>
     /// <param name="system">The actor system.</param>
     /// <param name="config">The settings of the transport.</param>
     public RaftTcpTransport(ActorSystem system, Config config)

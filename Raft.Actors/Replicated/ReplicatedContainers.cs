@@ -4,9 +4,10 @@ using Raft.Actors.Client;
 namespace Raft.Actors.Replicated;
 
 /// <summary>
-/// Named values, counters, dictionaries, sets, lists, queues and locks in a group whose state machine is a
-/// <see cref="ContainerMachine"/>. Each write is one entry of the log and is applied once. Reads are linearizable. A
-/// problem in the cluster is an answer and not an exception. This class is thread-safe, and creating it costs little.
+/// The client for containers: named values, counters, dictionaries, sets, lists, queues and locks in a group whose
+/// state machine is a <see cref="ContainerMachine"/>. Each write is one entry of the log and is applied once. Reads are
+/// linearizable. A problem in the cluster is an answer and not an exception. This class is thread-safe, and creating it
+/// costs little.
 /// </summary>
 /// <param name="client">The client of the group.</param>
 /// <param name="timeout">The time limit of an operation; 5 s by default.</param>

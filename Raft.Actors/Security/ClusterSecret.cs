@@ -7,8 +7,8 @@ using Raft.Actors.Configuration;
 namespace Raft.Actors.Security;
 
 /// <summary>
-/// The secret of the nodes of a cluster and of its clients over Akka.Remote. Each message has a tag that is computed
-/// with the secret. The secret never appears in a log.
+/// The secret of the nodes of a cluster and of its clients over Akka.Remote. Each message carries an HMAC that is
+/// computed with the secret. The secret never appears in a log.
 /// </summary>
 public sealed class ClusterSecret
 {
@@ -30,12 +30,12 @@ public sealed class ClusterSecret
         IsRequired = isRequired;
     }
 
-    /// <summary>Whether messages without a tag are dropped.</summary>
+    /// <summary>Whether messages without an HMAC are dropped.</summary>
     public bool IsRequired { get; }
 
     /// <summary>Creates a secret.</summary>
     /// <param name="secret">The secret, at least <see cref="MinBytes"/> bytes.</param>
-    /// <exception cref="ArgumentException">It is too short.</exception>
+    /// <exception cref="ArgumentException">The secret is too short.</exception>
     public static ClusterSecret Of(ReadOnlySpan<byte> secret) => secret.Length >= MinBytes
         ? new ClusterSecret(secret, null, isRequired: true)
         : throw new ArgumentException($"a secret has {MinBytes} bytes or more", nameof(secret));

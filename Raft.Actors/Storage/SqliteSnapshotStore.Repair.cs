@@ -6,7 +6,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Storage;
 
-/// <summary>Keeps the <see cref="SnapshotCopies"/> up to date, and repairs the database with them.</summary>
+// Keeps the SnapshotCopies up to date, and repairs the database with them.
 public sealed partial class SqliteSnapshotStore
 {
     private SnapshotCopies? Copies =>

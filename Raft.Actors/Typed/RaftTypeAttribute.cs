@@ -13,9 +13,9 @@ public sealed class RaftTypeAttribute(string name) : Attribute
     public string Name => name;
 
     /// <summary>
-    /// The version of your state machine that has added this type, 1 to 1,000,000. One number counts for the whole
-    /// machine: each release with a new command or member takes the next one. The cluster refuses the command until
-    /// all nodes have this version. Two classes can have the same name and different versions.
+    /// The version of your state machine that has added this type, 1 to 1,000,000. Versions number the releases of the
+    /// whole machine: each release with a new command or member takes the next number. The cluster refuses the command
+    /// until all nodes have this version. Two classes can have the same name and different versions.
     /// </summary>
     public int Version { get; init; } = 1;
 

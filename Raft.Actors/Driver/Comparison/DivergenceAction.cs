@@ -6,9 +6,12 @@ public enum DivergenceAction
     /// <summary><see cref="Stop"/> for the key-value store and the collections, else <see cref="Report"/>.</summary>
     Auto,
 
-    /// <summary>It reports the difference, and continues.</summary>
+    /// <summary>The node reports the difference, and continues.</summary>
     Report,
 
-    /// <summary>It also refuses reads and commands, and does not lead. It still votes and stores entries.</summary>
+    /// <summary>
+    /// The node reports the difference, refuses reads and commands, and does not lead. It still votes and stores
+    /// entries.
+    /// </summary>
     Stop,
 }

@@ -3,9 +3,9 @@ using Raft.Actors.Store;
 namespace Raft.Actors.Client;
 
 /// <summary>
-/// The key-value store with transactions, its history and leases. Every request gets exactly one typed reply. An
-/// impossible request gets <see cref="KeyValueReply.Rejected"/>, and problems in the cluster have the same replies as
-/// those of <see cref="IKeyValueStore"/>. While a node has a version without transactions, each command gets
+/// The key-value store with transactions, its history and leases. Every request gets exactly one typed reply. A request
+/// that the store cannot carry out gets <see cref="KeyValueReply.Rejected"/>, and problems in the cluster have the same
+/// replies as those of <see cref="IKeyValueStore"/>. While a node has a version without transactions, each command gets
 /// <see cref="KeyValueReply.NeedsUpgrade"/>.
 /// </summary>
 public interface ITransactionStore
@@ -43,7 +43,7 @@ public interface ITransactionStore
 
     /// <summary>Creates a lease. The reply is <see cref="KeyValueReply.Leased"/>.</summary>
     /// <param name="lease">The lease's id, which may be negative, or 0 for a new one.</param>
-    /// <param name="timeToLive">How long it lives after each renewal, at least a second.</param>
+    /// <param name="timeToLive">How long the lease lives after each renewal, at least a second.</param>
     /// <param name="timeout">The time limit for all tries.</param>
     /// <param name="cancel">Cancels the request.</param>
     Task<KeyValueReply> Grant(

@@ -2,11 +2,11 @@ using Raft.Actors.Store;
 
 namespace Raft.Actors.Client;
 
-/// <summary>The replies of an <see cref="ITransactionStore"/>.</summary>
+// The replies of an ITransactionStore.
 public abstract partial record KeyValueReply
 {
     /// <summary>The transaction ran.</summary>
-    /// <param name="Result">Its result.</param>
+    /// <param name="Result">The result of the transaction.</param>
     /// <param name="Index">
     /// The position of its entry in the log. A transaction without writes has no entry: this is the revision then.
     /// </param>
@@ -25,7 +25,7 @@ public abstract partial record KeyValueReply
     public sealed record Done(long Revision, long Term, long Lease = 0) : KeyValueReply;
 
     /// <summary>A lease.</summary>
-    /// <param name="Lease">Its state.</param>
+    /// <param name="Lease">The state of the lease.</param>
     public sealed record Leased(LeaseState Lease) : KeyValueReply
     {
         /// <summary>The revision at which the keys were read, or 0.</summary>
@@ -33,10 +33,10 @@ public abstract partial record KeyValueReply
     }
 
     /// <summary>All leases.</summary>
-    /// <param name="Ids">Their ids, in order.</param>
+    /// <param name="Ids">The ids of the leases, in order.</param>
     public sealed record Leases(IReadOnlyList<long> Ids) : KeyValueReply;
 
-    /// <summary>The request is impossible. Nothing was changed.</summary>
+    /// <summary>The store cannot carry out the request. Nothing was changed.</summary>
     /// <param name="Problem">The reason.</param>
     /// <param name="Revision">
     /// The first revision that can be read, for <see cref="StoreProblem.Compacted"/>; otherwise the present one.

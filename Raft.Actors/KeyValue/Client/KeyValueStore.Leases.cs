@@ -4,7 +4,7 @@ using Raft.Actors.Store;
 
 namespace Raft.Actors.Client;
 
-/// <summary>Leases.</summary>
+// Leases.
 public sealed partial class KeyValueStore
 {
     // Negative ids need feature level 4. Until the log has it, their command is refused, so they share none with
@@ -47,7 +47,7 @@ public sealed partial class KeyValueStore
     /// have a <see cref="KeyValueMachine"/> with leases must do it on each of them.
     /// </summary>
     /// <param name="leadership">The leadership of the node's group.</param>
-    /// <param name="stop">Ends it.</param>
+    /// <param name="stop">Stops expiring leases.</param>
     /// <returns>Completes when <paramref name="stop"/> is cancelled or the node stops.</returns>
     public Task KeepLeases(Leadership leadership, CancellationToken stop)
     {

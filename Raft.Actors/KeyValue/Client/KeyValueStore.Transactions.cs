@@ -4,7 +4,7 @@ using Raft.Actors.Store;
 
 namespace Raft.Actors.Client;
 
-/// <summary>Transactions, and reads of the history.</summary>
+// Transactions, and reads of the history.
 public sealed partial class KeyValueStore : ITransactionStore, IServedStore
 {
     private readonly Lazy<SemaphoreSlim> _retries = new(static () => new SemaphoreSlim(1));

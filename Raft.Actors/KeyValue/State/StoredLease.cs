@@ -1,10 +1,10 @@
 namespace Raft.Actors.Store;
 
-/// <summary>A lease: the keys that have it are deleted when it ends.</summary>
-/// <param name="Id">Its number. It is not 0.</param>
-/// <param name="TimeToLive">How long it lives after each renewal.</param>
+/// <summary>A lease: a time to live that several keys can share. When the lease ends, its keys are deleted.</summary>
+/// <param name="Id">The id of the lease, never 0.</param>
+/// <param name="TimeToLive">How long the lease lives after each renewal.</param>
 /// <param name="Left">The time that is left if nobody renews it.</param>
-/// <param name="Keys">The keys that have it, in order; empty if they were not requested.</param>
+/// <param name="Keys">The keys of the lease, in order; empty if they were not requested.</param>
 public sealed record LeaseState(
     long Id, TimeSpan TimeToLive, TimeSpan Left, IReadOnlyList<ReadOnlyMemory<byte>> Keys);
 

@@ -1,8 +1,8 @@
 namespace Raft.Actors.Store;
 
 /// <summary>
-/// A condition of a transaction. It must hold for each key of the range. If there is none, it is about a key that does
-/// not exist: its version, its positions and its lease are 0, and no condition about its value holds.
+/// A condition of a transaction. It must hold for each key of the range. An empty range counts as one missing key,
+/// whose version, positions and lease are 0, and which fails every condition on the value.
 /// </summary>
 /// <param name="Keys">The keys.</param>
 /// <param name="Target">What to compare.</param>
@@ -12,7 +12,9 @@ namespace Raft.Actors.Store;
 public sealed record Condition(
     KeyRange Keys, ConditionTarget Target, ConditionOrder Order, long Number, ReadOnlyMemory<byte> Value = default)
 {
-    /// <summary>The last write of a key is at a position; 0 if the key must not exist.</summary>
+    /// <summary>
+    /// Creates the condition that a key was last written at an index; 0 means that the key must not exist.
+    /// </summary>
     public static Condition IsAt(ReadOnlyMemory<byte> key, long position) =>
         new(KeyRange.Of(key), ConditionTarget.Modified, ConditionOrder.Equal, position);
 
@@ -58,18 +60,20 @@ public enum ConditionTarget
     Lease = 4,
 }
 
-/// <summary>How the key must be in comparison. Stored in logs, so the numbers never change.</summary>
+/// <summary>
+/// How a property of the key must compare with the operand of a condition. Stored in logs, so the numbers never change.
+/// </summary>
 public enum ConditionOrder
 {
-    /// <summary>It is equal.</summary>
+    /// <summary>The property equals the operand.</summary>
     Equal = 0,
 
-    /// <summary>It is greater.</summary>
+    /// <summary>The property is greater than the operand.</summary>
     Greater = 1,
 
-    /// <summary>It is less.</summary>
+    /// <summary>The property is less than the operand.</summary>
     Less = 2,
 
-    /// <summary>It is not equal.</summary>
+    /// <summary>The property differs from the operand.</summary>
     NotEqual = 3,
 }

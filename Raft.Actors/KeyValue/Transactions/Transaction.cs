@@ -5,8 +5,8 @@ namespace Raft.Actors.Store;
 /// <summary>
 /// Operations that take effect together, with one revision. If all conditions hold, the cluster runs
 /// <paramref name="Then"/>, otherwise <paramref name="Else"/>. The operations run in order, and a read sees the writes
-/// before it. If one of them is impossible, or if they cost too much together (see <see cref="StoreProblem"/>), none
-/// takes effect.
+/// before it. If one of them fails, or if together they exceed a limit (see <see cref="StoreProblem"/>), none takes
+/// effect.
 /// </summary>
 /// <param name="If">The conditions.</param>
 /// <param name="Then">The operations if all conditions hold.</param>
@@ -15,7 +15,8 @@ public sealed record Transaction(
     IReadOnlyList<Condition> If, IReadOnlyList<Operation> Then, IReadOnlyList<Operation> Else)
 {
     /// <summary>
-    /// The most conditions, and the most operations of a branch. A nested transaction has what its parent leaves.
+    /// The most conditions, and the most operations of a branch. A nested transaction counts towards the limit of its
+    /// parent.
     /// </summary>
     public const int MaxOperations = 128;
 

@@ -25,7 +25,7 @@ public static class SqlCopy
     /// <exception cref="RaftConfigException">A plug-in or an event adapter is still set for the database.</exception>
     /// <exception cref="RaftJournalException">The journal is not empty or not available.</exception>
     /// <exception cref="InvalidDataException">A table is missing, a row does not fit, or the sides differ.</exception>
-    /// <exception cref="NotSupportedException">It is another kind of database.</exception>
+    /// <exception cref="NotSupportedException">The database is neither SQLite nor PostgreSQL.</exception>
     public static async Task<SqlCopyReport> Import(
         ActorSystem system, DbConnection database, Action<SqlCopyReport>? progress = null,
         SqlCopyOptions? options = null, CancellationToken cancel = default)
@@ -54,7 +54,7 @@ public static class SqlCopy
 
     /// <summary>
     /// Copies the journal into empty tables, in one transaction that is committed after the comparison. If the tables
-    /// are missing and the actor system has the settings of Akka.Persistence.Sql, that creates them.
+    /// are missing and the actor system has the settings of Akka.Persistence.Sql, that plug-in creates them.
     /// </summary>
     /// <param name="system">An actor system with the journal, as a node or as a client.</param>
     /// <param name="database">A <c>SqliteConnection</c> or an <c>NpgsqlConnection</c>.</param>
@@ -65,7 +65,7 @@ public static class SqlCopy
     /// <exception cref="InvalidDataException">
     /// A table is missing or not empty, a row does not fit, or the sides differ.
     /// </exception>
-    /// <exception cref="NotSupportedException">It is another kind of database.</exception>
+    /// <exception cref="NotSupportedException">The database is neither SQLite nor PostgreSQL.</exception>
     public static async Task<SqlCopyReport> Export(
         ActorSystem system, DbConnection database, Action<SqlCopyReport>? progress = null,
         SqlCopyOptions? options = null, CancellationToken cancel = default)
@@ -105,7 +105,7 @@ public sealed record SqlCopyOptions
     /// <summary>The journal of Akka.Persistence.Sql.</summary>
     public string SqlJournalId { get; init; } = "akka.persistence.journal.sql";
 
-    /// <summary>Its snapshot store. The table must be in the same database.</summary>
+    /// <summary>The snapshot store of Akka.Persistence.Sql. The table must be in the same database.</summary>
     public string SqlSnapshotStoreId { get; init; } = "akka.persistence.snapshot-store.sql";
 
     /// <summary>Set it to false only if the application has no snapshots, or keeps them in another store.</summary>
@@ -115,13 +115,13 @@ public sealed record SqlCopyOptions
 /// <summary>What a <see cref="SqlCopy"/> is doing.</summary>
 public enum SqlCopyStage
 {
-    /// <summary>It writes the target.</summary>
+    /// <summary>The copy writes the target.</summary>
     Copying,
 
-    /// <summary>It reads the target for the comparison.</summary>
+    /// <summary>The copy reads the target for the comparison.</summary>
     ReadingTarget,
 
-    /// <summary>It reads the source again, so it also notices a writer that still runs.</summary>
+    /// <summary>The copy reads the source again, so it also notices a writer that still runs.</summary>
     ReadingSource,
 
     /// <summary>Both sides are equal, and the target can be used.</summary>

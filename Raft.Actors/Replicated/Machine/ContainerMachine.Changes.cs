@@ -1,6 +1,6 @@
 namespace Raft.Actors.Replicated;
 
-/// <summary>Reports changes to the watchers on this node.</summary>
+// Reports changes to the watchers on this node.
 public sealed partial class ContainerMachine
 {
     private readonly List<(string Name, ContainerChange Change)> _changes = [];

@@ -1,9 +1,7 @@
 namespace Raft.Actors.Replicated;
 
-/// <summary>
-/// The rules of entries with a time to live. The clock of the last command decides what has expired, so it is the same
-/// on all nodes. Reads and commands ignore expired entries, and later commands remove them, a few each.
-/// </summary>
+// The rules of entries with a time to live. The clock of the last command decides what has expired, so it is the same
+// on all nodes. Reads and commands ignore expired entries, and later commands remove them, a few each.
 public sealed partial class ContainerMachine
 {
     // A command removes more entries than it adds, so the expired ones cannot become more and more. It does not remove

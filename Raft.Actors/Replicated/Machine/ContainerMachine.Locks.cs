@@ -2,10 +2,8 @@ using static Raft.Actors.Replicated.ContainerCommand;
 
 namespace Raft.Actors.Replicated;
 
-/// <summary>
-/// The rules of locks. A lock has one owner at a time, expires by the cluster's clock, and has a queue of waiting
-/// owners.
-/// </summary>
+// The rules of locks. A lock has one owner at a time, expires by the cluster's clock, and has a queue of waiting
+// owners.
 public sealed partial class ContainerMachine
 {
     private ContainerFrame ApplyToLock(ContainerCommand command, long index) => command switch

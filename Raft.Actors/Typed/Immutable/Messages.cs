@@ -37,7 +37,8 @@ public readonly record struct RaftDone;
 
 /// <summary>One attempt to carry out an effect.</summary>
 /// <param name="Id">
-/// The same for all attempts on all nodes, and another for each effect of the cluster. Use it as an idempotency key.
+/// The id of the effect. It is unique in the cluster, and the same for all attempts on all nodes. Use it as an
+/// idempotency key.
 /// </param>
 /// <param name="Attempt">The number of this attempt, from 1. Each new leader counts from 1 again.</param>
 /// <param name="Cancel">Cancelled after the effect's timeout, and when the node loses its leadership.</param>

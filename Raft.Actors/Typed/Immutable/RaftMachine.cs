@@ -6,7 +6,7 @@ namespace Raft.Actors.Machines;
 /// <summary>
 /// The base class of a replicated state machine. It owns an immutable state. The constructor registers a handler for
 /// each command, query and effect. A command replaces <see cref="State"/>, starts timers and emits effects. If its
-/// handler throws, nothing of that happens, and the caller gets the reason.
+/// handler throws, none of this takes effect, and the caller gets the reason.
 /// </summary>
 /// <remarks>
 /// Every node runs the handlers of commands, also again after a restart. So they may use only the state, the command
@@ -85,7 +85,9 @@ public abstract class RaftMachine : IObjectMachine
     int IStateMachine.Level => Core.Handlers.Level;
 
     /// <summary>Registers the handler of a command: <c>Command((Deposit deposit) =&gt; …)</c>.</summary>
-    /// <param name="handler">Returns the reply. Throw a <see cref="CommandFailedException"/> to reject it.</param>
+    /// <param name="handler">
+    /// Returns the reply. Throw a <see cref="CommandFailedException"/> to reject the command.
+    /// </param>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
     protected void Command<TCommand, TReply>(Func<TCommand, TReply> handler)
         where TCommand : IRaftCommand<TReply> =>
@@ -106,7 +108,9 @@ public abstract class RaftMachine : IObjectMachine
 
     /// <summary>Registers the handler of a query: <c>Query((BalanceOf query) =&gt; …)</c>.</summary>
     /// <param name="handler">Returns the reply.</param>
-    /// <param name="inBackground">Whether it runs on another thread, so that a slow query delays nothing.</param>
+    /// <param name="inBackground">
+    /// Whether the handler runs on another thread, so that a slow query delays nothing.
+    /// </param>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
     protected void Query<TQuery, TReply>(Func<TQuery, TReply> handler, bool inBackground = false)
         where TQuery : IRaftQuery<TReply> =>
@@ -130,7 +134,9 @@ public abstract class RaftMachine : IObjectMachine
     /// <param name="name">The timer's name, with at most 256 characters.</param>
     /// <param name="delay">The delay by the cluster's clock, which stands still without a leader.</param>
     /// <param name="command">The command.</param>
-    /// <exception cref="CommandFailedException">There are 1,000,000 timers already, or 256 MiB.</exception>
+    /// <exception cref="CommandFailedException">
+    /// The group has 1,000,000 timers already, or 256 MiB of timers and effects.
+    /// </exception>
     protected void StartTimer(string name, TimeSpan delay, IAnyRaftCommand command)
     {
         var scope = HandlerScope.ToChange(Core);
@@ -147,7 +153,9 @@ public abstract class RaftMachine : IObjectMachine
     /// <param name="name">The timer's name, with at most 256 characters.</param>
     /// <param name="due">The time. If it has passed, the timer fires at once.</param>
     /// <param name="command">The command.</param>
-    /// <exception cref="CommandFailedException">There are 1,000,000 timers already, or 256 MiB.</exception>
+    /// <exception cref="CommandFailedException">
+    /// The group has 1,000,000 timers already, or 256 MiB of timers and effects.
+    /// </exception>
     protected void StartTimerAt(string name, DateTimeOffset due, IAnyRaftCommand command)
     {
         var scope = HandlerScope.ToChange(Core);
@@ -165,14 +173,19 @@ public abstract class RaftMachine : IObjectMachine
     }
 
     /// <summary>Lets the handler of an effect run after the present command is committed.</summary>
-    /// <exception cref="CommandFailedException">100,000 effects are waiting already, or 256 MiB.</exception>
+    /// <exception cref="CommandFailedException">
+    /// The group has 100,000 pending effects already, or 256 MiB of timers and effects.
+    /// </exception>
     protected void Emit(IRaftEffect effect)
     {
         var scope = HandlerScope.ToChange(Core);
         scope.Agenda = scope.Agenda.With(new PendingEffect(scope.NextEffect(), Core.Handlers.WriteEffect(effect)));
     }
 
-    /// <summary>Whether a command is refused when the state has reached <c>raft.max-state-size</c>.</summary>
+    /// <summary>
+    /// Whether a command can make the state larger. The leader refuses such commands when the state has reached
+    /// <c>raft.max-state-size</c>.
+    /// </summary>
     protected virtual bool MayGrow(IAnyRaftCommand command) => true;
 
     void IObjectMachine.Start(Action<string> warn)

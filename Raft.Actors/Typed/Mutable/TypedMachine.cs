@@ -4,12 +4,11 @@ using Akka.Actor;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The base class of a state machine with a mutable state; <see cref="RaftMachine{TState}"/> is simpler and safer.
-/// You write it with your own types. It stores them with System.Text.Json, under the names of
-/// their <see cref="RaftTypeAttribute"/>. Commands stay in the log and states in snapshots for years, and each new
-/// version applies them again: mark what you add with <see cref="SinceAttribute"/> or a
-/// <see cref="RaftTypeAttribute.Version"/>. The leader refuses a command that it cannot read. A node that cannot read a
-/// committed command stops, because its state would differ from the others.
+/// The base class of a state machine with a mutable state; <see cref="RaftMachine{TState}"/> is simpler and safer. The
+/// library stores your types with System.Text.Json, under the names of their <see cref="RaftTypeAttribute"/>. Commands
+/// stay in the log and states in snapshots for years, and each new version applies them again: mark what you add with
+/// <see cref="SinceAttribute"/> or a <see cref="RaftTypeAttribute.Version"/>. The leader refuses a command that it
+/// cannot read. A node that cannot read a committed command stops, because its state would differ from the others.
 /// </summary>
 /// <typeparam name="TCommand">The type of the commands, or their base type.</typeparam>
 /// <typeparam name="TQuery">The type of the queries, or their base type.</typeparam>
@@ -109,7 +108,10 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     /// </summary>
     protected virtual int LevelOf(TCommand command) => 0;
 
-    /// <summary>Whether a command is refused when the state has reached <c>raft.max-state-size</c>.</summary>
+    /// <summary>
+    /// Whether a command can make the state larger. The leader refuses such commands when the state has reached
+    /// <c>raft.max-state-size</c>.
+    /// </summary>
     protected virtual bool MayGrow(TCommand command) => true;
 
     /// <summary>Asks for a level that changes an old command: see <see cref="IStateMachine.RequestLevel"/>.</summary>

@@ -99,10 +99,14 @@ public sealed class RaftTestCluster : IDisposable
     }
 
     /// <summary>Advances the time until a condition holds.</summary>
-    /// <param name="condition">It is checked each time that the actors have nothing more to do.</param>
+    /// <param name="condition">
+    /// The condition, which is checked each time that the actors have nothing more to do.
+    /// </param>
     /// <param name="limit">The most virtual time; one minute by default.</param>
     /// <param name="what">The condition as text. The compiler passes it.</param>
-    /// <exception cref="TimeoutException">It does not hold in time. The message has the end of the log.</exception>
+    /// <exception cref="TimeoutException">
+    /// The condition does not hold in time. The message has the end of the log.
+    /// </exception>
     public void AdvanceUntil(
         Func<bool> condition, TimeSpan? limit = null,
         [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(condition))] string what = "") =>
@@ -111,7 +115,7 @@ public sealed class RaftTestCluster : IDisposable
     /// <summary>Advances the time until a task has completed. Returns its result, or throws its exception.</summary>
     /// <param name="task">A call of a client, an <c>Ask</c>, or the task of <see cref="Start{T}"/>.</param>
     /// <param name="limit">The most virtual time; one minute by default.</param>
-    /// <exception cref="TimeoutException">It does not complete in time.</exception>
+    /// <exception cref="TimeoutException">The task does not complete in time.</exception>
     public T Wait<T>(Task<T> task, TimeSpan? limit = null)
     {
         Wait((Task)task, limit);
@@ -141,7 +145,7 @@ public sealed class RaftTestCluster : IDisposable
     /// Advances the time until a group has a leader that is not isolated and has committed an entry. Returns it.
     /// </summary>
     /// <param name="group">The group's name, or null for the first one that the processes start.</param>
-    /// <exception cref="TimeoutException">There is none after one minute.</exception>
+    /// <exception cref="TimeoutException">There is no leader after one minute.</exception>
     public TestNode WaitForLeader(string? group = null)
     {
         TestNode? leader = null;
@@ -156,7 +160,9 @@ public sealed class RaftTestCluster : IDisposable
 
     /// <summary>Starts a process again from its disk. If it still runs, it crashes first.</summary>
     /// <param name="node">The process.</param>
-    /// <param name="start">Its program from now on, such as the next version; null for the same one.</param>
+    /// <param name="start">
+    /// The startup code of the process from now on, such as the next version; null for the same one.
+    /// </param>
     public void Restart(TestNode node, Action<TestNode>? start = null) => Run(() =>
     {
         node.Abort();
