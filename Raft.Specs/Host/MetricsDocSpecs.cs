@@ -18,12 +18,12 @@ public sealed partial class MetricsDocSpecs
     {
         using var text = new MetricsText(NodeMetrics.MeterName, ControllerService.MeterName);
         _ = new NodeMetrics("docs", new NodeId("n1"));
+        RuntimeHelpers.RunClassConstructor(typeof(AgendaMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(AutopilotMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(ControllerService).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(CertificateExpiry).TypeHandle);
         var measured = Measured().Matches(text.Render()).Select(m => $"{m.Groups[1].Value} {m.Groups[2].Value}")
-            .Concat(MetricsApi.Gauges.Select(gauge => $"{gauge.Name} gauge")).Append("raft_build_info gauge")
-            .Where(name => name.Split('_')[1] is not ("effects" or "timers"));      // the store has none
+            .Concat(MetricsApi.Gauges.Select(gauge => $"{gauge.Name} gauge")).Append("raft_build_info gauge");
 
         var documented = Repository.Files("Raft.Host", ".md")
             .Single(file => file.Path == "Raft.Host/docs/observe.md").Lines
