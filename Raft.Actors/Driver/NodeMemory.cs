@@ -69,6 +69,9 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
 
     public long RoomForLeases => Account.Room(MemoryShare.Leases, Account[MemoryShare.Leases]);
 
+    /// <summary>Whether there are leases, and hardly room for another. One takes about half of this size.</summary>
+    public bool AreLeasesFull => Account[MemoryShare.Leases] > 0 && RoomForLeases < 1024;
+
     public bool HasTooMuchHistory => Account[MemoryShare.History] > Account.Allowance(MemoryShare.History);
 
     private long Lasting => _machine.Fixed + node.Applier.SessionBytes;

@@ -65,6 +65,9 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>Whether the state has used up its share of <c>raft.memory</c>.</summary>
     internal bool IsMemoryFull { get; init; }
 
+    /// <summary>Whether the leases have used up theirs. Other writes go on, so it is no alarm of the size.</summary>
+    internal bool AreLeasesFull { get; init; }
+
     /// <summary>The members whose states differ, as far as this node knows; otherwise null.</summary>
     public Divergence? Divergence { get; init; }
 
@@ -121,7 +124,10 @@ public sealed record NodeStatus : ClientAnswer
 
     private string? StateAlarm() => AwaitsRepair
         ? RepairAlarm
-        : Divergence is null ? SizeAlarm() : $"{Divergence} {SizeAlarm()}".TrimEnd();
+        : Divergence is null ? RoomAlarm() : $"{Divergence} {RoomAlarm()}".TrimEnd();
+
+    private string? RoomAlarm() => SizeAlarm()
+        ?? (AreLeasesFull ? "The leases have filled their share of raft.memory: new leases are refused." : null);
 
     /// <summary>The alarm about a full state, or null.</summary>
     internal string? SizeAlarm() => StateBytes >= MaxStateBytes

@@ -40,6 +40,8 @@ public sealed class MemorySpecs : IDisposable
         Assert.Equal(MemoryShare.Leases.Of(Amount), Most(MemoryShare.Leases));
         Assert.Contains("raft.memory", replies.OfType<KeyValueReply.Full>().First().Reason);
         Assert.Single(_cluster.Log, line => line.Contains("the leases have filled", StringComparison.Ordinal));
+        var status = _cluster.Wait(_cluster.WaitForLeader("keys").Group("keys").Client.Status(Wait.Limit));
+        Assert.Contains("new leases are refused", status.Alarm());
         Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(Execute(Put(-1, 10))));
         Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(Execute(new Operation.Delete(KeyRange.All))));
         Assert.IsType<KeyValueReply.Executed>(_cluster.Wait(PutWithTimeToLive(0)));

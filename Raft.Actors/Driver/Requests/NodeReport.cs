@@ -25,6 +25,7 @@ internal static class NodeReport
             StateBytes = node.Applier.StateBytes is > 0 and var bytes ? bytes : null,
             MaxStateBytes = node.Settings.MaxStateBytes,
             IsMemoryFull = node.Memory.IsFull,
+            AreLeasesFull = node.Memory.AreLeasesFull,
             AwaitsRepair = replica.Lost.LacksState,
             IsCutOff = node.Serving.Has(Hindrances.CutOff),
             Hindrances = node.Serving.Hindrances & ~Hindrances.CutOff,

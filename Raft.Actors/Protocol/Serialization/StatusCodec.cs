@@ -32,6 +32,7 @@ internal static class StatusCodec
         HashCodec.Write(to, status.Divergence);
         to.Number(30, status.IsCutOff ? 1 : 0);
         to.Number(31, status.IsMemoryFull ? 1 : 0);
+        to.Number(32, status.AreLeasesFull ? 1 : 0);
         to.Number(40, (long)status.Hindrances);
     }
 
@@ -44,6 +45,7 @@ internal static class StatusCodec
         Divergence? divergence = null;
         var hindrances = Hindrances.None;
         bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
+        var areLeasesFull = false;
         string? history = null;
         List<NodeId>? otherHistories = null;
         List<PeerStatus> peers = [];
@@ -74,6 +76,7 @@ internal static class StatusCodec
                 case 40: hindrances = (Hindrances)from.SmallNumber(); break;
                 case 18: areMembersCommitted = from.Flag(); break;
                 case 31: isMemoryFull = from.Flag(); break;
+                case 32: areLeasesFull = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -98,6 +101,7 @@ internal static class StatusCodec
             Hindrances = hindrances,
             AreMembersCommitted = areMembersCommitted,
             IsMemoryFull = isMemoryFull,
+            AreLeasesFull = areLeasesFull,
             History = history,
             OtherHistories = otherHistories,
             Configuration = configuration,

@@ -131,6 +131,18 @@ public sealed class MemberLifeSpecs
     }
 
     [Fact]
+    public void A_node_with_another_disk_points_to_a_recovery_when_no_leader_is_left()
+    {
+        var emptied = LoseDisk();
+        Assert.DoesNotContain("raft recover", emptied.Status.Problem(), StringComparison.Ordinal);
+
+        Leader.Stop();
+        Pass();
+
+        Assert.Contains("see raft recover", emptied.Status.Problem(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Adding_a_member_with_another_disk_replaces_the_disk()
     {
         var emptied = LoseDisk();
