@@ -6,8 +6,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Raft.Analyzers;
 
 /// <summary>
-/// Which code of one project uses which. A vertex is a method, a lambda, a member with its initializer, or a type,
-/// which stands for all initializers of its instances. The compiler adds to it on many threads.
+/// Which code of one project uses which. A vertex is a method, a lambda, a member or a constructor's variable with
+/// what gives it its value, a parameter with the functions passed to it, or a type, which stands for the initializers
+/// of its instances. The compiler adds to it on many threads.
 /// </summary>
 /// <param name="start">The vertex that leads to all code that every node runs.</param>
 internal sealed class CodeGraph(ISymbol start)
@@ -44,6 +45,8 @@ internal sealed class CodeGraph(ISymbol start)
             case IInvocationOperation call:
                 Use(owner, call, call.TargetMethod);
                 AddHandler(call);
+                foreach (var argument in call.Arguments.Where(one => Roots.IsFunction(one.Parameter?.Type)))
+                    Roots.FunctionsIn(argument).ToList().ForEach(one => Link(argument.Parameter!, one.Function));
                 break;
             case IObjectCreationOperation { Constructor: { } constructor }:
                 Use(owner, operation, constructor);
@@ -51,6 +54,12 @@ internal sealed class CodeGraph(ISymbol start)
                 break;
             case IMemberReferenceOperation reference:
                 Use(owner, reference, reference.Member);
+                break;
+            case ILocalReferenceOperation variable:
+                Link(owner, variable.Local);
+                break;
+            case IParameterReferenceOperation given when Roots.IsFunction(given.Type):
+                Link(owner, given.Parameter);
                 break;
             default:
                 break;
@@ -73,6 +82,8 @@ internal sealed class CodeGraph(ISymbol start)
             context.ReportDiagnostic(warning);
     }
 
+    private static bool IsOfMachine(ISymbol member) => Roots.StateOf(member.ContainingType) is not null;
+
     private static string Show(ISymbol member) => member is IMethodSymbol { MethodKind: MethodKind.Constructor }
         ? $"new {member.ContainingType.Name}()"
         : $"{member.ContainingType?.Name}.{member.Name}";
@@ -80,7 +91,8 @@ internal sealed class CodeGraph(ISymbol start)
     /// <summary>The vertex whose code has an operation, or null if the operation never runs.</summary>
     private ISymbol? OwnerOf(IOperation operation, ISymbol member)
     {
-        for (var outer = operation.Parent; outer is not null; outer = outer.Parent)
+        ISymbol? assigned = null;
+        for (var inner = operation; inner.Parent is { } outer; inner = outer)
         {
             switch (outer)
             {
@@ -88,10 +100,18 @@ internal sealed class CodeGraph(ISymbol start)
                 case IAnonymousFunctionOperation lambda: return lambda.Symbol;
                 case ILocalFunctionOperation local: return local.Symbol;
                 case IArgumentOperation when Roots.IsInitialState(outer): return start;
+                case IVariableDeclaratorOperation declared: assigned = declared.Symbol; break;
+                case IAssignmentOperation { Target: IMemberReferenceOperation target } set when set.Value == inner:
+                    assigned = target.Member;
+                    break;
                 default: break;
             }
         }
 
+        // A machine's constructor is not replicated, but what it computes for the handlers counts.
+        if (assigned is not null && member is IMethodSymbol { MethodKind: var kind }
+            && (kind == MethodKind.StaticConstructor || (kind == MethodKind.Constructor && IsOfMachine(member))))
+            return assigned;
         return (member as IFieldSymbol)?.AssociatedSymbol ?? member;
     }
 
@@ -106,7 +126,7 @@ internal sealed class CodeGraph(ISymbol start)
         }
 
         // The initializer of any other member has run where its object was created, perhaps in a client.
-        if (member is IMethodSymbol || member.IsStatic || Roots.StateOf(member.ContainingType) is not null)
+        if (member is IMethodSymbol || member.IsStatic || IsOfMachine(member))
             Link(owner, member);
         if (member is IMethodSymbol { MethodKind: MethodKind.Constructor })
             Link(owner, member.ContainingType);
@@ -114,10 +134,10 @@ internal sealed class CodeGraph(ISymbol start)
 
     private void AddHandler(IInvocationOperation call)
     {
-        foreach (var (method, at) in Roots.HandlersIn(call))
+        foreach (var (function, at) in Roots.HandlersIn(call))
         {
-            Link(start, method);
-            if (method.IsAsync)
+            Link(start, function);
+            if (function is IMethodSymbol { IsAsync: true })
                 _mistakes.Enqueue(
                     (start, Diagnostic.Create(Rules.Asynchrony, at.Syntax.GetLocation(), "This handler")));
         }

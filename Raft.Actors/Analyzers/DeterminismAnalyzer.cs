@@ -26,7 +26,8 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             var graph = new CodeGraph(machine);
             project.RegisterSymbolAction(graph.AddType, SymbolKind.NamedType);
             project.RegisterOperationAction(
-                graph.AddOperation, OperationKind.Invocation, OperationKind.ObjectCreation,
+                graph.AddOperation, OperationKind.Invocation, OperationKind.LocalReference,
+                OperationKind.ParameterReference, OperationKind.ObjectCreation,
                 OperationKind.PropertyReference, OperationKind.FieldReference, OperationKind.MethodReference,
                 OperationKind.AnonymousFunction);
             project.RegisterCompilationEndAction(graph.Report);

@@ -24,7 +24,7 @@ internal static class Mistakes
             "System.Environment", "System.AppContext", "System.OperatingSystem", "System.TimeZoneInfo.Local",
             "System.DateTime.ToLocalTime", "System.DateTimeOffset.ToLocalTime", "System.DateTimeOffset.LocalDateTime",
             "System.Runtime.InteropServices.RuntimeInformation", "Microsoft.Extensions.Configuration",
-            "Microsoft.Extensions.Options",
+            "Microsoft.Extensions.Options", "System.IO.Path.GetTempPath",
         ]),
         (Rules.InputOutput, [
             "System.Console", "System.IO.File", "System.IO.FileInfo", "System.IO.FileStream", "System.IO.Directory",
@@ -53,6 +53,7 @@ internal static class Mistakes
         }
 
         return IsChance(use, member) || member is { Name: "GetHashCode", IsImplicitlyDeclared: true } ? Rules.Chance
+            : OpensFile(member) ? Rules.InputOutput
             : use is IInvocationOperation && IsTask(use.Type) ? Rules.Asynchrony
             : IsMutableStatic(use, member) ? Rules.StaticState
             : IsDiscardedCopy(use) ? Rules.Discarded
@@ -82,6 +83,12 @@ internal static class Mistakes
             _ => false,
         };
 
+    /// <summary>These also have forms for a stream, which may be in memory.</summary>
+    private static bool OpensFile(ISymbol member) =>
+        member is IMethodSymbol method && method.Parameters.FirstOrDefault()?.Name is "path" or "uri" or "fileName"
+        && NameOf(member.ContainingNamespace) is "System.IO" or "System.Xml" or "System.Xml.Linq"
+        && member.ContainingType.Name != "Path";
+
     private static bool IsConstructor(ISymbol symbol) => symbol is IMethodSymbol { MethodKind: MethodKind.Constructor };
 
     private static bool IsMutableStatic(IOperation use, ISymbol member) =>
@@ -95,6 +102,7 @@ internal static class Mistakes
     /// <summary>Whether the code changes a readonly member's content. A lookup does no harm.</summary>
     private static bool IsChanged(IOperation use) => use.Parent switch
     {
+        IInvocationOperation when NameOf(use.Type) == "System.Text.StringBuilder" => true,
         IInvocationOperation call => !IsCopy(call)
             && NameOf(use.Type).StartsWith("System.Collections.", StringComparison.Ordinal)
             && Mutators.Any(verb => call.TargetMethod.Name.StartsWith(verb, StringComparison.Ordinal)),

@@ -11,16 +11,31 @@ internal static class Roots
 
     private const int MaxTypes = 10_000;
 
-    /// <summary>The lambdas and methods that a call registers for a command or a query.</summary>
-    public static IEnumerable<(IMethodSymbol Method, IOperation At)> HandlersIn(IInvocationOperation call) =>
+    /// <summary>The functions that a call registers for a command or a query.</summary>
+    public static IEnumerable<(ISymbol Function, IOperation At)> HandlersIn(IInvocationOperation call) =>
         call.TargetMethod.Name is "Command" or "Query" && Mistakes.NameOf(call.TargetMethod.ContainingType) == Machine
             ? FunctionsIn(call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == 0))
             : [];
 
+    /// <summary>The lambdas, methods and variables with a function in a value, also in a wrapper's arguments.</summary>
+    public static IEnumerable<(ISymbol Function, IOperation At)> FunctionsIn(IOperation? value) => value switch
+    {
+        null => [],
+        IAnonymousFunctionOperation lambda => [(lambda.Symbol, lambda)],
+        IMethodReferenceOperation group => [(group.Method, group)],
+        ILocalReferenceOperation variable when IsFunction(variable.Type) => [(variable.Local, variable)],
+        IParameterReferenceOperation given when IsFunction(given.Type) => [(given.Parameter, given)],
+        IMemberReferenceOperation kept when IsFunction(kept.Type) => [(kept.Member, kept)],
+        _ => value.ChildOperations.SelectMany(FunctionsIn),
+    };
+
+    public static bool IsFunction(ITypeSymbol? type) => type?.TypeKind == TypeKind.Delegate;
+
     /// <summary>Whether an operation is the argument with a machine's initial state.</summary>
     public static bool IsInitialState(IOperation operation) =>
-        operation is IArgumentOperation { Parameter: { Ordinal: 0, ContainingSymbol: IMethodSymbol method } }
-        && method.MethodKind == MethodKind.Constructor && Mistakes.NameOf(method.ContainingType) == Machine;
+        operation is IArgumentOperation { Parent: IInvocationOperation { TargetMethod: var called } } argument
+        && called.MethodKind == MethodKind.Constructor
+        && SymbolEqualityComparer.Default.Equals(argument.Parameter?.Type, StateOf(called.ContainingType));
 
     /// <summary>The type of a machine's state, or null for any other type.</summary>
     public static ITypeSymbol? StateOf(ITypeSymbol? type) => type switch
@@ -58,23 +73,6 @@ internal static class Roots
                 open.Push(part);
         }
     }
-
-    /// <summary>It looks into the arguments of a wrapper, and into the initializer of a local variable.</summary>
-    private static IEnumerable<(IMethodSymbol, IOperation)> FunctionsIn(IOperation? value, bool followsLocals = true) =>
-        value switch
-        {
-            null => [],
-            IAnonymousFunctionOperation lambda => [(lambda.Symbol, lambda)],
-            IMethodReferenceOperation group => [(group.Method, group)],
-            ILocalReferenceOperation { Type.TypeKind: TypeKind.Delegate } variable when followsLocals =>
-                RootOf(variable).Descendants().OfType<IVariableDeclaratorOperation>()
-                    .Where(declared => SymbolEqualityComparer.Default.Equals(declared.Symbol, variable.Local))
-                    .SelectMany(declared => FunctionsIn(declared.Initializer, followsLocals: false)),
-            _ => value.ChildOperations.SelectMany(part => FunctionsIn(part, followsLocals)),
-        };
-
-    private static IOperation RootOf(IOperation operation) =>
-        operation.Parent is { } parent ? RootOf(parent) : operation;
 
     private static bool IsMessage(INamedTypeSymbol type) => type.AllInterfaces.Any(
         contract => Mistakes.NameOf(contract) is Namespace + ".IRaftRequest" or Namespace + ".IRaftEffect");

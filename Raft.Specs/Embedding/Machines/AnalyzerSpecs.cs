@@ -100,6 +100,36 @@ public sealed class AnalyzerSpecs
         """);
 
     [Fact]
+    public Task A_mistake_is_found_behind_a_helper_and_in_what_a_constructor_computes_for_a_handler() => Check("""
+        public abstract class Logged<T>(T state) : RaftMachine<T>(state) where T : notnull
+        {
+            protected void On<C>(Action<C> handler) where C : IRaftCommand => Command((C next) => handler(next));
+            protected void Pass<C>(Action<C> handler) where C : IRaftCommand => Command(handler);
+            protected void Later(Func<IAnyRaftCommand?> work) => Effect((Mail _, RaftEffectRun _) => Task.Run(work));
+        }
+
+        public sealed class Desk : Logged<string>
+        {
+            private static readonly DateTime Boot;
+            private static readonly System.Text.StringBuilder Notes = new();
+            private readonly Guid _id, _unused;
+
+            static Desk() { Boot = DateTime.UtcNow; }                               // RAFT001
+
+            public Desk() : base(Environment.MachineName)                           // RAFT004
+            {
+                _id = Guid.NewGuid();                                               // RAFT003
+                _unused = Guid.NewGuid();
+                var started = DateTime.UtcNow;                                      // RAFT001
+                On((Do _) => State = $"{Boot} {_id} {started} {DateTime.Now}");     // RAFT001
+                Pass((Do _) => State = new StreamReader("a").ReadToEnd());          // RAFT005
+                Pass((Do _) => Notes.Append(1));                                    // RAFT007
+                Later(() => new Do(_unused.Version + DateTime.Now.Day));
+            }
+        }
+        """);
+
+    [Fact]
     public Task The_initializers_of_all_types_of_a_state_are_checked() => Check("""
         public sealed record Shop(RaftMap<int, (int, Order?)> Orders);
         public sealed record Order(Payment Payment) { public DateTime At { get; init; } = DateTime.UtcNow; } // RAFT001
