@@ -146,9 +146,13 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
     public int Epoch => ClockedEpoch ?? (int)(Index >> 40);
 
     /// <summary>
-    /// The epoch if its positions come from the clock, so that they do not contain it; otherwise null.
+    /// Use <see cref="Epoch"/>. This is that number if <see cref="Index"/> does not contain it, and otherwise null.
+    /// It is public so that a stored context keeps it.
     /// </summary>
-    internal int? ClockedEpoch { get; init; }
+    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
+    [System.Text.Json.Serialization.JsonIgnore(
+        Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
+    public int? ClockedEpoch { get; init; }
 
     /// <summary>
     /// For a command of a <c>RaftMachine</c>: the leader's time of day, in whole milliseconds. It is the same on all

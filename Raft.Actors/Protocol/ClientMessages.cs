@@ -16,6 +16,7 @@ public interface IClientRequest<TAnswer> : IClientRequest
 public abstract record ClientAnswer
 {
     /// <summary>The cause of a refusal. Users cannot see it, so it has no part in equality.</summary>
+    [field: NotData]
     internal RefusalCode Code { get; init; }
 
     /// <inheritdoc/>

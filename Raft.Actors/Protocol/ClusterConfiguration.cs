@@ -27,7 +27,8 @@ public sealed record Member(NodeId Node, string Address, int Priority = Member.D
     /// <summary>
     /// The feature level of RaftAkka that the member has told the leader. It is 0 until then, and for version 0.3.0.
     /// </summary>
-    public int LibraryLevel { get; init; }
+    [field: NotData]
+    internal int LibraryLevel { get; init; }
 
     /// <summary>Its host and port, in the spelling by which addresses are compared.</summary>
     internal string Place => HostNames.PlaceOf(Address);

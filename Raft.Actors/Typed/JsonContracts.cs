@@ -32,7 +32,7 @@ internal static class JsonContracts
         {
             if (VersionOf(member) is > 1 and var version)
                 LeaveOutDefault(contract, member, version);
-            else
+            else if (!IsOnlyStoredIfSet(member))
                 StoreAlways(contract, member);
             WatchValues(contract, member);
         }
@@ -43,6 +43,10 @@ internal static class JsonContracts
     /// <summary>Whether it is an object's contract. A nullable struct has that kind too, but only delegates.</summary>
     public static bool HasMembers(JsonTypeInfo contract) =>
         contract.Kind == JsonTypeInfoKind.Object && Nullable.GetUnderlyingType(contract.Type) is null;
+
+    /// <summary>Whether this library has added it to a record that users have stored without it.</summary>
+    public static bool IsOnlyStoredIfSet(JsonPropertyInfo member) => member.DeclaringType == typeof(CommandContext)
+        && member.AttributeProvider is PropertyInfo { Name: nameof(CommandContext.ClockedEpoch) };
 
     /// <summary>The version that has added a member.</summary>
     public static int VersionOf(JsonPropertyInfo member) =>

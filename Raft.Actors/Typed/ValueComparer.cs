@@ -100,6 +100,10 @@ internal sealed class ValueComparer
     public static FieldInfo? FieldOf(PropertyInfo property) =>
         property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Own);
 
+    /// <summary>The fields that a type itself declares for its data.</summary>
+    public static IEnumerable<FieldInfo> DataOf(Type type) =>
+        type.GetFields(Own).Where(field => !field.IsDefined(typeof(Protocol.NotDataAttribute)));
+
     private static bool IsIgnored(MemberInfo member) =>
         member.GetCustomAttributes().Any(one => IgnoreAttributes.Contains(one.GetType().Name)
             && one is not JsonIgnoreAttribute { Condition: not JsonIgnoreCondition.Always });
@@ -137,7 +141,7 @@ internal sealed class ValueComparer
         for (; type is not null && !(IsOfDotNet(type) && IsCollection(type)); type = type.BaseType)
         {
             var properties = type.GetProperties(Own);
-            foreach (var field in type.GetFields(Own))
+            foreach (var field in DataOf(type))
             {
                 var property = Array.Find(properties, one => field.Equals(FieldOf(one)));
                 yield return new Member(

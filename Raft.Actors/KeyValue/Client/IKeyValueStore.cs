@@ -146,6 +146,7 @@ public abstract partial record KeyValueReply
     public sealed record Refused(string Reason) : KeyValueReply
     {
         /// <inheritdoc cref="Protocol.ClientAnswer.Code"/>
+        [field: Protocol.NotData]
         internal Protocol.RefusalCode Code { get; init; }
 
         /// <inheritdoc/>

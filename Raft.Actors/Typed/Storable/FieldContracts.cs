@@ -34,6 +34,8 @@ internal sealed class FieldContracts : JsonConverterFactory
             }
 
             (member.Get, member.Set) = (field.GetValue, field.SetValue);
+            if (JsonContracts.IsOnlyStoredIfSet(member))
+                continue;
             member.NumberHandling = Readable(member.NumberHandling);
             member.ObjectCreationHandling = JsonObjectCreationHandling.Replace;     // all objects share a default
             var version = JsonContracts.VersionOf(member);

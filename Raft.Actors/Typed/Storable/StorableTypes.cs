@@ -51,7 +51,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
 
     /// <summary>The fields of a type and of its base types, in the order of their declaration.</summary>
     public static IEnumerable<FieldInfo> FieldsOf(Type? type) =>
-        type is null ? [] : FieldsOf(type.BaseType).Concat(type.GetFields(Own).OrderBy(field => field.MetadataToken));
+        type is null ? []
+        : FieldsOf(type.BaseType).Concat(ValueComparer.DataOf(type).OrderBy(one => one.MetadataToken));
 
     /// <summary>The automatic property of a field, or else the field.</summary>
     public static MemberInfo MemberOf(FieldInfo field) =>
