@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Configuration;
 using Akka.Hosting;
 using Raft.Actors.Client;
 
@@ -12,10 +11,6 @@ namespace Raft.Actors.Hosting;
 /// </summary>
 internal sealed class HostedNodes : Setup
 {
-    // Akka's handler of SIGTERM would stop the nodes at once, while the web server still drains its requests.
-    private static readonly Config NoSignalHook =
-        ConfigurationFactory.ParseString("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off");
-
     private readonly List<RaftGroupOptions> _options = [];
     private readonly Dictionary<string, Func<ActorSystem, ClientRoute>> _starts = new(StringComparer.Ordinal);
 
@@ -27,8 +22,7 @@ internal sealed class HostedNodes : Setup
     public static AkkaConfigurationBuilder Add(
         AkkaConfigurationBuilder akka, string name, HostedGroup first, Func<ActorSystem, ClientRoute> start)
     {
-        if (akka.Setups.OfType<HostedNodes>().FirstOrDefault() is not { } all)
-            akka.AddSetup(all = new HostedNodes());
+        var all = Of(akka);
         var isFirst = !all._options.Exists(other => other.IsDefaultOfSystem);
         all._options.Add(first.Options);
         all._starts.TryAdd(name, start);
@@ -38,16 +32,28 @@ internal sealed class HostedNodes : Setup
 
     /// <summary>Adds the settings that an actor system with a node needs. The user's own settings win.</summary>
     public static AkkaConfigurationBuilder Configure(
-        AkkaConfigurationBuilder akka, RaftGroupOptions options, bool isFirst) => akka
+        AkkaConfigurationBuilder akka, RaftGroupOptions options, bool isFirst)
+    {
+        Of(akka);
+        return akka
             .AddHocon(options.ToSystemConfig(isFirst), HoconAddMode.Prepend)
             .AddHocon(options.ToRemoteConfig(), HoconAddMode.Append)
             .AddHocon(new RaftLeaseOption().ToConfig(), HoconAddMode.Append)
-            .AddHocon(NoSignalHook, HoconAddMode.Append)
             .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append);
+    }
 
     /// <summary>The way to what the host has added under a name, which this starts; or null.</summary>
     public static ClientRoute? RouteTo(ActorSystem system, string name) =>
         system.Settings.Setup.Get<HostedNodes>() is { HasValue: true } all
             ? all.Value._starts.GetValueOrDefault(name)?.Invoke(system)
             : null;
+
+    /// <summary>The nodes of an actor system. With the first, it gets the order in which it stops.</summary>
+    private static HostedNodes Of(AkkaConfigurationBuilder akka)
+    {
+        if (akka.Setups.OfType<HostedNodes>().FirstOrDefault() is not { } all)
+            akka.AddSetup(all = new HostedNodes()).AddHocon(RequestDrain.Hocon, HoconAddMode.Append)
+                .WithActors((system, _) => RequestDrain.AddTo(system, RaftAkkaHosting.ServicesOf(system)));
+        return all;
+    }
 }

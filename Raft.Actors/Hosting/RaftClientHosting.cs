@@ -33,8 +33,8 @@ public static class RaftClientHosting
         services.AddKeyedSingleton<IRaftClient<TMachine>>(group, (provider, _) =>
         {
             // Not before the first request: the actor system can need a service that has this client.
-            var remote = new Lazy<ClientRoute>(() =>
-                ClientRoute.To(RaftClient.Connect(provider.GetRequiredService<ActorSystem>(), group, addresses!)));
+            var remote = new Lazy<ClientRoute>(
+                () => ClientRoute.To(RaftClient.Connect(SystemOf(provider, group), group, addresses!)));
             return new MachineClient<TMachine>(
                 () => addresses is null ? RouteTo(provider, group) : Task.FromResult(remote.Value), timeout, json);
         });
@@ -59,7 +59,7 @@ public static class RaftClientHosting
     {
         if (provider.GetKeyedService<RaftGroup>(group) is { } added)
             return ClientRoute.To(added.Detour);
-        var system = provider.GetRequiredService<ActorSystem>();
+        var system = SystemOf(provider, group);
         if (HostedNodes.RouteTo(system, group) is { } hosted)
             return hosted;
         try
@@ -77,6 +77,11 @@ public static class RaftClientHosting
                 + "pass the addresses of the nodes to AddRaftClient");
         }
     }
+
+    private static ActorSystem SystemOf(IServiceProvider provider, string group) =>
+        provider.GetService<ActorSystem>() ?? provider.GetService<RaftGroup>()?.System
+        ?? throw new InvalidOperationException(
+            $"The client of the group {group} has no actor system. Add a node with AddRaftGroup, or call AddAkka");
 
     private sealed class DefaultClient(Type client, Func<IServiceProvider, object> create)
         : ServiceDescriptor(client, create, ServiceLifetime.Singleton);

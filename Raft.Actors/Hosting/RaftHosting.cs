@@ -19,13 +19,14 @@ public static class RaftHosting
 {
     /// <summary>
     /// Adds this process's node of a group, its <see cref="IRaftClient{TMachine}"/>, its <see cref="RaftGroup"/> and
-    /// its health checks. The node starts with the host, or earlier if a client needs it, and serves until all services
-    /// of the host have stopped.
+    /// its health checks. The node starts with the host, or earlier if a client needs it, and serves until the host has
+    /// drained its requests.
     /// </summary>
     /// <remarks>
     /// To use your own actor system, call <c>AddAkka</c> before this method. Otherwise the groups get one that logs to
-    /// the host's loggers. The client and the group have the group's name as their key, and the first of each type is a
-    /// service without a key too. If a setting is not valid, the start of the host fails with a
+    /// the host's loggers. Its name is <c>raft</c>, and all nodes of a group need the same name. The client and the
+    /// group have the group's name as their key, and the first of each type is a service without a key too.
+    /// If a setting is not valid, the start of the host fails with a
     /// <see cref="RaftConfigException"/>. The health checks are <c>raft-NAME-live</c> with the tag "live" and
     /// <c>raft-NAME-ready</c> with the tag "ready".
     /// </remarks>

@@ -1,6 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -18,6 +21,7 @@ namespace Raft.Specs.Embedding;
 public sealed class LifecycleSpecs : IDisposable
 {
     private const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
+    private const TaskCreationOptions Later = TaskCreationOptions.RunContinuationsAsynchronously;
 
     private readonly TempFolder _folder = TempFolder.InMemory();
     private readonly int _port = FreePort.Next();
@@ -61,6 +65,53 @@ public sealed class LifecycleSpecs : IDisposable
         await host.StopAsync();
 
         Assert.Equal((4, true), (last.Result, group.Stopped.IsCompletedSuccessfully));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_request_in_progress_can_write_also_if_the_host_stops_Akka_before_its_web_server(bool atOnce)
+    {
+        var (url, entered) = ($"http://127.0.0.1:{FreePort.Next()}/", new TaskCompletionSource(Later));
+        using var host = new HostBuilder()
+            .ConfigureHostOptions(options => options.ServicesStopConcurrently = atOnce)
+            .ConfigureWebHost(web => web.UseKestrel().UseUrls(url).Configure(app => app.Run(Serve)))
+            .ConfigureServices(services => services.AddRaftClient<Bank>("bank").AddAkka("shop", akka => akka
+                .AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend).WithRaftGroup<Bank>("bank", Section())))
+            .Build();
+        await host.StartAsync();
+        using var http = new HttpClient();
+        var reply = http.GetStringAsync(new Uri(url));
+        await entered.Task.WaitAsync(Wait.Limit);
+
+        await host.StopAsync();
+
+        Assert.Equal("4", await reply);
+
+        async Task Serve(HttpContext request)
+        {
+            // The server closes its port when it begins to drain.
+            entered.SetResult();
+            await Wait.Until("the server drains", async () => await Record.ExceptionAsync(Connect) is not null);
+            await request.Response.WriteAsync(
+                $"{await request.RequestServices.GetRequiredService<IRaftClient<Bank>>().Send(new Deposit("ana", 4))}");
+        }
+
+        async Task Connect()
+        {
+            using var socket = new System.Net.Sockets.TcpClient();
+            await socket.ConnectAsync("127.0.0.1", new Uri(url).Port);
+        }
+    }
+
+    [Fact]
+    public async Task A_remote_client_uses_the_actor_system_of_AddRaftGroup()
+    {
+        using var host = Build(
+            Way.AddRaftGroup, services => services.AddRaftClient<Bank>("bank", [$"akka.tcp://raft@127.0.0.1:{_port}"]));
+        await host.StartAsync();
+
+        Assert.Equal(4, await Deposit(host));
     }
 
     [Theory]
