@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Actor;
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
@@ -16,7 +17,8 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, RaftClient Client, IP
     public NodeLink Link => Client.Link!;
 
     /// <summary>Whether it knows a history, and another member that may have it.</summary>
-    public bool HasOthers => Link is { History: not 0, Members: { } known } && known.Members.Keys.Any(one => one != Id);
+    public bool HasOthers =>
+        Link is { History: not null, Members: { } known } && known.Members.Keys.Any(one => one != Id);
 }
 
 /// <summary>
@@ -40,6 +42,7 @@ internal sealed class Detour(Func<OwnNode> latest)
     private NodeStatus? _member;                // the last status of the chosen member
     private ClusterConfiguration? _heard;       // the members may change after the own node has stopped
     private TimeSpan _askAt = TimeSpan.MinValue;
+    private long _history;
     private int _unanswered;
 
     /// <summary>Looks at the own node, and asks the members if it cannot serve.</summary>
@@ -63,8 +66,11 @@ internal sealed class Detour(Func<OwnNode> latest)
         if (!_own.Link.CannotServe || _peers is null)
             return false;
         var (before, isChosen) = (_member, _member?.Node == status.Node);
-        var isOurs = status.History == _own.Link.History.ToString("x16", CultureInfo.InvariantCulture);
-        if (!isOurs || status.Serving.IsStalled)
+        // An empty disk belongs to any epoch of its history.
+        var name = _own.Link.History is var (id, epoch)
+            ? HistoryIdentity.NameOf(id, epoch ?? status.Configuration.Epoch)
+            : 0;
+        if (status.History != name.ToString("x16", CultureInfo.InvariantCulture) || status.Serving.IsStalled)
         {
             _member = isChosen ? null : _member;
             return isChosen;
@@ -73,7 +79,7 @@ internal sealed class Detour(Func<OwnNode> latest)
         // The chosen member stays during an election, because it keeps the requests for the next leader.
         if (status.Leader is null || !status.Configuration.IsMember(status.Node) || (before is not null && !isChosen))
             return false;
-        (_member, _heard, _unanswered) = (status, status.Configuration, 0);
+        (_member, _history, _heard, _unanswered) = (status, name, status.Configuration, 0);
         return before?.Term != status.Term;
     }
 
@@ -97,7 +103,7 @@ internal sealed class Detour(Func<OwnNode> latest)
         else if (transport.FrameBytes > 0 && transport.RefusalOf(call, gateway, _own.Actor) is { } tooLarge)
             return tooLarge;
         else
-            _peers!.Send(_member.Node, call with { History = _own.Link.History }, gateway);
+            _peers!.Send(_member.Node, call with { History = _history }, gateway);
         return null;
     }
 

@@ -141,6 +141,9 @@ internal sealed class Replica
     /// <summary>Whether this node stops soon, so that it must not become the leader.</summary>
     internal bool IsStopping { get; set; }
 
+    /// <summary>The members that say that their thread pool is blocked. A leader avoids them as successors.</summary>
+    internal HashSet<NodeId> Starved { get; } = [];
+
     /// <summary>The members that must not lead, because their state differs from the majority.</summary>
     internal IReadOnlyList<NodeId> Diverged { get; set; } = [];
 

@@ -51,7 +51,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         Applier = new Applier(machine, Abilities, hashesState: settings.CompareInterval > TimeSpan.Zero);
         (_timers, _pool) = (new DueTimers(this), new StarvedLeader(this, effects, _observer));
         Comparison = new StateComparison(this, this, _observer);
-        (Gate, WallClock) = (new PeerGate(this, effects, _observer), new WallClock(this, effects, _observer));
+        (Gate, WallClock) = (new PeerGate(this, effects, _observer, _pool), new WallClock(this, effects, _observer));
         _restorer = new MachineRestorer(this, this, effects, images);
         (_requests, _serving) = (new Requests(this, _observer), new ServingCheck(this));
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);

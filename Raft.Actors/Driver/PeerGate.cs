@@ -7,7 +7,7 @@ namespace Raft.Actors.Driver;
 /// Keeps other histories out. Each message of a peer and each forwarded request passes here before any other part of
 /// the node sees it.
 /// </summary>
-internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserver observer)
+internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserver observer, StarvedLeader pool)
 {
     private static readonly TimeSpan AnswerInterval = TimeSpan.FromSeconds(1);
 
@@ -43,7 +43,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             UtcMs = node.WallClock.ReadingFor(message),
             History = Replica.History.ClaimFor(to),
             Shards = node.Settings.Shard?.Count ?? 0,
-            Shortage = node.Memory.Shortage,
+            Shortage = node.Memory.Shortage | pool.Shortage,
         };
 
     /// <summary>Whether an envelope has the right address. Only then is it opened.</summary>
@@ -71,6 +71,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             effects.RecordSender(received);
             node.Memory.Heard(received.From, received.Shortage);
             node.WallClock.Heard(received);
+            pool.Heard(received);
             return true;
         }
 

@@ -33,6 +33,9 @@ internal enum Shortage
     State = 1,
     Leases = 2,
     History = 4,
+
+    /// <summary>Not memory: its thread pool is blocked, so it should not lead.</summary>
+    Threads = 8,
 }
 
 /// <summary>The sizes of the shares. The last sixteenth of the memory is left for the runtime.</summary>

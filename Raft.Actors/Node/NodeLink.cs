@@ -3,6 +3,9 @@ using Raft.Actors.Machines;
 
 namespace Raft.Actors.Node;
 
+/// <summary>The identity of a history, and its epoch unless the node's disk is empty.</summary>
+internal sealed record KnownHistory(long Id, long? Epoch);
+
 /// <summary>What a node shows to the other threads of its process. Reading it sends no message.</summary>
 /// <param name="time">The time of the actor system.</param>
 internal sealed class NodeLink(TimeProvider time)
@@ -18,7 +21,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile Protocol.Hindrances _hindrances = Protocol.Serving.Starting.Hindrances;
     private volatile bool _isDeleted;
     private volatile bool _hasEnded;
-    private long _history;
+    private volatile KnownHistory? _history;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -42,11 +45,11 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>The node's role.</summary>
     public RoleView Role { get; } = new();
 
-    /// <summary>The name of the node's history, or 0 while it has none.</summary>
-    public long History
+    /// <summary>The history to which the node belongs, or null while it knows none.</summary>
+    public KnownHistory? History
     {
-        get => Volatile.Read(ref _history);
-        set => Volatile.Write(ref _history, value);
+        get => _history;
+        set => _history = value;
     }
 
     /// <summary>Whether requests should go to other members, if there are any that serve.</summary>

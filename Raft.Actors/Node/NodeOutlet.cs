@@ -89,8 +89,10 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
     {
         var replica = _driver.Role.Replica;
         _link.Serving = _driver.Serving;
-        if (_link.History == 0 && replica.Ledger.History is not null)
-            _link.History = replica.History.Name;
+        if (_link.History is not { Epoch: not null })
+            _link.History = replica.Ledger.History is { } own ? new(own.Id, replica.Ledger.DataEpoch)
+                : replica.Founding is { KnowsHistory: true, HeardHistory: not 0 and var heard } ? new(heard, null)
+                : null;
         if (!ReferenceEquals(_members, replica.Ledger.Configuration))
         {
             _link.Members = _members = replica.Ledger.Configuration;

@@ -63,6 +63,8 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
             if (!MayLead(peer, peers) || (Configuration.Members[peer].Priority <= me.Priority && !differs)
                 || progress.State != ProgressState.Replicate || !pace.IsAnswered(progress, turn.Now))
                 continue;
+            if (replica.Starved.Contains(peer))
+                continue;
             if (differs && progress.Match < replica.Ledger.Log.LastIndex)
                 continue;                       // it may wait for a snapshot, which this node does not send
             replica.Offers.Offered(peer, turn.Now);
@@ -138,14 +140,15 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
         foreach (var (peer, progress) in peers)
         {
             if (MayLead(peer, peers)
-                && (best is not { } other || Rank(progress).CompareTo(Rank(peers[other])) > 0))
+                && (best is not { } other || Rank(peer, progress).CompareTo(Rank(other, peers[other])) > 0))
                 best = peer;
         }
 
         return best;
 
-        (bool, bool, TimeSpan, long) Rank(Progress progress) => (
-            pace.IsAnswered(progress, now), progress.Match + Settings.MaxBatchEntries >= replica.CommitIndex,
+        (bool, bool, bool, TimeSpan, long) Rank(NodeId peer, Progress progress) => (
+            pace.IsAnswered(progress, now), !replica.Starved.Contains(peer),
+            progress.Match + Settings.MaxBatchEntries >= replica.CommitIndex,
             -progress.AnsweredSince, progress.Match);
     }
 

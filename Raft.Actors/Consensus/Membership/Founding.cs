@@ -31,6 +31,9 @@ internal sealed class Founding(Replica replica)
     /// <summary>Whether a listed member has a history, to which this empty node belongs.</summary>
     public bool KnowsHistory => _withHistory.Count > 0 && IsOpen;
 
+    /// <summary>The identity of that history, or 0.</summary>
+    public long HeardHistory { get; private set; }
+
     /// <summary>Whether the node must not found a cluster now, even at an operator's request.</summary>
     public bool Forbids => KnowsHistory || (replica.Settings.Founders == Founders.All && IsOpen && Unheard.Any());
 
@@ -68,6 +71,7 @@ internal sealed class Founding(Replica replica)
         {
             _withHistory.Add(received.From);
             _empty.Remove(received.From);
+            HeardHistory = received.History is { Committed: > 0 } claim ? claim.Id : HeardHistory;
         }
         else if (received.Message is VoteReply { LogEndIndex: > 0 })
             _quietSince = now;                  // perhaps only an uncommitted first entry, which binds nobody

@@ -23,6 +23,9 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     /// </summary>
     public long Name => NameOf(Id, Ledger);
 
+    /// <summary>The name of an identity in an epoch.</summary>
+    public static long NameOf(long id, long epoch) => (long)FieldHash.Empty.And(id).And(epoch).Value;
+
     /// <summary>The name of a stored identity as operators see it, or null.</summary>
     public static string? TextOf(Ledger ledger) =>
         NameOf(ledger.History?.Id ?? 0, ledger) is not 0 and var name ? $"{name:x16}" : null;
@@ -129,7 +132,7 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     }
 
     private static long NameOf(long id, Ledger ledger) =>
-        id != 0 && ledger.DataEpoch is { } epoch ? (long)FieldHash.Empty.And(id).And(epoch).Value : 0;
+        id != 0 && ledger.DataEpoch is { } epoch ? NameOf(id, epoch) : 0;
 
     private void Join(JoinedHistory history, Turn turn) =>
         turn.Record(new EntriesAppended(Ledger.Log.LastIndex, []) { History = history });

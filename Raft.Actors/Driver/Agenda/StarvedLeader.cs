@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Memory;
 
 namespace Raft.Actors.Driver;
 
@@ -16,6 +17,20 @@ internal sealed class StarvedLeader(INodeState node, INodeEffects effects, TurnO
 
     private TimeSpan _pause = FirstPause;
     private TimeSpan _restsUntil = TimeSpan.MinValue;
+    private bool _isBlocked;
+
+    /// <summary>What this node tells its peers, so that its priority does not bring the leadership back.</summary>
+    public Shortage Shortage => (_isBlocked = _isBlocked && effects.PoolDelay() >= Patience) ? Shortage.Threads : 0;
+
+    /// <summary>Records the <see cref="Shortage"/> of a peer.</summary>
+    public void Heard(Received received)
+    {
+        var starved = node.Role.Replica.Starved;
+        if ((received.Shortage & Shortage.Threads) != 0 && node.Ledger.Configuration.IsMember(received.From))
+            starved.Add(received.From);
+        else if (starved.Count > 0)
+            starved.Remove(received.From);
+    }
 
     /// <summary>The transfer that is due after a turn, or null.</summary>
     public StartTransfer? HandOver()
@@ -28,7 +43,7 @@ internal sealed class StarvedLeader(INodeState node, INodeEffects effects, TurnO
             return null;
         var longer = _pause * 2 < LongestPause ? _pause * 2 : LongestPause;
         _pause = node.Now - LongestPause > _restsUntil ? FirstPause : longer;
-        _restsUntil = node.Now + _pause;
+        (_restsUntil, _isBlocked) = (node.Now + _pause, true);
         observer.Warns(
             $"The thread pool of this process has run nothing new for {delay.TotalSeconds:0} s, so the group's effects "
             + "wait. This leader hands over if another voter responds. Find the code that blocks the pool", null);

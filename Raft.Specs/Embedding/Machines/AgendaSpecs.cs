@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Specs.Pure.Typed;
@@ -147,6 +148,24 @@ public sealed class AgendaSpecs
             node.PoolDelay = first.PoolDelay;
         cluster.Pass(600);
         Assert.InRange(cluster.Log.Count(line => line.Contains("has run nothing new for 4 s")), 4, 3 * 7);
+    }
+
+    [Fact]
+    public void A_preferred_leader_gets_its_leadership_back_only_when_its_pool_runs_again()
+    {
+        using var cluster = new RaftTestCluster(node => RaftGroups.Get(node.System).StartShards(
+            "diary", 1, () => new Diary(send: (_, _) => Task.Delay(TimeSpan.FromSeconds(1), node.Time))));
+        cluster.Pass(20);
+        var preferred = cluster.WaitForLeader();
+        preferred.PoolDelay = TimeSpan.FromSeconds(4);
+
+        cluster.Send(new Post("a"));
+        cluster.Pass(60);
+        Assert.NotEqual(preferred, cluster.WaitForLeader());
+        preferred.PoolDelay = default;
+        cluster.Pass(20);
+
+        Assert.Equal(preferred, cluster.WaitForLeader());
     }
 
     [Fact]

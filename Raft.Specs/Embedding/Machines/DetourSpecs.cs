@@ -45,6 +45,36 @@ public sealed class DetourSpecs : IDisposable
         Assert.Equal("a", _cluster.Wait(client.TryRead(new Texts(), ReadConsistency.Stale)).Value);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_node_that_has_lost_its_disk_and_is_removed_sends_commands_away(bool isRemovedFirst)
+    {
+        var (own, leader) = (_cluster.Follower(), _cluster.WaitForLeader());
+        _cluster.Send(new Write("a"));
+        _cluster.Crash(own);
+        _cluster.World.Disk.Erase($"raft-diary-{own.Name}");
+        if (!isRemovedFirst)
+            _cluster.Restart(own);
+        _cluster.Pass(2);
+        _cluster.Wait(_cluster.Start(() => leader.Group().Client.Members.Remove(new(own.Name), DiaryCluster.Limit)));
+        _cluster.Pass(30);
+        _cluster.Restart(own);
+
+        Assert.Equal(2, _cluster.Wait(Send(ClientOf(own), "b")));
+    }
+
+    [Fact]
+    public void A_suspended_leader_sends_commands_away()
+    {
+        var own = _cluster.WaitForLeader();
+        _cluster.Wait(Send(ClientOf(own), "a"));
+
+        own.Group().Suspend();
+
+        Assert.Equal(2, _cluster.Wait(Send(ClientOf(own), "b")));
+    }
+
     [Fact]
     public void The_client_follows_when_its_member_fails_and_returns_to_a_restarted_node()
     {
@@ -91,7 +121,7 @@ public sealed class DetourSpecs : IDisposable
         var client = ClientOf(own);
         _cluster.Wait(client.Send(new Write("a")));
         _cluster.Wait(_cluster.Start(() => own.Group().Stop()));
-        own.Group().Link.History++;
+        own.Group().Link.History = own.Group().Link.History! with { Epoch = 1L << 48 };
 
         var answer = _cluster.Wait(client.TrySend(new Write("b")));
 
