@@ -71,11 +71,15 @@ internal sealed class CodeGraph(ISymbol start)
     {
         var edges = _edges.ToLookup(edge => edge.From, edge => edge.To, SymbolEqualityComparer.Default);
         var reached = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
-        for (var open = new Stack<ISymbol>(Roots.TypesIn(_states, _declared).Append(start)); open.Count > 0;)
+        var (open, parameters) = (new Stack<ISymbol>(Roots.TypesIn(_states, _declared)), new Stack<ISymbol>());
+        for (open.Push(start); open.Count + parameters.Count > 0;)
         {
-            var vertex = open.Pop();
+            var vertex = open.Count > 0 ? open.Pop() : parameters.Pop();
+            // A handler that calls a method reaches its own arguments, and those of other callers do not count.
+            if (vertex is IParameterSymbol && reached.Contains(vertex.ContainingSymbol))
+                continue;
             foreach (var next in reached.Add(vertex) ? edges[vertex] : [])
-                open.Push(next);
+                (next is IParameterSymbol ? parameters : open).Push(next);
         }
 
         foreach (var (_, warning) in _mistakes.Where(mistake => reached.Contains(mistake.Owner)))

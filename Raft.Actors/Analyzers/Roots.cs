@@ -35,7 +35,9 @@ internal static class Roots
     public static bool IsInitialState(IOperation operation) =>
         operation is IArgumentOperation { Parent: IInvocationOperation { TargetMethod: var called } } argument
         && called.MethodKind == MethodKind.Constructor
-        && SymbolEqualityComparer.Default.Equals(argument.Parameter?.Type, StateOf(called.ContainingType));
+        // A number or a text of a subclass may as well be a setting.
+        && argument.Parameter?.OriginalDefinition.Type.SpecialType == SpecialType.None
+        && SymbolEqualityComparer.Default.Equals(argument.Parameter.Type, StateOf(called.ContainingType));
 
     /// <summary>The type of a machine's state, or null for any other type.</summary>
     public static ITypeSymbol? StateOf(ITypeSymbol? type) => type switch

@@ -130,6 +130,29 @@ public sealed class AnalyzerSpecs
         """);
 
     [Fact]
+    public Task A_helper_that_a_handler_shares_with_an_effect_and_a_client_warns_only_in_the_handler() => Check("""
+        public static class Util
+        {
+            public static T Guard<T>(Func<T> work) => Twice(() => work());
+            public static T Twice<T>(Func<T> work) => work() ?? work();
+            public static Guid OfClient() => Guard(() => Guid.NewGuid());
+        }
+
+        public sealed class Desk : RaftMachine<int>
+        {
+            public Desk() : this(Environment.ProcessorCount) { }
+
+            private Desk(int parallel) : base(0)
+            {
+                Command((Do _) => { State = Util.Guard(() => DateTime.UtcNow.Day); });     // RAFT001
+                Effect(
+                    (Mail _, RaftEffectRun _) => Util.Guard(() => Task.Run(IAnyRaftCommand? () => null)),
+                    concurrency: parallel);
+            }
+        }
+        """);
+
+    [Fact]
     public Task The_initializers_of_all_types_of_a_state_are_checked() => Check("""
         public sealed record Shop(RaftMap<int, (int, Order?)> Orders);
         public sealed record Order(Payment Payment) { public DateTime At { get; init; } = DateTime.UtcNow; } // RAFT001
