@@ -18,10 +18,10 @@ internal static class DurableFile
     /// <summary>The ending of a file that is not complete yet.</summary>
     public const string Unfinished = ".part";
 
-    /// <summary>Creates or replaces a file atomically. Only its owner can read a new one.</summary>
+    /// <summary>Creates or replaces a file of a node atomically. Only its owner can read a new one.</summary>
     public static void Write(string path, ReadOnlySpan<byte> bytes)
     {
-        using var file = new UnfinishedFile(path, replaces: true);
+        using var file = new UnfinishedFile(path, replaces: true, isLocked: true);
         file.Stream.Write(bytes);
         file.Publish();
     }
@@ -32,6 +32,7 @@ internal static class DurableFile
     public static void WriteAll(IReadOnlyCollection<FileContent> files)
     {
         List<UnfinishedFile> parts = [];
+        List<(string Path, UnfinishedFile Next, UnfinishedFile? Former)> changes = [];
         Stack<Action> undo = [];
         try
         {
@@ -39,29 +40,58 @@ internal static class DurableFile
                 MakeFolder(folder, isPrivate: false, made => undo.Push(() => Directory.Delete(made)));
             foreach (var file in files)
             {
-                parts.Add(new UnfinishedFile(file.Path, file.Replaces, file.IsPrivate));
-                parts[^1].Stream.Write(file.Bytes);
-                parts[^1].Close();
+                // A disk that has begun to fail its syncs would take no copy of the former content any more.
+                var (next, former) = (PartOf(file), File.Exists(file.Path) ? PartOf(file) : null);
+                next.Stream.Write(file.Bytes);
+                next.Close();
+                former?.Stream.Write(File.ReadAllBytes(file.Path));
+                former?.Close();
+                changes.Add((file.Path, next, former));
             }
 
-            foreach (var (file, part) in files.Zip(parts))
+            foreach (var (path, next, former) in changes)
             {
-                var before = File.Exists(file.Path) ? File.ReadAllBytes(file.Path) : null;
-                if (file.Replaces && before is not null)
-                    undo.Push(() => Write(file.Path, before));
-                part.Publish();
-                if (before is null)
-                    undo.Push(() => Delete(file.Path));
+                if (former is not null)
+                    undo.Push(former.Publish);
+                next.Publish();
+                if (former is null)
+                    undo.Push(() => Delete(path));
             }
         }
         catch
         {
-            parts.ForEach(part => part.Dispose());
             while (undo.TryPop(out var step))
                 Attempt(step);
             throw;
         }
+        finally
+        {
+            parts.ForEach(part => part.Dispose());
+        }
+
+        UnfinishedFile PartOf(FileContent file)
+        {
+            var part = new UnfinishedFile(file.Path, file.Replaces, file.IsPrivate);
+            parts.Add(part);
+            undo.Push(part.Dispose);
+            return part;
+        }
     }
+
+    /// <summary>Deletes the parts that killed writers have left, as far as it can.</summary>
+    /// <param name="path">Their final path. Its last name may have wildcards.</param>
+    public static void DeleteAbandoned(string path) => Attempt(() =>
+    {
+        var (name, exactly) = (Path.GetFileName(path), new EnumerationOptions { MatchType = MatchType.Simple });
+        foreach (var part in Directory.GetFiles(FolderOf(path), $"{name}.????????{Unfinished}", exactly))
+        {
+            Attempt(() =>
+            {
+                OwnFile.Open(part, FileMode.Open).Dispose();    // fails while its writer has it open
+                File.Delete(part);
+            });
+        }
+    });
 
     /// <summary>Creates an empty file for its owner only. One that exists must be writable, and is kept.</summary>
     public static void Create(string path)
@@ -98,11 +128,11 @@ internal static class DurableFile
         SyncFolderOf(path);
     }
 
-    /// <summary>Copies a file in the place of another one. Only its owner can read a new copy.</summary>
+    /// <summary>Copies a file in the place of one of a node. Only its owner can read a new copy.</summary>
     public static void Copy(string from, string to)
     {
         using var source = new FileStream(from, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        using var copy = new UnfinishedFile(to, replaces: true);
+        using var copy = new UnfinishedFile(to, replaces: true, isLocked: true);
         source.CopyTo(copy.Stream);
         copy.Publish();
     }
@@ -198,29 +228,35 @@ internal static class DurableFile
     /// <summary>A file that gets its name when it is whole. Without <see cref="Publish"/> it leaves no trace.</summary>
     internal sealed class UnfinishedFile : IDisposable
     {
-        private readonly string _path;
+        private readonly string _path, _part;
         private readonly bool _isNew;
         private bool _isClosed;
 
         /// <param name="path">The final name.</param>
         /// <param name="replaces">Whether it may exist. The rights of that file stay, and so does a link to it.</param>
         /// <param name="isPrivate">Whether only the owner can read a new file.</param>
-        public UnfinishedFile(string path, bool replaces, bool isPrivate = true)
+        /// <param name="isLocked">
+        /// Whether a <see cref="NodeLock"/> rules out other writers. Otherwise each needs a part of its own, or one
+        /// would publish what another has half written.
+        /// </param>
+        public UnfinishedFile(string path, bool replaces, bool isPrivate = true, bool isLocked = false)
         {
             _isNew = !File.Exists(path);
             if (!_isNew && !replaces)
                 throw new IOException($"{path} already exists");
             _path = _isNew ? path : new FileInfo(path).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? path;
-            File.Delete(Part);                  // an earlier run, or another user, may have left a file or a link
+            _part = isLocked ? _path + Unfinished : $"{_path}.{Guid.NewGuid().ToString("n")[..8]}{Unfinished}";
+            if (isLocked)
+                File.Delete(_part);
+            else
+                DeleteAbandoned(_path);
             Stream = isPrivate || !_isNew
-                ? OwnFile.Open(Part, FileMode.CreateNew)
-                : new FileStream(Part, FileMode.CreateNew);
+                ? OwnFile.Open(_part, FileMode.CreateNew)
+                : new FileStream(_part, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None);
         }
 
         /// <summary>The content. It can be written and read, and can seek.</summary>
         public FileStream Stream { get; }
-
-        private string Part => _path + Unfinished;
 
         /// <summary>Syncs the content and closes the file, because Windows does not rename an open one.</summary>
         public void Close()
@@ -238,7 +274,7 @@ internal static class DurableFile
         public void Publish()
         {
             Close();
-            NativeFiles.Rename(Part, _path, replaces: !_isNew);
+            NativeFiles.Rename(_part, _path, replaces: !_isNew);
             try
             {
                 SyncFolderOf(_path);
@@ -253,8 +289,8 @@ internal static class DurableFile
         public void Dispose()
         {
             Attempt(Stream.Dispose);            // on a full disk it fails to write its buffer
-            if (File.Exists(Part))
-                Attempt(() => File.Delete(Part));
+            if (File.Exists(_part))
+                Attempt(() => File.Delete(_part));
         }
     }
 }

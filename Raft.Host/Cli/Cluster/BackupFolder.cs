@@ -19,6 +19,7 @@ internal sealed class BackupFolder(string path, int keep)
     public string Next()
     {
         DurableFile.MakeFolder(path, isPrivate: false);
+        DurableFile.DeleteAbandoned(Path.Combine(path, Pattern));
         var now = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
         return Path.Combine(path, $"raft-{now}.raft");
     }

@@ -22,11 +22,11 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     {
         var file = Path.Combine(_folder, "b.raft");
         HoldsUpTo(42);
-        // An attacker guessed the name of the temporary file.
+        // Another user has put a link where a temporary file could be.
         var victim = file + ".victim";
         await File.WriteAllTextAsync(victim, "mine");
         if (!OperatingSystem.IsWindows())
-            File.CreateSymbolicLink(file + ".part", victim);
+            File.CreateSymbolicLink(file + ".0123abcd.part", victim);
 
         var first = await Backup(file);
         var second = await Backup(file);

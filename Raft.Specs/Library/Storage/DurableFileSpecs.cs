@@ -24,12 +24,30 @@ public sealed class DurableFileSpecs : IDisposable
             abandoned.Stream.Write([1]);
         using var file = new DurableFile.UnfinishedFile(PathOf("b"), replaces: false);
         file.Stream.Write([2]);
-        Assert.Equal(["b.part"], Names());
+        Assert.Matches(@"^b\.\w{8}\.part$", Assert.Single(Names()));
 
         file.Publish();
 
         Assert.Equal(["b"], Names());
         Assert.Equal([2], File.ReadAllBytes(PathOf("b")));
+    }
+
+    [Fact]
+    public void Of_two_writers_of_one_file_each_publishes_only_its_own_content()
+    {
+        File.WriteAllText(PathOf("a"), "before");
+        File.WriteAllText(PathOf("a.0123abcd.part"), "of a killed writer");
+        using var first = new DurableFile.UnfinishedFile(PathOf("a"), replaces: true);
+        first.Stream.Write([1, 1]);
+
+        using (var failing = new DurableFile.UnfinishedFile(PathOf("a"), replaces: true))
+        {
+            failing.Stream.Write([2]);
+            first.Publish();
+        }
+
+        Assert.Equal(["a"], Names());
+        Assert.Equal([1, 1], File.ReadAllBytes(PathOf("a")));
     }
 
     [Fact]
