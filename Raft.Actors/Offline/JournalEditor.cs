@@ -3,6 +3,7 @@ using Akka.Persistence;
 using Raft.Actors.Consensus;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Offline;
 
@@ -59,13 +60,17 @@ internal sealed class JournalEditor : UntypedPersistentActor
     {
         switch (message)
         {
-            case SaveSnapshotSuccess: Finish(null); break;
+            case SaveSnapshotSuccess: Finish(); break;
             case SaveSnapshotFailure failed: _job.Done.TrySetException(failed.Cause); break;
             default: Unhandled(message); break;
         }
     }
 
-    protected override void OnRecoveryFailure(Exception reason, object? message = null) => Finish(reason.Message);
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
+        _job.Done.TrySetResult(new JournalReport(_ledger, LastSequenceNr, reason.Message)
+        {
+            IsFaultOfDisk = !SqliteFile.IsDamage(reason.GetBaseException()),
+        });
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
         _job.Done.TrySetException(cause);
@@ -98,7 +103,7 @@ internal sealed class JournalEditor : UntypedPersistentActor
             if (_job.Snapshot is { } snapshot)
                 SaveSnapshot(snapshot);
             else
-                Finish(null);
+                Finish();
             return;
         }
 
@@ -106,9 +111,9 @@ internal sealed class JournalEditor : UntypedPersistentActor
         {
             _ledger.Apply(e);
             if (--left == 0)
-                Finish(null);
+                Finish();
         });
     }
 
-    private void Finish(string? damage) => _job.Done.TrySetResult(new JournalReport(_ledger, LastSequenceNr, damage));
+    private void Finish() => _job.Done.TrySetResult(new JournalReport(_ledger, LastSequenceNr, null));
 }

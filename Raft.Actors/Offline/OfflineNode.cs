@@ -21,7 +21,11 @@ public sealed record JournalRecord(long SequenceNr, RaftEvent Event);
 /// <param name="Ledger">The term, the vote and the log that the node would have after a start.</param>
 /// <param name="LastSequenceNr">The number of the last readable event.</param>
 /// <param name="Damage">The problem with the next record, or null if all records are readable.</param>
-public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? Damage);
+public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? Damage)
+{
+    /// <summary>Whether the disk has kept the files from being read, so that their content may be sound.</summary>
+    internal bool IsFaultOfDisk { get; init; }
+}
 
 /// <summary>
 /// Reads and changes the journal of a stopped node. Use it only if no process runs the node: the caller must have the

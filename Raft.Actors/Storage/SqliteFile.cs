@@ -232,7 +232,8 @@ internal static class SqliteFile
         return (long)command.ExecuteScalar()!;
     }
 
-    private static int PageBytesOf(Config config, string section)
+    /// <summary>The size of a page of a new file, by the settings of its plug-in.</summary>
+    public static int PageBytesOf(Config config, string section)
     {
         const string Key = "page-size";
         if (!config.HasPath(Key))

@@ -37,6 +37,12 @@ internal abstract class Verb : Command
             WriteError(line, wrong.Message);
             return ExitCode.Usage;
         }
+        catch (System.Data.Common.DbException disk)
+        {
+            WriteError(line, $"the disk has failed, so the change may or may not be stored: {disk.Message} "
+                + "Repair the disk, and look at the node with raft log --config");
+            return ExitCode.Unknown;
+        }
         catch (Exception bug)
         {
             WriteError(line, $"this is a bug. Please report it: {bug}");

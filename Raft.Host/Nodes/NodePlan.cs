@@ -72,6 +72,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
                 SettingWarnings = old.Warnings,
             };
             plan.Raft.CheckFrame(config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size") ?? 0);
+            SqliteFile.PageBytesOf(config.GetConfig("raft.journal"), "raft.journal");
             return check(plan);
         }
         catch (RaftConfigException wrong)

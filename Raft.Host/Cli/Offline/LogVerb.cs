@@ -189,11 +189,15 @@ internal sealed class LogVerb : ClientVerb
     }
 
     /// <summary>What is wrong with a journal and where, or null.</summary>
-    public static string? Damage(JournalReport report) =>
-        report.Damage is { } damage
-            ? $"the data is damaged: {damage} (the last readable event is {report.LastSequenceNr}). "
-                + "A start of the node can repair a damaged or lost snapshot, so try that before you give up this data"
-            : null;
+    /// <exception cref="UsageException">The disk has kept it from being read.</exception>
+    public static string? Damage(JournalReport report) => report switch
+    {
+        { Damage: null } => null,
+        { IsFaultOfDisk: true } => throw new UsageException("the data may be sound, but its disk is full or fails: "
+            + $"{report.Damage} Free some space, or copy the data folder to another disk"),
+        _ => $"the data is damaged: {report.Damage} (the last readable event is {report.LastSequenceNr}). "
+            + "A start of the node can repair a damaged or lost snapshot, so try that before you give up this data",
+    };
 
     private static JournalRecordBody Wanted(JournalRecordBody body, long from, int? most)
     {
