@@ -27,7 +27,10 @@ internal sealed class Replica
         (Snapshot, Image) = (snapshot, snapshot);
         Receiver = new SnapshotReceiver(this, receiving);
         (Lost, Founding) = (new LostEntries(this), new Founding(this));
-        _heldAtStart = ledger.Log.LastIndex > 0 ? ledger.Log.LastIndex : long.MaxValue;
+        // A part of what was committed when the disk joined would show a past that this node has never served.
+        _heldAtStart = ledger is { Log.LastIndex: 0 } or { History.Awaited: > 0 }
+            ? long.MaxValue
+            : ledger.Log.LastIndex;
         Self = self;
         Settings = settings;
         Ledger = ledger;

@@ -200,8 +200,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         Work();
     }
 
-    private bool LetsReadsPass => _writing is { } turn && _writingSince is { } since
-        && !_isWorking && !_isSuspended && Role.LetsReadsPass(turn, Now - since);
+    // The turn that ends the replay has not applied its entries during its write.
+    private bool LetsReadsPass => _writing is { } turn && _writingSince is { } since && !_isWorking && !_isSuspended
+        && !_serving.Latest.Has(Hindrances.NotReplayed) && Role.LetsReadsPass(turn, Now - since);
 
     /// <summary>Handles what an input means for reads at once. Returns whether that is all of it.</summary>
     private bool PassWrite(NodeInput input)

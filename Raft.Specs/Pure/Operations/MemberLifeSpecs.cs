@@ -215,6 +215,38 @@ public sealed class MemberLifeSpecs
         Assert.Equal(new ReadAnswer.Unavailable(Serving.NotReplayed), _site.Ask(Three[0], StaleRead));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_that_catches_up_from_an_empty_disk_shows_no_earlier_state(bool restarts)
+    {
+        var restarted = 0;
+        for (var seed = 1; seed <= 10; seed++)
+        {
+            _site = new(seed, new HashSet<Subject>());
+            var emptied = LoseDisk(writes: 20);
+            var (written, before, shown) = (Leader.Node.AppliedIndex, restarted, new List<ClientAnswer>());
+
+            _site.Cluster.Ask(Leader.Node, Reconfiguration.With(Leader.Ledger.Configuration, emptied.Member, true));
+            for (var ms = 0; ms < 3000 && shown is not [.., ReadAnswer.Value]; ms++)
+            {
+                if (restarts && restarted == before && emptied.Node.AppliedIndex is > 0 and var at && at < written)
+                {
+                    emptied.Stop();
+                    emptied.Start();
+                    restarted++;
+                }
+
+                emptied.Node.Ask(new ClientCall(1, StaleRead, 0), shown.Add);
+                _site.Cluster.Run(Site.Ms(1));
+            }
+
+            Assert.InRange(shown.OfType<ReadAnswer.Value>().Min(value => value.AppliedIndex), written, long.MaxValue);
+        }
+
+        Assert.Equal(restarts, restarted > 0);
+    }
+
     [Fact]
     public void A_node_without_a_leader_serves_stale_reads_and_is_stalled_only_after_an_election_would_have_ended()
     {
@@ -287,9 +319,11 @@ public sealed class MemberLifeSpecs
         Pass(seconds: 1);
     }
 
-    private Server LoseDisk()
+    private Server LoseDisk(int writes = 0)
     {
         Found();
+        for (var write = 0; write < writes; write++)
+            Write(Leader);
         var emptied = Followers[0];
         emptied.Wipe();
         emptied.Start();
