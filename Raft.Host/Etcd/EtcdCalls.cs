@@ -23,7 +23,10 @@ internal sealed class EtcdCalls(
     public StoreService Service => service;
 
     /// <summary>Whether clients need tokens.</summary>
-    public bool NeedsTokens => !service.Identities.IsOpen;
+    /// <exception cref="RefusalException">The node does not know. After "no" a client would drop its login.</exception>
+    public bool NeedsTokens => service.Identities.IsOpen && service.MayLackUsers
+        ? throw StoreService.UsersUnknown
+        : !service.Identities.IsOpen;
 
     /// <summary>etcd's id of a member or a cluster: a number that follows from its name.</summary>
     public static ulong NumberOf(string name) =>

@@ -84,7 +84,7 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
             return identities.IsPublic(demand, shown) ? Access.None : throw identities.RefusalOf(shown);
         Access = access;
         if (access == Access.Open && service.MayLackUsers && !IsSafeWithoutUsers(demand))
-            throw new RefusalException(Refusal.Starting, "The node has no data yet, and so does not know the users.");
+            throw StoreService.UsersUnknown;
         if (demand.Denial(access) is { } denial)
             throw new RefusalException(Refusal.Forbidden, denial);
         return demand.IsForStore && service.NotServing(demand.IsWatch) is { } refusal ? throw refusal : access;
@@ -236,10 +236,11 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     }
 
     /// <summary>
-    /// The status shows no data, and the state that serves a request for keys checks its rights itself.
+    /// The status shows no data, and the state that serves a request for keys checks its rights itself. But
+    /// it would take a client with a token for one without, so that client should try another node.
     /// </summary>
-    private static bool IsSafeWithoutUsers(Demand demand) =>
-        demand == Demand.Token || demand == Demand.Members || (demand.IsForStore && !demand.IsWatch);
+    private bool IsSafeWithoutUsers(Demand demand) => demand == Demand.Token || demand == Demand.Members
+        || (demand.IsForStore && !demand.IsWatch && shown.Token is null);
 
     private RefusalException RefusalOf(long bytes) =>
         RefusalException.Of(bytes > service.Responses.MostOfOne ? Limit.ResponseSize : Limit.ResponseMemory);

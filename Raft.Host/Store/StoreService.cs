@@ -81,6 +81,10 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>Whether the node lacks the cluster's data, which may have users.</summary>
     public bool MayLackUsers => Serving.LacksData && !Identities.IsOpenAtLeader;
 
+    /// <summary>The refusal of a request that needs the users, while <see cref="MayLackUsers"/>.</summary>
+    public static RefusalException UsersUnknown =>
+        new(Refusal.Starting, "The node has no data yet, and so does not know the users.");
+
     public void Dispose()
     {
         OpenCalls.Dispose();

@@ -36,9 +36,12 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
 
     public bool IsRemoved { get; set; }
 
+    public bool HasLostDisk { get; set; }
+
     Serving Raft.Host.Store.IRunningNode.Serving => new(
         (IsCutOff ? Hindrances.NoLeaderForLong : 0) | (IsRemoved ? Hindrances.Removed : 0)
-        | (IsCutOff || status()?.Leader is null ? Hindrances.NoLeader : 0));
+        | (IsCutOff || status()?.Leader is null ? Hindrances.NoLeader : 0)
+        | (HasLostDisk ? Hindrances.OtherDisk : 0));
 
     public string? Autopilot { get; set; }
 
