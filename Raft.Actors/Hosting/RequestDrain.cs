@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Raft.Actors.Hosting;
 
@@ -11,20 +12,23 @@ namespace Raft.Actors.Hosting;
 internal static class RequestDrain
 {
     /// <summary>
-    /// Akka's handler of SIGTERM would not wait for the host at all. The new first phase may take as long as the
-    /// default of the host's <c>ShutdownTimeout</c>.
+    /// Akka's handler of SIGTERM would not wait for the host at all. The new first phase is limited by the host's
+    /// <c>ShutdownTimeout</c>, and not by its own time.
     /// </summary>
     public const string Hocon = $$"""
         akka.coordinated-shutdown {
           run-by-clr-shutdown-hook = off
-          phases.{{Phase}}.timeout = 30s
+          phases.{{Phase}}.timeout = 1h
           phases.before-service-unbind.depends-on = [{{Phase}}]
         }
         """;
 
     private const string Phase = "raft-drain-requests";
 
-    // This package does not need ASP.NET Core.
+    // This package needs neither ASP.NET Core nor the generic host.
+    private const string Settings = "Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting";
+    private const string Options =
+        $"Microsoft.Extensions.Options.IOptions`1[[{Settings}]], Microsoft.Extensions.Options";
     private const string Server =
         "Microsoft.AspNetCore.Hosting.Server.IServer, Microsoft.AspNetCore.Hosting.Server.Abstractions";
 
@@ -34,13 +38,15 @@ internal static class RequestDrain
             || services.GetService<IHostApplicationLifetime>()?.ApplicationStopping is not { } stopping)
             return;
         var stop = type.GetMethod("StopAsync")!.CreateDelegate<Func<CancellationToken, Task>>(server);
-        var shutdown = CoordinatedShutdown.Get(system);
-        shutdown.AddTask(Phase, "stop-the-web-server", async () =>
+        var limit = Type.GetType(Options) is { } options && services.GetService(options) is IOptions<object> host
+            ? Type.GetType(Settings)?.GetProperty("ShutdownTimeout")?.GetValue(host.Value) as TimeSpan?
+            : null;
+        CoordinatedShutdown.Get(system).AddTask(Phase, "stop-the-web-server", async () =>
         {
             // A member that the cluster has downed must stop at once.
             if (stopping.IsCancellationRequested)
             {
-                using var late = new CancellationTokenSource(shutdown.Timeout(Phase));
+                using var late = new CancellationTokenSource(limit ?? TimeSpan.FromSeconds(30));
                 await stop(late.Token).ConfigureAwait(false);
             }
 

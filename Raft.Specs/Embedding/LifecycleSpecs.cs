@@ -105,6 +105,32 @@ public sealed class LifecycleSpecs : IDisposable
     }
 
     [Fact]
+    public async Task A_request_that_never_ends_holds_the_stop_only_for_the_timeout_of_the_host()
+    {
+        var (url, entered) = ($"http://127.0.0.1:{FreePort.Next()}/", new TaskCompletionSource(Later));
+        using var host = new HostBuilder()
+            .ConfigureHostOptions(options => options.ShutdownTimeout = TimeSpan.FromMilliseconds(100))
+            .ConfigureWebHost(web => web.UseKestrel().UseUrls(url).Configure(app => app.Run(request =>
+            {
+                entered.SetResult();
+                return Task.Delay(Timeout.Infinite, request.RequestAborted);
+            })))
+            .ConfigureServices(services => services.AddAkka("shop", akka => akka
+                .AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend).WithRaftGroup<Bank>("bank", Section())))
+            .Build();
+        await host.StartAsync();
+        using var http = new HttpClient();
+        var reply = http.GetStringAsync(new Uri(url));
+        await entered.Task.WaitAsync(Wait.Limit);
+
+        var stopped = host.StopAsync();
+
+        // The default is 30 s.
+        await Assert.ThrowsAsync<HttpRequestException>(() => reply.WaitAsync(TimeSpan.FromSeconds(25)));
+        await stopped;
+    }
+
+    [Fact]
     public async Task A_remote_client_uses_the_actor_system_of_AddRaftGroup()
     {
         using var host = Build(
