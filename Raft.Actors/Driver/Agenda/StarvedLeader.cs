@@ -17,10 +17,19 @@ internal sealed class StarvedLeader(INodeState node, INodeEffects effects, TurnO
 
     private TimeSpan _pause = FirstPause;
     private TimeSpan _restsUntil = TimeSpan.MinValue;
-    private bool _isBlocked;
+    private TimeSpan _blockedUntil = TimeSpan.MinValue;
 
     /// <summary>What this node tells its peers, so that its priority does not bring the leadership back.</summary>
-    public Shortage Shortage => (_isBlocked = _isBlocked && effects.PoolDelay() >= Patience) ? Shortage.Threads : 0;
+    public Shortage Shortage
+    {
+        get
+        {
+            // A pool with a long queue runs a probe now and then, so one short delay proves nothing.
+            if (node.Now < _blockedUntil && effects.PoolDelay() >= Patience)
+                _blockedUntil = node.Now + FirstPause;
+            return node.Now < _blockedUntil ? Shortage.Threads : 0;
+        }
+    }
 
     /// <summary>Records the <see cref="Shortage"/> of a peer.</summary>
     public void Heard(Received received)
@@ -43,7 +52,7 @@ internal sealed class StarvedLeader(INodeState node, INodeEffects effects, TurnO
             return null;
         var longer = _pause * 2 < LongestPause ? _pause * 2 : LongestPause;
         _pause = node.Now - LongestPause > _restsUntil ? FirstPause : longer;
-        (_restsUntil, _isBlocked) = (node.Now + _pause, true);
+        (_restsUntil, _blockedUntil) = (node.Now + _pause, node.Now + FirstPause);
         observer.Warns(
             $"The thread pool of this process has run nothing new for {delay.TotalSeconds:0} s, so the group's effects "
             + "wait. This leader hands over if another voter responds. Find the code that blocks the pool", null);

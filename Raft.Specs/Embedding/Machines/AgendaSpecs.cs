@@ -163,7 +163,9 @@ public sealed class AgendaSpecs
         cluster.Pass(60);
         Assert.NotEqual(preferred, cluster.WaitForLeader());
         preferred.PoolDelay = default;
-        cluster.Pass(20);
+        cluster.Pass(3);
+        Assert.NotEqual(preferred, cluster.WaitForLeader());
+        cluster.Pass(30);
 
         Assert.Equal(preferred, cluster.WaitForLeader());
     }
