@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Driver;
 
@@ -16,12 +17,10 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
     /// <summary>A reply that has waited looks like a clock that went back, but later replies refute it.</summary>
     private const long DoubtMs = 1000;
 
-    private const long WarningIntervalMs = 60_000;
-
     // A peer's time of day minus this node's monotonic time. So a jump of this node's time of day shows at once.
     private readonly SortedDictionary<NodeId, (long OffsetMs, long? BehindSinceMs)> _peers = [];
+    private readonly LogThrottle _warnings = new(() => node.Now);
     private long? _doubtedAtMs;
-    private long _warnAtMs = long.MinValue;
 
     private long NowMs => (long)node.Now.TotalMilliseconds;
 
@@ -56,12 +55,8 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
         }
 
         _doubtedAtMs ??= now;
-        if (now >= _warnAtMs && (isForCommand || now - _doubtedAtMs > ToleranceMs))
-        {
-            _warnAtMs = now + WarningIntervalMs;
+        if ((isForCommand || now - _doubtedAtMs > ToleranceMs) && _warnings.Allows(this))
             observer.Warns(Warning(own - now), null);
-        }
-
         return null;
     }
 

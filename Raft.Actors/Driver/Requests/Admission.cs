@@ -2,6 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
 using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Driver;
 
@@ -14,8 +15,8 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1), WarningInterval = TimeSpan.FromMinutes(10);
 
+    private readonly LogThrottle _warnings = new(() => node.Now, WarningInterval);
     private TimeSpan _freeAt = TimeSpan.MinValue;
-    private TimeSpan _warnAt = TimeSpan.MinValue;
 
     private NodeMemory Memory => node.Memory;
 
@@ -130,9 +131,9 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     private void WarnOfSize()
     {
         var (hasOutgrown, supported) = (Memory.Room <= 0 && !Memory.IsFull, node.Abilities.SupportedBytes);
-        if (node.Now < _warnAt || !(hasOutgrown || (supported < long.MaxValue && node.Applier.StateBytes > supported)))
+        if (!(hasOutgrown || (supported < long.MaxValue && node.Applier.StateBytes > supported))
+            || !_warnings.Allows(this))
             return;
-        _warnAt = node.Now + WarningInterval;
         thread.Warn(
             hasOutgrown
                 ? $"{Memory.Describe("The state has outgrown its memory", MemoryShare.State)}. The leader cannot "
