@@ -39,7 +39,7 @@ public sealed class GroupMembers
 
     /// <summary>
     /// Adds a voter. It is a learner until it has caught up. A member that has lost its disk gets its place back in the
-    /// same way.
+    /// same way, but start its node first: for a voter that is down, it succeeds with index 0 and changes nothing.
     /// </summary>
     public Task<CommandAnswer> AddVoter(
         Member member, TimeSpan timeout, long? expectedIndex = null, CancellationToken cancel = default) =>
