@@ -6,9 +6,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Raft.Analyzers;
 
 /// <summary>
-/// Which code of one project uses which. A vertex is a method, a lambda, a member or a constructor's variable with
-/// what gives it its value, a parameter with the functions passed to it, or a type, which stands for the initializers
-/// of its instances. The compiler adds to it on many threads.
+/// Which code of one project uses which. A vertex is a method, a lambda, a member or a variable with what gives it
+/// its value, a parameter with the functions passed to it, or a type, which stands for the initializers of its
+/// instances. The compiler adds to it on many threads.
 /// </summary>
 /// <param name="start">The vertex that leads to all code that every node runs.</param>
 internal sealed class CodeGraph(ISymbol start)
@@ -116,7 +116,12 @@ internal sealed class CodeGraph(ISymbol start)
         if (assigned is not null && member is IMethodSymbol { MethodKind: var kind }
             && (kind == MethodKind.StaticConstructor || (kind == MethodKind.Constructor && IsOfMachine(member))))
             return assigned;
-        return (member as IFieldSymbol)?.AssociatedSymbol ?? member;
+        var owner = (member as IFieldSymbol)?.AssociatedSymbol ?? member;
+        if (assigned is not ILocalSymbol)
+            return owner;
+        // A handler can capture a variable of a method that only sets the machine up.
+        Link(owner, assigned);
+        return assigned;
     }
 
     private void Use(ISymbol owner, IOperation use, ISymbol member)

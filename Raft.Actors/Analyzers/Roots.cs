@@ -26,6 +26,8 @@ internal static class Roots
         ILocalReferenceOperation variable when IsFunction(variable.Type) => [(variable.Local, variable)],
         IParameterReferenceOperation given when IsFunction(given.Type) => [(given.Parameter, given)],
         IMemberReferenceOperation kept when IsFunction(kept.Type) => [(kept.Member, kept)],
+        IInvocationOperation maker when IsFunction(maker.Type) =>
+            [(maker.TargetMethod, maker), .. maker.ChildOperations.SelectMany(FunctionsIn)],
         _ => value.ChildOperations.SelectMany(FunctionsIn),
     };
 

@@ -153,6 +153,36 @@ public sealed class AnalyzerSpecs
         """);
 
     [Fact]
+    public Task A_handler_is_checked_if_a_method_returns_it_or_keeps_it_in_a_variable() => Check("""
+        public sealed class Desk : RaftMachine<string>
+        {
+            public Desk() : base("") => SetUp();
+
+            private void SetUp()
+            {
+                var boot = Environment.TickCount64;                                 // RAFT001
+                var forEffects = DateTime.UtcNow;
+                Action<Do> kept = _ => State += $"{boot} {Guid.NewGuid()}";         // RAFT003
+                Command(Stamped(kept));
+                Effect((Mail _, RaftEffectRun _) => Task.FromResult<IAnyRaftCommand?>(new Do(forEffects.Day)));
+            }
+
+            private Action<Do> Stamped(Action<Do> handler) => next =>
+            {
+                var unused = Environment.MachineName;                               // RAFT004
+                handler(next);
+                State += Now();
+            };
+
+            private static int Now()
+            {
+                var now = DateTime.UtcNow;                                          // RAFT001
+                return now.Day;
+            }
+        }
+        """);
+
+    [Fact]
     public Task The_initializers_of_all_types_of_a_state_are_checked() => Check("""
         public sealed record Shop(RaftMap<int, (int, Order?)> Orders);
         public sealed record Order(Payment Payment) { public DateTime At { get; init; } = DateTime.UtcNow; } // RAFT001
