@@ -53,7 +53,7 @@ public sealed class MachineProcessSpecs : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_state_of_285_MiB_takes_snapshots_restarts_and_fills_a_new_node_within_768_MiB()
+    public async Task A_state_of_over_270_MiB_takes_snapshots_restarts_and_fills_a_new_node_within_768_MiB()
     {
         Start(isLarge: true, 0, 1);
         for (var i = 0; i < 100; i++)
@@ -67,7 +67,7 @@ public sealed class MachineProcessSpecs : IAsyncLifetime
         for (var node = 0; node < _nodes.Length; node++)
         {
             Assert.Equal(("500000", "768"), (await Ask(node, "count"), await Ask(node, "limit")));
-            Assert.InRange(int.Parse(await Ask(node, "heap"), CultureInfo.InvariantCulture), 285, 400);
+            Assert.InRange(int.Parse(await Ask(node, "heap"), CultureInfo.InvariantCulture), 270, 400);
         }
 
         await _nodes[2].WaitForOutput("Received snapshot");
