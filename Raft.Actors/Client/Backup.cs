@@ -66,7 +66,7 @@ public sealed class Backup : IDisposable
 
     /// <summary>
     /// Saves the backup in a file that only its owner can read. When this returns, the file is on the disk. After a
-    /// failure, an earlier file of that name is unchanged.
+    /// failure, an earlier file of that name is unchanged, or replaced by the whole new backup.
     /// </summary>
     /// <exception cref="IOException">The file cannot be written or synced.</exception>
     public async Task SaveTo(string path, CancellationToken cancel = default)

@@ -23,8 +23,8 @@ public sealed record JournalRecord(long SequenceNr, RaftEvent Event);
 /// <param name="Damage">The problem with the next record, or null if all records are readable.</param>
 public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? Damage)
 {
-    /// <summary>Whether the disk has kept the files from being read, so that their content may be sound.</summary>
-    internal bool IsFaultOfDisk { get; init; }
+    /// <summary>Whether the cause of <see cref="Damage"/> is a full or failing disk. The data may be sound.</summary>
+    public bool IsFaultOfDisk { get; internal init; }
 }
 
 /// <summary>

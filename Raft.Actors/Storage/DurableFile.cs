@@ -85,6 +85,9 @@ internal static class DurableFile
         var (name, exactly) = (Path.GetFileName(path), new EnumerationOptions { MatchType = MatchType.Simple });
         foreach (var part in Directory.GetFiles(FolderOf(path), $"{name}.????????{Unfinished}", exactly))
         {
+            // A writer has closed its part for a moment before it renames it.
+            if (File.GetLastWriteTimeUtc(part) > DateTime.UtcNow.AddMinutes(-1))
+                continue;
             Attempt(() =>
             {
                 OwnFile.Open(part, FileMode.Open).Dispose();    // fails while its writer has it open

@@ -37,6 +37,7 @@ public sealed class DurableFileSpecs : IDisposable
     {
         File.WriteAllText(PathOf("a"), "before");
         File.WriteAllText(PathOf("a.0123abcd.part"), "of a killed writer");
+        File.SetLastWriteTimeUtc(PathOf("a.0123abcd.part"), DateTime.UtcNow.AddHours(-1));
         using var first = new DurableFile.UnfinishedFile(PathOf("a"), replaces: true);
         first.Stream.Write([1, 1]);
 
