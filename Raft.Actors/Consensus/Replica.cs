@@ -82,6 +82,13 @@ internal sealed class Replica
     /// </summary>
     internal bool HasReplayed => CommitIndex >= _heldAtStart || Data.CurrentAt is not null;
 
+    /// <summary>
+    /// Whether the node has joined a history, and has never had all of it. A leader that has just started names too
+    /// low a commit index, so a node that began empty must also have caught up once.
+    /// </summary>
+    internal bool IsJoining => Ledger.History is { } joined
+        && (joined.Awaited > 0 || (_heldAtStart == long.MaxValue && !HasReplayed));
+
     /// <summary>The end of the log before the disk lost entries, or (0, 0) if no loss is known.</summary>
     public (long Term, long Index) LostEnd
     {

@@ -36,7 +36,7 @@ internal sealed class ServingCheck(INodeState node)
             | If(node.Role.IsCutOff(now), Hindrances.CutOff)
             | If(isBehind, Hindrances.Behind)
             | If(!replica.HasReplayed, Hindrances.NotReplayed)
-            | If(node.Ledger.History is { Awaited: > 0 }, Hindrances.Incomplete));
+            | If(replica.IsJoining, Hindrances.Incomplete));
     }
 
     private static Hindrances If(bool holds, Hindrances hindrance) => holds ? hindrance : Hindrances.None;

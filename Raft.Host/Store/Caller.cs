@@ -237,10 +237,10 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
 
     /// <summary>
     /// The status shows no data, and the state that serves a request for keys checks its rights itself. But
-    /// it would take a client with a token for one without, so that client should try another node.
+    /// it would take a client with a login for one without, so that client should try another node.
     /// </summary>
     private bool IsSafeWithoutUsers(Demand demand) => demand == Demand.Token || demand == Demand.Members
-        || (demand.IsForStore && !demand.IsWatch && shown.Token is null);
+        || (demand.IsForStore && !demand.IsWatch && shown is (null, null));
 
     private RefusalException RefusalOf(long bytes) =>
         RefusalException.Of(bytes > service.Responses.MostOfOne ? Limit.ResponseSize : Limit.ResponseMemory);

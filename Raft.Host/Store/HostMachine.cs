@@ -102,7 +102,12 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
             return ofKeys with
             {
                 Hashed = this,
-                HasRights = version => version == Access.OpenVersion ? !_users.NeedsTokens : version == _users.Version,
+                HasRights = version => version == Access.OpenVersion ? !view.NeedsTokens : version == _users.Version,
+                Foresee = command =>
+                {
+                    if (IsForUsers(command) && UserList.Empty.After(Decode(command), 0).Next.NeedsTokens)
+                        view.ExpectClosing();
+                },
                 // Users and quotas have limits that keep them small, so they are not counted.
                 Measure = movableBytes =>
                 {

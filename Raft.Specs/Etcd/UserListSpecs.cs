@@ -73,6 +73,21 @@ public sealed class UserListSpecs : IDisposable
         Assert.False(new UserView(TimeProvider.System, _file).NeedsTokens);
     }
 
+    [Fact]
+    public void A_node_that_has_stored_but_not_applied_the_command_for_logins_needs_tokens()
+    {
+        var (machine, view) = Machine();
+        var abilities = ((IStateMachine)machine).Abilities;
+
+        abilities.Foresee!(UserJson.Encode(new UserCommand.AddRole("shop")));
+        Assert.False(view.NeedsTokens);
+        abilities.Foresee(UserJson.Encode(new UserCommand.NeedTokens(true)));
+        Assert.Equal((true, false), (view.NeedsTokens, abilities.HasRights(Access.OpenVersion)));
+
+        view.IsComplete = true;                 // a leader has replaced the command
+        Assert.False(view.NeedsTokens);
+    }
+
     [Theory]
     [InlineData("a", "c", true)]
     [InlineData("a", "d", false)]

@@ -7,7 +7,7 @@ namespace Raft.Actors.Consensus;
 /// </summary>
 internal sealed class DataAge
 {
-    private (long Index, TimeSpan At)? _awaited;
+    private (long Index, long Term, TimeSpan At)? _awaited;
 
     /// <summary>
     /// This node has every entry that its leader had committed before this time. Null if that was never true.
@@ -20,13 +20,15 @@ internal sealed class DataAge
     /// <param name="now">The time at which the message arrived.</param>
     public void Announced(long announced, Replica replica, TimeSpan now)
     {
-        if (_awaited is { } awaited && replica.CommitIndex >= awaited.Index)
-            (CurrentAt, _awaited) = (awaited.At, null);
-        // Before a leader has committed an entry of its own term, its commit index may be too low.
+        if (_awaited is var (index, term, at) && replica.CommitIndex >= index)
+            (CurrentAt, _awaited) = (IsComplete(index, term) ? at : CurrentAt, null);
         if (replica.CommitIndex < announced)
-            _awaited ??= (announced, now);
-        else if (replica.Ledger.Log.TermAt(announced) == replica.Ledger.Term)
+            _awaited ??= (announced, replica.Ledger.Term, now);
+        else if (IsComplete(announced, replica.Ledger.Term))
             (CurrentAt, _awaited) = (now, null);
+
+        // Before a leader has committed an entry of its own term, its commit index may be too low.
+        bool IsComplete(long committed, long ofLeader) => replica.Ledger.Log.TermAt(committed) == ofLeader;
     }
 
     /// <summary>Records that this node leads, and has committed an entry of its term.</summary>

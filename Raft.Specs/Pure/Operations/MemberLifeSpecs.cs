@@ -213,6 +213,7 @@ public sealed class MemberLifeSpecs
         Pass();
 
         Assert.Equal(new ReadAnswer.Unavailable(Serving.NotReplayed), _site.Ask(Three[0], StaleRead));
+        Assert.Equal(1, Three[0].Node.Machine.Foreseen);
     }
 
     [Theory]
@@ -245,6 +246,34 @@ public sealed class MemberLifeSpecs
         }
 
         Assert.Equal(restarts, restarted > 0);
+    }
+
+    [Fact]
+    public void An_empty_node_does_not_take_the_commit_index_of_a_restarted_leader_for_all_data()
+    {
+        for (var seed = 1; seed <= 20; seed++)
+        {
+            _site = new(seed, new HashSet<Subject>());
+            Found();
+            for (var write = 0; write < 35; write++)
+                Write(Leader);
+            var (written, joining, shown) = (Leader.Node.AppliedIndex, _site.Servers[3], new List<ClientAnswer>());
+            Add(joining, votes: false);
+            Three.ForEach(server => server.Stop());
+            Three.ForEach(server => server.Node.Disk.Slowness = 40);
+
+            Start(Three);
+            joining.Start();
+            for (var ms = 0; ms < 20_000 && shown is not [.., ReadAnswer.Value]; ms += 5)
+            {
+                joining.Node.Ask(new ClientCall(1, StaleRead, 0), shown.Add);
+                _site.Cluster.Run(Site.Ms(5));
+                Assert.True(joining.Node.AppliedIndex is 0 || joining.Node.AppliedIndex >= written
+                    || joining.Status.Serving.LacksData);
+            }
+
+            Assert.InRange(shown.OfType<ReadAnswer.Value>().Min(value => value.AppliedIndex), written, long.MaxValue);
+        }
     }
 
     [Fact]

@@ -258,8 +258,9 @@ internal static partial class MutantList
             "        LeaseSince = startedAt;",
             "        LeaseSince = startedAt - TimeSpan.FromDays(1);"),
         new("takes a heartbeat for recent data", nameof(DataAge),
-            "        if (replica.CommitIndex < announced)\n            _awaited ??= (announced, now);\n"
-                + "        else if (replica.Ledger.Log.TermAt(announced) == replica.Ledger.Term)\n",
+            "        if (replica.CommitIndex < announced)\n"
+                + "            _awaited ??= (announced, replica.Ledger.Term, now);\n"
+                + "        else if (IsComplete(announced, replica.Ledger.Term))\n",
             ""),
         new("a follower reads without asking its leader", nameof(FollowerReads),
             "if (read.Consistency == ReadConsistency.Stale && read.MinIndex <= replica.CommitIndex)",
