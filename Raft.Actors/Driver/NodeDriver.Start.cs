@@ -84,7 +84,6 @@ internal sealed partial class NodeDriver
         };
         replica.Lost.State = lost;
         _scrubber.Rest();
-        ShowUnappliedCommands();
         Role = new Follower(replica, now);
         UpdateMembers();
         _serving.Update();
@@ -92,16 +91,5 @@ internal sealed partial class NodeDriver
         Comparison.Remember(_mark.StoredStanding(_snapshots.Latest));
         Arm();
         Work();
-    }
-
-    private void ShowUnappliedCommands()
-    {
-        if (Abilities.Foresee is not { } foresee)
-            return;
-        for (var index = Math.Max(Applier.AppliedIndex, Ledger.Log.BaseIndex); index < Ledger.Log.LastIndex;)
-        {
-            if (Ledger.Log[++index] is { Kind: EntryKind.Command } entry)
-                foresee(entry.Payload);
-        }
     }
 }

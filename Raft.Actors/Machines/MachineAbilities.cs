@@ -32,8 +32,8 @@ internal sealed record MachineAbilities
     /// <summary>Whether the state has a version of the rights: see <see cref="Protocol.ClientCall.Rights"/>.</summary>
     public Func<long, bool> HasRights { get; init; } = _ => true;
 
-    /// <summary>At a start, gets each command of the log that is not applied. It must not change the state.</summary>
-    public Action<ReadOnlyMemory<byte>>? Foresee { get; init; }
+    /// <summary>Whether a command that is not applied yet would make a public state need a login.</summary>
+    public Func<ReadOnlyMemory<byte>, bool>? ProtectsLater { get; init; }
 
     /// <summary>The positions jump ahead to this one, after a restore or a recovery.</summary>
     public Action<long>? BeginEpoch { get; init; }

@@ -102,12 +102,9 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
             return ofKeys with
             {
                 Hashed = this,
-                HasRights = version => version == Access.OpenVersion ? !view.NeedsTokens : version == _users.Version,
-                Foresee = command =>
-                {
-                    if (IsForUsers(command) && UserList.Empty.After(Decode(command), 0).Next.NeedsTokens)
-                        view.ExpectClosing();
-                },
+                HasRights = version => version == Access.OpenVersion ? !_users.NeedsTokens : version == _users.Version,
+                ProtectsLater = command => !_users.NeedsTokens && IsForUsers(command)
+                    && UserList.Empty.After(Decode(command), 0).Next.NeedsTokens,
                 // Users and quotas have limits that keep them small, so they are not counted.
                 Measure = movableBytes =>
                 {

@@ -17,7 +17,7 @@ internal sealed class UserView(TimeProvider time, string? closed = null)
     private volatile Moment _clock = new(0, time.GetTimestamp());
     private volatile IReadOnlyList<QuotaUse> _quotas = [];
     private readonly Lock _gate = new();
-    private volatile bool _isComplete, _expectsClosing;
+    private volatile bool _isComplete;
     private volatile bool _wasClosed = File.Exists(closed);
 
     /// <summary>Is called when clients begin to need tokens because of the users. It must be fast.</summary>
@@ -43,7 +43,6 @@ internal sealed class UserView(TimeProvider time, string? closed = null)
         set
         {
             _isComplete = value;
-            _expectsClosing &= !value;
             Remember();
         }
     }
@@ -52,7 +51,7 @@ internal sealed class UserView(TimeProvider time, string? closed = null)
     public bool IsOpenAtLeader { get; set; }
 
     /// <summary>Whether clients need tokens, also when the settings have none.</summary>
-    public bool NeedsTokens => _list.NeedsTokens || ((_wasClosed || _expectsClosing) && !_isComplete);
+    public bool NeedsTokens => _list.NeedsTokens || (_wasClosed && !_isComplete);
 
     /// <summary>The estimated time of the cluster's clock.</summary>
     public long NowMs => _clock is var (clockMs, at) ? clockMs + (long)time.GetElapsedTime(at).TotalMilliseconds : 0;
@@ -78,12 +77,6 @@ internal sealed class UserView(TimeProvider time, string? closed = null)
             Closed?.Invoke();
         Remember();
     }
-
-    /// <summary>
-    /// Makes clients need tokens until the node has caught up. Its log has a command that turns them on, and the node
-    /// may have stopped before it applied that.
-    /// </summary>
-    public void ExpectClosing() => _expectsClosing = true;
 
     /// <summary>Records the cluster's clock.</summary>
     public void SetClock(long clockMs) => _clock = new Moment(clockMs, time.GetTimestamp());

@@ -74,18 +74,15 @@ public sealed class UserListSpecs : IDisposable
     }
 
     [Fact]
-    public void A_node_that_has_stored_but_not_applied_the_command_for_logins_needs_tokens()
+    public void Only_the_command_that_closes_an_open_cluster_hides_the_log_behind_it()
     {
-        var (machine, view) = Machine();
-        var abilities = ((IStateMachine)machine).Abilities;
+        var (machine, _) = Machine();
+        var protects = ((IStateMachine)machine).Abilities.ProtectsLater!;
+        var closing = UserJson.Encode(new UserCommand.NeedTokens(true));
 
-        abilities.Foresee!(UserJson.Encode(new UserCommand.AddRole("shop")));
-        Assert.False(view.NeedsTokens);
-        abilities.Foresee(UserJson.Encode(new UserCommand.NeedTokens(true)));
-        Assert.Equal((true, false), (view.NeedsTokens, abilities.HasRights(Access.OpenVersion)));
-
-        view.IsComplete = true;                 // a leader has replaced the command
-        Assert.False(view.NeedsTokens);
+        Assert.Equal((true, false), (protects(closing), protects(UserJson.Encode(new UserCommand.AddRole("shop")))));
+        machine.Apply(new(1, 1), closing);
+        Assert.False(protects(closing));
     }
 
     [Theory]

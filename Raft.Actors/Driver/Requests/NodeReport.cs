@@ -50,8 +50,25 @@ internal static class NodeReport
     {
         var log = node.Ledger.Log;
         var from = Math.Max(read.From, log.BaseIndex + 1);
-        var entries = log.Slice(from, Math.Clamp(read.Count, 1, ReadLog.MaxCount), ReadLog.MaxBytes);
-        return new LogPage(log.BaseIndex + 1, log.LastIndex, node.Role.Replica.CommitIndex, entries);
+        var last = LastShown(node);
+        var count = (int)Math.Clamp(last - from + 1, 0, Math.Clamp(read.Count, 1, ReadLog.MaxCount));
+        var entries = log.Slice(from, count, ReadLog.MaxBytes);
+        return new LogPage(log.BaseIndex + 1, last, Math.Min(last, node.Role.Replica.CommitIndex), entries);
+    }
+
+    /// <summary>The applied state judges a reader's rights, so it shows nothing that later rights protect.</summary>
+    private static long LastShown(INodeState node)
+    {
+        var log = node.Ledger.Log;
+        if (node.Abilities.ProtectsLater is not { } protects)
+            return log.LastIndex;
+        for (var index = Math.Max(node.Applier.AppliedIndex, log.BaseIndex) + 1; index < log.LastIndex; index++)
+        {
+            if (log[index] is { Kind: EntryKind.Command } entry && protects(entry.Payload))
+                return index;
+        }
+
+        return log.LastIndex;
     }
 
     public static StateHash Hash(INodeState node, GetStateHash get, bool isRestoring)

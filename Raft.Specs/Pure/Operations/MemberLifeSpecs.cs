@@ -213,7 +213,25 @@ public sealed class MemberLifeSpecs
         Pass();
 
         Assert.Equal(new ReadAnswer.Unavailable(Serving.NotReplayed), _site.Ask(Three[0], StaleRead));
-        Assert.Equal(1, Three[0].Node.Machine.Foreseen);
+    }
+
+    [Fact]
+    public void The_log_is_shown_only_up_to_a_change_of_rights_that_is_not_applied()
+    {
+        Found();
+        var (rights, node) = (Leader.Node.AppliedIndex, Three[0]);
+        _site.Ask(Leader, Command(key: 1));
+        Pass();
+        Assert.Equal(rights + 1, Page(1).Entries[^1].Index);
+        Three.ForEach(server => server.Stop());
+
+        node.Start();
+        Pass();
+
+        Assert.Equal((rights, rights), (Page(1).LastIndex, Page(1).Entries[^1].Index));
+        Assert.Empty(Page(rights + 1).Entries);
+
+        LogPage Page(long from) => Assert.IsType<LogPage>(_site.Ask(node, new ReadLog(from, 100)));
     }
 
     [Theory]

@@ -77,11 +77,8 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
         Hashed = this,
         Rehearsal = user?.Abilities.Rehearsal is { } own ? new UserRehearsal(own) : Stamps,
         HasRights = version => version == Rights,
-        Foresee = _ => Foreseen++,
+        ProtectsLater = command => RegisterCommand.Read(command.Span)?.Key == 0,
     };
-
-    /// <summary>The number of commands that the log had, and the state had not, at the start.</summary>
-    internal int Foreseen { get; private set; }
 
     /// <summary>Null unless this is the newer of two versions, and has only the registers.</summary>
     public RegisterStamps? Stamps { get; } = user is null && level > 0 ? new RegisterStamps() : null;
