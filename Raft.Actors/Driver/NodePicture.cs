@@ -72,7 +72,7 @@ internal sealed record NodePicture
             LastIndex = log.LastIndex,
             SnapshotIndex = replica.Snapshot?.Index ?? 0,
             WakesIn = role.Wake.At - node.Now,
-            Tail = log.Slice(
+            Tail = NodeReport.LastShown(node) < log.LastIndex ? [] : log.Slice(
                 Math.Max(log.BaseIndex + 1, log.LastIndex - TailEntries + 1), TailEntries, long.MaxValue),
             Sent = turn.Requests.Count == 0 ? turn.Promises : [.. turn.Requests, .. turn.Promises],
         };

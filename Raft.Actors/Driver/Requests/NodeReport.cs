@@ -57,7 +57,7 @@ internal static class NodeReport
     }
 
     /// <summary>The applied state judges a reader's rights, so it shows nothing that later rights protect.</summary>
-    private static long LastShown(INodeState node)
+    public static long LastShown(INodeState node)
     {
         var log = node.Ledger.Log;
         if (node.Abilities.ProtectsLater is not { } protects)

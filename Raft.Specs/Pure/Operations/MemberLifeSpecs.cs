@@ -222,14 +222,14 @@ public sealed class MemberLifeSpecs
         var (rights, node) = (Leader.Node.AppliedIndex, Three[0]);
         _site.Ask(Leader, Command(key: 1));
         Pass();
-        Assert.Equal(rights + 1, Page(1).Entries[^1].Index);
+        Assert.Equal((rights + 1, rights + 1), (Page(1).Entries[^1].Index, node.Picture.Tail[^1].Index));
         Three.ForEach(server => server.Stop());
 
         node.Start();
         Pass();
 
         Assert.Equal((rights, rights), (Page(1).LastIndex, Page(1).Entries[^1].Index));
-        Assert.Empty(Page(rights + 1).Entries);
+        Assert.Empty(Page(rights + 1).Entries.Concat(node.Picture.Tail));
 
         LogPage Page(long from) => Assert.IsType<LogPage>(_site.Ask(node, new ReadLog(from, 100)));
     }

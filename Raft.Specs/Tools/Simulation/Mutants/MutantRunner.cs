@@ -27,7 +27,7 @@ internal sealed class MutantRunner
     private static readonly string[] SimulatedSources =
     [
         "Raft.Actors/Consensus/", "Raft.Actors/Driver/", "Raft.Actors/Protocol/",
-        "Raft.Actors/Machines/", "Raft.Actors/Memory/",
+        "Raft.Actors/Machines/", "Raft.Actors/Memory/", "Raft.Actors/Timing/LogThrottle.cs",
         "Raft.Specs/TestKit/Simulation/",
     ];
 
