@@ -32,7 +32,7 @@ internal sealed record MachineAbilities
     /// <summary>Whether the state has a version of the rights: see <see cref="Protocol.ClientCall.Rights"/>.</summary>
     public Func<long, bool> HasRights { get; init; } = _ => true;
 
-    /// <summary>Whether a command that is not applied yet would make a public state need a login.</summary>
+    /// <summary>Whether a command that is not applied yet may take rights away from a reader.</summary>
     public Func<ReadOnlyMemory<byte>, bool>? ProtectsLater { get; init; }
 
     /// <summary>The positions jump ahead to this one, after a restore or a recovery.</summary>

@@ -74,7 +74,7 @@ public sealed class UserListSpecs : IDisposable
     }
 
     [Fact]
-    public void Only_the_command_that_closes_an_open_cluster_hides_the_log_behind_it()
+    public void A_command_that_may_take_rights_away_hides_the_log_behind_it()
     {
         var (machine, _) = Machine();
         var protects = ((IStateMachine)machine).Abilities.ProtectsLater!;
@@ -82,7 +82,8 @@ public sealed class UserListSpecs : IDisposable
 
         Assert.Equal((true, false), (protects(closing), protects(UserJson.Encode(new UserCommand.AddRole("shop")))));
         machine.Apply(new(1, 1), closing);
-        Assert.False(protects(closing));
+        Assert.True(protects(UserJson.Encode(new UserCommand.Remove("ana"))));
+        Assert.False(protects(UserJson.Encode(new UserCommand.SetQuota("a/", 1))));
     }
 
     [Theory]

@@ -45,8 +45,9 @@ internal sealed class EventsApi(NodeFeed feed, Func<CancellationToken, Task<Node
             while (true)
             {
                 await client.Wait(MaxInterval, ending.Token);
-                caller.Check(Demand.ReadAll);
-                await Write(context, Next(client), ending.Token);
+                var next = Next(client);
+                caller.Check(Demand.ReadAll);   // with rights that are at least as new as the event
+                await Write(context, next, ending.Token);
                 await Task.Delay(MinInterval, ending.Token);
             }
         }
