@@ -145,6 +145,14 @@ internal sealed class MembershipChange(
 
     private ClusterConfiguration Begin(Caller caller)
     {
+        // A repeated request to replace a disk waits for the same addition. Otherwise the change would never end.
+        var added = AddedBy(caller.Change)?.Node;
+        for (var i = 0; i < _callers.Count; i++)
+        {
+            if (_callers[i].Returning?.Member.Node is { } node && node == added && !Configuration.IsMember(node))
+                _callers[i] = caller with { Ticket = _callers[i].Ticket };
+        }
+
         _callers.Add(caller);
         IsInProgress = true;
         return Reconfiguration.Begin(Configuration, caller.Change);

@@ -160,6 +160,25 @@ public sealed class MemberLifeSpecs
     }
 
     [Fact]
+    public void A_disk_that_is_replaced_twice_while_the_change_waits_is_recorded()
+    {
+        var (emptied, fourth) = (LoseDisk(), _site.Servers[3]);
+        fourth.Start();
+        Add(fourth, votes: false);
+        Pass();
+        fourth.Stop();
+        Pass();
+        Assert.All([fourth, emptied, emptied], server => Assert.Null(Add(server, votes: true)));
+
+        fourth.Start();
+        Pass();
+
+        Assert.Equal(emptied.Ledger.Bootstrap!.Incarnation,
+            Leader.Ledger.Configuration.Members[emptied.Id].Incarnation);
+        Assert.Equal(0, Leader.Node.Unanswered);
+    }
+
+    [Fact]
     public void A_node_that_waits_to_be_added_does_not_take_itself_for_removed()
     {
         Found();

@@ -51,6 +51,7 @@ internal static class LifeMutants
         new("the log shows what unapplied rights protect", nameof(NodeReport), "protects(entry.Payload)", "index < 0"),
         new("the dashboard shows what unapplied rights protect", nameof(NodePicture),
             "NodeReport.LastShown(node) < log.LastIndex", "log.LastIndex < 0"),
+        new("a repeated replacement of a disk never ends", nameof(MembershipChange), "node == added", "i < 0"),
         new("a node with a lost disk keeps its watches", nameof(ServingCheck),
             "replica.History.IsOnOtherDisk", "false"),
         new("addresses are compared as text", nameof(Member), "HostNames.PlaceOf(Address)", "Address"),
