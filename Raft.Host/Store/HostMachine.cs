@@ -103,7 +103,8 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
             {
                 Hashed = this,
                 HasRights = version => version == Access.OpenVersion ? !_users.NeedsTokens : version == _users.Version,
-                ProtectsLater = command => IsForUsers(command) && MayTakeRights(Decode(command)),
+                ProtectsLater = command =>
+                    IsForUsers(command) && Decode(command) is not (UserCommand.Publish or UserCommand.SetQuota),
                 // Users and quotas have limits that keep them small, so they are not counted.
                 Measure = movableBytes =>
                 {
@@ -113,10 +114,6 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
             };
         }
     }
-
-    private bool MayTakeRights(UserCommand? command) => _users.NeedsTokens
-        ? command is not (UserCommand.Publish or UserCommand.SetQuota)
-        : UserList.Empty.After(command, 0).Next.NeedsTokens;
 
     /// <summary>
     /// Users and locks can be changed in a full store too: an operator may need them to delete keys. The number of

@@ -78,10 +78,8 @@ public sealed class UserListSpecs : IDisposable
     {
         var (machine, _) = Machine();
         var protects = ((IStateMachine)machine).Abilities.ProtectsLater!;
-        var closing = UserJson.Encode(new UserCommand.NeedTokens(true));
 
-        Assert.Equal((true, false), (protects(closing), protects(UserJson.Encode(new UserCommand.AddRole("shop")))));
-        machine.Apply(new(1, 1), closing);
+        Assert.True(protects(UserJson.Encode(new UserCommand.NeedTokens(true))));
         Assert.True(protects(UserJson.Encode(new UserCommand.Remove("ana"))));
         Assert.False(protects(UserJson.Encode(new UserCommand.SetQuota("a/", 1))));
     }

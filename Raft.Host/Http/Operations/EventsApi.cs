@@ -41,14 +41,12 @@ internal sealed class EventsApi(NodeFeed feed, Func<CancellationToken, Task<Node
             if (RequestReader.Target(context).IsHead)
                 return;
             await Write(context, "retry: 1000\n\n"u8.ToArray(), ending.Token);
-            await Write(context, await First(ending.Token), ending.Token);
-            while (true)
+            for (var next = await First(ending.Token); ; next = Next(client))
             {
-                await client.Wait(MaxInterval, ending.Token);
-                var next = Next(client);
                 caller.Check(Demand.ReadAll);   // with rights that are at least as new as the event
                 await Write(context, next, ending.Token);
                 await Task.Delay(MinInterval, ending.Token);
+                await client.Wait(MaxInterval, ending.Token);
             }
         }
         catch (OperationCanceledException) when (feed.Closed.IsCancellationRequested)

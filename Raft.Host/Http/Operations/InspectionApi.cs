@@ -49,6 +49,7 @@ internal sealed class InspectionApi(INodeOperations node, RequestReader requests
             var page = await Callers.Of(context).ReadWithMemory(
                 () => node.ReadLog(from, (int)count, timeout, cancel),
                 read => read.Entries.Sum(entry => (long)entry.Payload.Length) * TextsOfAnEntry, timeout);
+            Callers.Of(context).CheckAgain();   // the node may have applied a change of users meanwhile
             await JsonAnswer.Send(context, LogBody.Of(page), ApiJson.Bodies.LogBody);
         });
     }
