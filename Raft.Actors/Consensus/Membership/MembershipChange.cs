@@ -49,9 +49,12 @@ internal sealed class MembershipChange(
             return null;
         }
 
-        // Another change may still wait for learners. Its caller waits on, unless this change undoes it.
+        // Another change may still wait for learners. Its caller waits on, unless this change undoes it, or replaces
+        // the same disk in another way.
         End(
-            other => !other.IsDone([.. caller.Change.Voters]),
+            other => !other.IsDone([.. caller.Change.Voters])
+                || (other.Returning?.Member.Node == request.Change.ChangedNode && other.Returning is not null
+                    && other.Returning != caller.Returning),
             new CommandAnswer.NotCommitted("another membership change replaced this one"), turn);
         return Begin(caller);
     }

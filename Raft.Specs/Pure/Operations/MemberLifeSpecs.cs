@@ -168,14 +168,15 @@ public sealed class MemberLifeSpecs
         Pass();
         fourth.Stop();
         Pass();
-        Assert.All([fourth, emptied, emptied], server => Assert.Null(Add(server, votes: true)));
+        Assert.Null(Add(fourth, votes: true));
+        Assert.All([false, true, true], votes => Assert.Null(Add(emptied, votes)));
 
         fourth.Start();
         Pass();
 
         Assert.Equal(emptied.Ledger.Bootstrap!.Incarnation,
             Leader.Ledger.Configuration.Members[emptied.Id].Incarnation);
-        Assert.Equal(0, Leader.Node.Unanswered);
+        Assert.Equal((0, true), (Leader.Node.Unanswered, Leader.Ledger.Configuration.IsVoter(emptied.Id)));
     }
 
     [Fact]
