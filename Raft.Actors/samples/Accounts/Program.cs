@@ -42,7 +42,9 @@ builder.Services.AddHealthChecks();
 var app = builder.Build();
 foreach (var tag in (string[])["live", "ready"])
     app.MapHealthChecks($"/health/{tag}", new() { Predicate = check => check.Tags.Contains(tag) });
-app.MapPost("/accounts/{id}", (string id, Deposit deposit) => Ask(id, deposit));
+app.MapPost("/accounts/{id}", async (string id, Deposit deposit) => string.IsNullOrEmpty(deposit.Reference)
+    ? Results.BadRequest("A deposit needs a reference.")
+    : await Ask(id, deposit));
 app.MapGet("/accounts/{id}", (string id) => Ask(id, new GetBalance()));
 app.MapGet("/statement", (Statement statement) => statement.Lines);
 app.MapGet("/events", (ActorSystem system) => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
@@ -57,13 +59,19 @@ app.Run();
 async Task<IResult> Ask(string id, object message)
 {
     var accounts = await app.Services.GetRequiredService<IRequiredActor<Account>>().GetAsync();
-    try
+    // Sharding can drop a message while the account moves to another member.
+    for (var attempt = 0; attempt < 4; attempt++)
     {
-        // Long enough for the account to move to another member.
-        return Results.Ok(await accounts.Ask<Balance>(new ShardingEnvelope(id, message), TimeSpan.FromSeconds(20)));
+        try
+        {
+            var envelope = new ShardingEnvelope(id, message);
+            return Results.Ok(await accounts.Ask<Balance>(envelope, TimeSpan.FromSeconds(5)));
+        }
+        catch (AskTimeoutException)
+        {
+            // The reference makes a repetition harmless.
+        }
     }
-    catch (AskTimeoutException)
-    {
-        return Results.Problem("The account did not respond. A deposit may be stored all the same.", statusCode: 504);
-    }
+
+    return Results.Problem("The account did not respond. A deposit may be stored all the same.", statusCode: 504);
 }
