@@ -22,7 +22,7 @@ public static class Maintenance
         if (await group.Client.Barrier(Wait) is not ReadAnswer.Value and var refused)
             throw new TimeoutException($"the node may lack committed writes: {refused}");
         using var backup = await group.Client.Backup(Wait);
-        await backup.SaveTo(path);       // a failure leaves the last backup as it is
+        await backup.SaveTo(path);       // a failure never leaves half a backup
     }
 
     // The section is the one that the host passes to WithRaftGroup.
