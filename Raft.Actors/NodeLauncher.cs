@@ -69,7 +69,8 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             new RaftClient(gateway, client.Ended.Task) { Time = time, Link = link, Group = setup.Group, Memory = plan },
             setup.Peers);
         var group = new RaftGroup(system, setup.Group, settings, own, stopped.Task);
-        link.Runner = handlers => EffectRunner.Props(group.Name, settings.Node, group.Client, handlers);
+        link.Runner = (handlers, attempts) =>
+            EffectRunner.Props(group.Name, settings.Node, group.Client, handlers, attempts);
         link.Front = GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership);
         return group;
     }

@@ -70,6 +70,9 @@ public sealed class RaftGroup : IClientSource
     /// <summary>The node, for a client that may go around it.</summary>
     internal OwnNode Own { get; }
 
+    /// <summary>The contents of a journal for persistent actors; null for any other group.</summary>
+    internal Machines.IJournalContents? Journal { get; set; }
+
     /// <summary>What the node shows to this process.</summary>
     internal Actors.Node.NodeLink Link => Client.Link!;
 

@@ -80,6 +80,9 @@ public sealed class RaftGroupsExtension : IExtension
     /// <summary>The last node of a group in this actor system, also if it has stopped; or null.</summary>
     internal RaftGroup? Latest(string group) => _groups.GetValueOrDefault(group);
 
+    /// <summary>The last node of each group in this actor system.</summary>
+    internal ICollection<RaftGroup> All => _groups.Values;
+
     /// <summary>The client of a started group that does not depend on its node: see <see cref="Detour"/>.</summary>
     internal RaftClient DetourOf(string group) => _detours.GetOrAdd(
         group, static (name, all) => new(() => all._launcher.StartDetour(() => all._groups[name])), this).Value;

@@ -12,6 +12,7 @@ namespace Raft.Actors.Client;
 public sealed class Backup : IDisposable
 {
     private const string Manifest = "LS";
+    private const string Label = "backup", OfGroup = "backup-of-";
     private const int MostRecordBytes = 64 << 20;
     private const long MostImageBytesOfFirstFormat = 256L << 20;
 
@@ -20,12 +21,13 @@ public sealed class Backup : IDisposable
 
     /// <summary>
     /// Takes from a node's record only what all nodes share. Files of earlier versions have the rest too. The format
-    /// needs the name of a node, so each backup has the same one.
+    /// needs the name of a node, and that of a backup names its group, if it is given and fits.
     /// </summary>
-    internal Backup(LedgerSnapshot record, Stream image)
+    internal Backup(LedgerSnapshot record, Stream image, string? group = null)
     {
         var header = record.Snapshot;
-        var cluster = new NodeBootstrapped(record.Bootstrap.ClusterId, new NodeId("backup"), 0, header.Configuration);
+        var label = new NodeId(group is not null && NodeId.IsValid(OfGroup + group) ? OfGroup + group : Label);
+        var cluster = new NodeBootstrapped(record.Bootstrap.ClusterId, label, 0, header.Configuration);
         Image = image;
         Snapshot = new LedgerSnapshot(cluster, record.Term, VotedFor: null, header, [], default)
         {
@@ -44,6 +46,9 @@ public sealed class Backup : IDisposable
 
     /// <summary>The id of the cluster.</summary>
     public string ClusterId => Snapshot.Bootstrap.ClusterId;
+
+    /// <summary>The embedded group that it is of; null for the store, and before version 0.4.0.</summary>
+    internal string? Group => GroupOf(Snapshot);
 
     internal LedgerSnapshot Snapshot { get; }
 
@@ -120,7 +125,7 @@ public sealed class Backup : IDisposable
                 file, file.Position, Math.Min(snapshot.Snapshot.SizeBytes, file.Length - file.Position));
             if (checksImage)
                 Check(image, snapshot.Snapshot);
-            return new Backup(snapshot, image);
+            return new Backup(snapshot, image, GroupOf(snapshot));
         }
         catch (EndOfStreamException)
         {
@@ -134,6 +139,11 @@ public sealed class Backup : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => Image.Dispose();
+
+    private static string? GroupOf(LedgerSnapshot record) =>
+        record.Bootstrap.Node.Value.StartsWith(OfGroup, StringComparison.Ordinal)
+            ? record.Bootstrap.Node.Value[OfGroup.Length..]
+            : null;
 
     private static byte[] ReadRecord(Stream file)
     {
@@ -156,7 +166,7 @@ public sealed class Backup : IDisposable
         var image = new MemoryStream(snapshot.Image.ToArray(), writable: false);
         if (checksImage)
             Check(image, snapshot.Snapshot);
-        return new Backup(snapshot, image);
+        return new Backup(snapshot, image, GroupOf(snapshot));
     }
 
     private static void Check(Stream image, SnapshotHeader header)

@@ -14,14 +14,15 @@ namespace Raft.Actors.Client;
 /// comes twice. So two of these actors on different nodes do no harm.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and attempts outlive the actor")]
-internal sealed class EffectRunner(string group, NodeId node, RaftClient client, Handlers handlers)
+internal sealed class EffectRunner(
+    string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts)
     : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(10);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly LogThrottle _throttle = new(MachineClock.Of(Context.System));
-    private readonly EffectQueue _effects = new(kind => handlers.OfEffect(kind)?.Concurrency ?? 1);
+    private readonly EffectQueue _effects = new(kind => handlers.OfEffect(kind)?.Concurrency ?? 1, attempts);
     private readonly AgendaMetrics _metrics = new(group, node);
     private readonly CancellationTokenSource _deposed = new();
     private readonly long _begun = client.Time.GetTimestamp();
@@ -32,8 +33,9 @@ internal sealed class EffectRunner(string group, NodeId node, RaftClient client,
 
     private long NowMs => (long)client.Time.GetElapsedTime(_begun).TotalMilliseconds;
 
-    public static Props Props(string group, NodeId node, RaftClient client, Handlers handlers) =>
-        Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers));
+    public static Props Props(
+        string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts) =>
+        Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers, attempts));
 
     protected override void PostStop()
     {
@@ -48,6 +50,7 @@ internal sealed class EffectRunner(string group, NodeId node, RaftClient client,
         {
             case AgendaChanged now: _agenda = now.Agenda; break;
             case Attempted attempted: End(attempted); break;
+            case EndPause order: _effects.EndPause(order.Effect); break;
             case Wake: _wakeMs = long.MaxValue; break;
             default: Unhandled(message); break;
         }
@@ -70,9 +73,9 @@ internal sealed class EffectRunner(string group, NodeId node, RaftClient client,
     private void End(Attempted done)
     {
         var effect = done.Attempt.Effect;
-        // A result that has found no room leaves its effect in the agenda.
+        // A result that has found no room leaves its effect in the agenda. An operator can give one up during its run.
         var hasEnded = done.Outcome is CommandAnswer.Committed
-            || (done.Outcome is CommandAnswer.Failed && !_agenda.Has(effect.Id));
+            || (done.Outcome is CommandAnswer.Failed or null && !_agenda.Has(effect.Id));
         var problem = hasEnded ? null
             : $"Attempt {done.Attempt.Number} of the effect '{effect.Kind}' {IdOf(effect)} has failed: "
                 + (done.Cause?.Message ?? $"its result is not applied: {done.Outcome}");
@@ -85,7 +88,7 @@ internal sealed class EffectRunner(string group, NodeId node, RaftClient client,
                 effect.Kind, IdOf(effect), group, failed.Index, failed.Reason);
     }
 
-    private string IdOf(PendingEffect effect) => $"{group}-{effect.Id.Index}-{effect.Id.Number}";
+    private string IdOf(PendingEffect effect) => effect.Id.In(group);
 
     private async Task Run(EffectAttempt attempt, IActorRef self)
     {

@@ -259,10 +259,13 @@ public sealed class RaftClient : IDisposable
     /// <see cref="Barrier"/> that has succeeded. Dispose of it after use.
     /// </summary>
     /// <exception cref="TimeoutException">The node did not answer in time.</exception>
-    public async Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel = default)
+    public Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel = default) => Backup(Group, timeout, cancel);
+
+    /// <summary>A backup that names a group, or with null none.</summary>
+    internal async Task<Backup> Backup(string? group, TimeSpan timeout, CancellationToken cancel)
     {
         var taken = await Submit(GetBackup.Instance, timeout, cancel).ConfigureAwait(false);
-        return new Backup(taken.Snapshot, taken.Image);
+        return new Backup(taken.Snapshot, taken.Image, group);
     }
 
     /// <summary>

@@ -21,10 +21,7 @@ internal static class HostedSettings
     public static (RaftSettings Settings, Config Config) Of(
         string group, RaftGroupOptions options, ActorSystem system, Config fallback)
     {
-        var own = options.ToConfig();
-        var config = own.WithFallback(fallback);
-        var settings = RaftSettings.Create(config.GetConfig("raft"),
-            (options.HasMembers ? own : config).GetConfig("raft"));
+        var (settings, config) = Read(options, fallback);
         if (options.DataFolder is { } folder)
             DurableFile.MakeFolder(folder, isPrivate: false);
         settings = settings with
@@ -33,6 +30,16 @@ internal static class HostedSettings
             SnapshotPluginId = PluginFor(group, settings.SnapshotPluginId, config, system),
         };
         return (settings, config);
+    }
+
+    /// <summary>The settings without their plug-ins. This changes nothing.</summary>
+    /// <exception cref="RaftConfigException">A setting is not valid.</exception>
+    public static (RaftSettings Settings, Config Config) Read(RaftGroupOptions options, Config fallback)
+    {
+        var own = options.ToConfig();
+        var config = own.WithFallback(fallback);
+        var members = options.HasMembers ? own : config;
+        return (RaftSettings.Create(config.GetConfig("raft"), members.GetConfig("raft")), config);
     }
 
     /// <summary>

@@ -11,6 +11,9 @@ namespace Raft.Actors.Node;
 /// <summary>The timers and effects that a leader has applied.</summary>
 internal sealed record AgendaChanged(Agenda Agenda) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
+/// <summary>An operator has retried an effect or given it up, so its pause ends.</summary>
+internal sealed record EndPause(EffectId Effect) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
 /// <summary>
 /// Passes on what a <see cref="RaftMachine{TState}"/> has applied: its steps to the feeds, and its effects to an actor
 /// that lives as long as the node leads.
@@ -27,6 +30,12 @@ internal sealed class MachineOutlet(
     /// <summary>The machine has got an entry that has not failed.</summary>
     public void Applied(CommandAnswer.Committed done)
     {
+        if (machine.Last.Ordered is { } effect)
+        {
+            UpdateRunner();
+            _runner?.Actor.Tell(new EndPause(effect));
+        }
+
         if (machine.Last.Command is null)
             return;
         link.Changes.Applied(machine.Last.CommandBytes, done);
@@ -55,6 +64,9 @@ internal sealed class MachineOutlet(
         if (restores != _restores || hasState != link.States.HasState)
             link.States.Publish(hasState ? node.Applier.Position : 0, hasState ? machine.Last : null, follows: false);
         _restores = restores;
+        if (machine.Last.Agenda.TimerCount > 0)
+            link.ClockMs = node.ActingLeader?.ClockMs(node.Now)
+                ?? Math.Max(node.Applier.ClockMs, node.Role.Replica.IdleClock.MsOf(node.Ledger.Log.LastTerm));
         UpdateRunner();
     }
 
@@ -62,7 +74,7 @@ internal sealed class MachineOutlet(
     {
         if (_runner is { } old)
             actor.Stop(old.Actor);
-        (_runner, _told) = (null, Agenda.Empty);
+        (_runner, _told, machine.Attempts) = (null, Agenda.Empty, null);
     }
 
     private void UpdateRunner()
@@ -72,7 +84,7 @@ internal sealed class MachineOutlet(
             StopRunner();
         if (leader is null || link.Runner is null || machine.Last.Agenda.HasWorkOf(_told))
             return;
-        _runner ??= (actor.ActorOf(link.Runner(machine.Handlers)), leader);
+        _runner ??= (actor.ActorOf(link.Runner(machine.Handlers, machine.Attempts = new())), leader);
         _runner.Value.Actor.Tell(new AgendaChanged(_told = machine.Last.Agenda));
     }
 }

@@ -22,6 +22,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile bool _isDeleted;
     private volatile bool _hasEnded;
     private volatile KnownHistory? _history;
+    private volatile INodeObserver? _observer;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -105,6 +106,16 @@ internal sealed class NodeLink(TimeProvider time)
         set => _hindrances = value.Hindrances;
     }
 
+    /// <summary>Observes the turns of a node whose setup has no observer, or null.</summary>
+    public INodeObserver? Observer
+    {
+        get => _observer;
+        set => _observer = value;
+    }
+
+    /// <summary>The cluster's time as of the last turn, while a <see cref="RaftMachine"/> has timers.</summary>
+    public long ClockMs { get; set; }
+
     /// <summary>The applied commands, for subscribers.</summary>
     public ChangeFeed Changes { get; } = new();
 
@@ -112,7 +123,7 @@ internal sealed class NodeLink(TimeProvider time)
     public StateFeed States { get; } = new(time);
 
     /// <summary>The actor for the effects of a leader, or null before the group exists.</summary>
-    public Func<Handlers, Props>? Runner { get; set; }
+    public Func<Handlers, EffectAttempts, Props>? Runner { get; set; }
 
     /// <summary>The actor for the messages of the application, or null before the group exists.</summary>
     public Props? Front { get; set; }

@@ -169,7 +169,7 @@ internal sealed class NodeTelemetry : TurnObserver
 
     private void Draw(Turn turn)
     {
-        if (_setup.Observer is { IsWatched: true } observer)
+        if ((_setup.Observer ?? _setup.Link.Observer) is { IsWatched: true } observer)
             observer.TurnEnded(NodePicture.Of(_driver, turn));
     }
 

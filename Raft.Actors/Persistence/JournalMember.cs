@@ -12,6 +12,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
 using Raft.Persistence.Machine;
+using static Raft.Actors.Hosting.JournalNode;
 
 namespace Raft.Persistence;
 
@@ -86,20 +87,6 @@ internal sealed class JournalMember
     /// <summary>Whether the settings say nothing about other nodes.</summary>
     private bool IsAlone => IsAloneIn(_options, All);
 
-    /// <summary>
-    /// Completes the options of a node that does not run. Only the running process knows whether it is in an
-    /// Akka.Cluster. This assumes so, because autopilot expects only one member of a journal that has had no others.
-    /// </summary>
-    /// <exception cref="RaftConfigException">The node's name is not that of the folder, or is missing.</exception>
-    public static NodeName PrepareOffline(RaftGroupOptions options, string group)
-    {
-        var (name, all) = (new NodeName(options.DataFolder, group), options.ToConfig().WithFallback(Defaults));
-        options.Node = name.Choose(options.Node) ?? (MembersIn(options, all).Count == 0 ? NodeName.First : "");
-        if (IsAloneIn(options, all))
-            BeginWithTheFounder(options, all);
-        return name;
-    }
-
     /// <summary>Starts this process's node, or returns null if it is a client.</summary>
     public HostedGroup? StartNode()
     {
@@ -118,7 +105,8 @@ internal sealed class JournalMember
         var supported = HasDefault(_options, All, "max-state-size") ? SupportedBytes : long.MaxValue;
         var node = new HostedGroup(
             _group, _options, _ => null!, (_, _) => new JournalMachine { SupportedBytes = supported });
-        node.StartIn(_system);
+        var group = node.StartIn(_system);
+        group.Journal = new JournalContents(group);
         name.Keep(named);
         return node;
     }
@@ -141,27 +129,6 @@ internal sealed class JournalMember
         return RaftClient.ConnectToRole(_system, _group, Role);
     }
 
-    /// <summary>
-    /// Only the first seed node begins the group, once it knows that no other seed node has one. Autopilot adds the
-    /// other members.
-    /// </summary>
-    private static void BeginWithTheFounder(RaftGroupOptions options, Config all)
-    {
-        if (HasDefault(options, all, "autopilot.bootstrap-expect"))
-            Set(options, "autopilot.bootstrap-expect", "1");
-        Set(options, "autopilot.enabled", "on");
-    }
-
-    private static List<string> MembersIn(RaftGroupOptions options, Config all) =>
-    [
-        .. (options.HasMembers ? options.ToConfig() : all).GetConfig("raft.members")?.Root?.GetObject()?.Items.Values
-            .Select(address => address.GetString()) ?? [],
-    ];
-
-    private static bool IsAloneIn(RaftGroupOptions options, Config all) =>
-        MembersIn(options, all).Count == 0 && new SettingsReader(all.GetConfig("raft"), "raft") is var raft
-        && !raft.Switch("autopilot.enabled") && !raft.Switch("join");
-
     private string FirstName()
     {
         if (!IsInCluster)
@@ -176,10 +143,4 @@ internal sealed class JournalMember
         foreach (var key in keys.All(key => HasDefault(_options, _system.Settings.Config, key)) ? keys : [])
             Set(_options, key, plugin.GetString($"node-defaults.{key}"));
     }
-
-    private static bool HasDefault(RaftGroupOptions options, Config all, string key) =>
-        !options.ToConfig().HasPath($"raft.{key}") && all.GetString($"raft.{key}") == Defaults.GetString($"raft.{key}");
-
-    private static void Set(RaftGroupOptions options, string key, string value) => options.Section =
-        (options.Section!.Value.Path, $"{options.Section.Value.Hocon}\nraft.{key} = {HoconText.Quote(value)}\n");
 }

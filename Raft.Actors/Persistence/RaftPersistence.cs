@@ -96,7 +96,7 @@ public sealed class RaftPersistence
         SettingsSection.Read(settings, options);
         if (options.DataFolder is null)
             throw new RaftConfigException("dataFolder", "(not set)", "it must be the folder of the node");
-        var name = JournalMember.PrepareOffline(options, group);
+        var name = JournalNode.PrepareOffline(options, group);
         await RaftOffline.Open(group, options, work).ConfigureAwait(false);
         name.Keep(options.Node!);
     }

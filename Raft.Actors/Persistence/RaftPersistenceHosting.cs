@@ -88,7 +88,7 @@ public sealed class RaftJournalOptions(bool isDefault = true, string identifier 
     /// <summary>The id of this journal's <see cref="RaftReadJournal"/>.</summary>
     public string QueryPluginId => $"akka.persistence.query.journal.{Identifier}";
 
-    internal string Group => Identifier == "raft" ? "journal" : Identifier;
+    internal string Group => Identifier == "raft" ? JournalNode.DefaultGroup : Identifier;
 
     /// <inheritdoc/>
     protected override Config InternalDefaultConfig => With("group", Group, RaftPersistence.JournalId);

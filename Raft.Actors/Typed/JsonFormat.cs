@@ -128,6 +128,9 @@ internal sealed class JsonFormat
                 + "state that needs this never replaces the log. Store each object once, and refer to it by its key";
     }
 
+    /// <summary>The stored members of a type; none if it is a collection, or if a converter writes it.</summary>
+    public IList<JsonPropertyInfo> MembersOf(Type type) => _options.GetTypeInfo(type).Properties;
+
     /// <summary>Writes an object. Returns the name of its type, and the first version that can read it.</summary>
     public (string Name, int Version) Write(
         object? value, Type declared, IBufferWriter<byte> target, bool refusesNull = false)

@@ -108,6 +108,16 @@ internal sealed class TypedBytes
     public static string? NameIn(ReadOnlyMemory<byte> written) =>
         Open(written) is { } frame ? Encoding.UTF8.GetString(frame.Manifest.Span) : null;
 
+    /// <summary>The JSON in a frame, or no bytes if it has another format.</summary>
+    public static ReadOnlyMemory<byte> JsonIn(ReadOnlyMemory<byte> written)
+    {
+        if (Open(written) is not (JsonId, _, var bytes))
+            return default;
+        var inner = new CompactReader(bytes);
+        inner.Number();
+        return inner.Blob();
+    }
+
     /// <summary>The feature level in a frame with JSON, or 0.</summary>
     public static int LevelIn(ReadOnlyMemory<byte> written)
     {

@@ -1,121 +1,11 @@
 using System.Text.Json.Serialization;
-using Raft.Actors.Machines;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
-using Raft.Host.Store;
 
 namespace Raft.Host.Api;
 
 /// <summary>The answer to a POST of a session.</summary>
 public sealed record SessionBody(long Session);
-
-/// <summary>One member of a cluster, in answers and in requests.</summary>
-/// <param name="Node">Its name.</param>
-/// <param name="Address">Where its peers reach it, host:port.</param>
-/// <param name="Role"> <c>voter</c>, <c>learner</c>, or <c>leaving</c> while its vote still counts in a change in
-/// progress. </param>
-/// <param name="Priority">Its priority in elections, 0 (leads only if no other can) to 100; absent if it is 1.</param>
-[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-public sealed record MemberBody(string Node, string Address, string? Role = null, int? Priority = null);
-
-/// <summary>
-/// The members: what a GET answers and a PUT sends. A change that is done carries its position in the log.
-/// </summary>
-[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index = null);
-
-/// <summary>The next leader; without <c>to</c>, the voter with the longest log.</summary>
-[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-public sealed record TransferBody(string? To = null);
-
-/// <summary>Leadership was transferred: the new leader, if it is known in time.</summary>
-public sealed record TransferredBody(
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Leader, long Term);
-
-/// <summary>A node's snapshot, and the last position that it covers.</summary>
-public sealed record SnapshotBody(string Node, long Index);
-
-/// <summary>A node has begun to replace its state. It has one again when it has applied the index.</summary>
-public sealed record ResetBody(string Node, long Index);
-
-/// <summary>A part of a node's log.</summary>
-public sealed record LogBody(long FirstIndex, long LastIndex, long CommitIndex, IReadOnlyList<EntryBody> Entries)
-{
-    /// <summary>The body for a page.</summary>
-    public static LogBody Of(LogPage page) =>
-        new(page.FirstIndex, page.LastIndex, page.CommitIndex, [.. page.Entries.Select(EntryBody.Of)]);
-}
-
-/// <summary>One entry of the log, with the fields of its kind.</summary>
-public sealed record EntryBody(
-    long Index,
-    long Term,
-    string Kind,
-    long? Session = null,
-    long? Sequence = null,
-    CommandBody? Command = null,
-    IReadOnlyList<MemberBody>? Members = null)
-{
-    /// <summary>The body for an entry.</summary>
-    public static EntryBody Of(LogEntry entry) => new(
-        entry.Index,
-        entry.Term,
-        entry.Kind switch
-        {
-            EntryKind.NoOp => "noop",
-            EntryKind.Command => "command",
-            EntryKind.Configuration => "configuration",
-            EntryKind.Level or EntryKind.LibraryLevel => "level",
-            _ => "openSession",
-        },
-        entry.Session == 0 ? null : entry.Session,
-        entry.Sequence == 0 ? null : entry.Sequence & uint.MaxValue,        // the other bits are for its user
-        entry.Kind == EntryKind.Command ? CommandBody.Of(entry.Payload) : null,
-        entry.Configuration is { } configuration ? Membership.Of(configuration) : null);
-}
-
-/// <summary>
-/// A command of the key-value machine: <c>put</c>, <c>delete</c>, <c>compareAndPut</c> or <c>unreadable</c>. Or
-/// <c>users</c>: a change of the users, as text. Or <c>store</c>: a transaction or another change of the store, as
-/// text.
-/// </summary>
-public sealed record CommandBody(
-    string Type,
-    [property: JsonConverter(typeof(LongTextConverter))] string? Key = null,
-    [property: JsonConverter(typeof(LongTextConverter))] string? Value = null,
-    [property: JsonConverter(typeof(LongTextConverter))] string? ValueBase64 = null,
-    long? IfIndex = null,
-    string? Problem = null,
-    [property: JsonConverter(typeof(LongTextConverter))] string? Change = null)
-{
-    /// <summary>The body for a command's bytes.</summary>
-    public static CommandBody Of(ReadOnlyMemory<byte> bytes) => HostMachine.TextOf(bytes) is { } change
-        ? new CommandBody("users", Change: change)
-        : OfKeys(bytes);
-
-    private static CommandBody OfKeys(ReadOnlyMemory<byte> bytes) =>
-        KeyValueCodec.DecodeCommand(bytes, out var problem) switch
-        {
-            KeyValueCommand.Put put => Put("put", put.Key, put.Value, null),
-            KeyValueCommand.CompareAndPut put => Put("compareAndPut", put.Key, put.Value, put.IfIndex),
-            KeyValueCommand.Delete delete => new CommandBody("delete", delete.Key),
-            { } command => new CommandBody("store", Change: command.Text()),
-            _ => new CommandBody("unreadable", Problem: problem),
-        };
-
-    private static CommandBody Put(string type, string key, ReadOnlyMemory<byte> value, long? ifIndex)
-    {
-        var (text, base64) = ValueText.Of(value);
-        return new CommandBody(type, key, text, base64, ifIndex);
-    }
-}
-
-/// <summary>The hash over all that a node applied up to an index, as sixteen hexadecimal digits.</summary>
-public sealed record HashBody(long Index, string Hash)
-{
-    /// <summary>The hash of the state after that entry; absent from a node that computes none.</summary>
-    public string? State { get; init; }
-}
 
 /// <summary>What <c>raft hash --json</c> prints: the hashes of all nodes at one index.</summary>
 public sealed record HashesBody(long Index, bool Equal, IReadOnlyList<NodeHashBody> Nodes);
@@ -143,7 +33,9 @@ public sealed record JournalRecordBody(
     string? Note = null)
 {
     /// <summary>The body for a record.</summary>
-    public static JournalRecordBody Of(JournalRecord record)
+    public static JournalRecordBody Of(JournalRecord record) => Of(record, CommandBody.Of);
+
+    internal static JournalRecordBody Of(JournalRecord record, Func<ReadOnlyMemory<byte>, CommandBody> commandOf)
     {
         var at = record.SequenceNr;
         return record.Event switch
@@ -166,10 +58,10 @@ public sealed record JournalRecordBody(
             EntrySkipped skipped => new(at, "skip", After: skipped.Index - 1, Note: skipped.Note),
             var other => new(at, other.GetType().Name),
         };
-    }
 
-    private static IReadOnlyList<EntryBody> Bodies(IReadOnlyList<LogEntry> entries) =>
-        [.. entries.Select(EntryBody.Of)];
+        IReadOnlyList<EntryBody> Bodies(IReadOnlyList<LogEntry> entries) =>
+            [.. entries.Select(entry => EntryBody.From(entry, commandOf))];
+    }
 }
 
 /// <summary>The state of a node after the last record of its journal.</summary>

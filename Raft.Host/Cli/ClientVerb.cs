@@ -36,16 +36,31 @@ internal abstract class ClientVerb : Verb
 
     private readonly AccessOptions _access = new();
     private readonly int _common;
+    private EmbeddedGroup? _embedded;
 
     protected ClientVerb(string name, string description, params string[] examples)
         : base(name, description, examples)
     {
         Add(_json);
         Add(_nodes);
+        Add(GroupOption);
+        GroupOption.Hidden = !IsForAnyGroup;
         Add(_timeout);
         _access.AddTo(this);
         _common = Options.Count;
     }
+
+    /// <summary>Whether it needs no key-value store, and so works on an embedded group too.</summary>
+    protected virtual bool IsForAnyGroup => false;
+
+    /// <summary>Whether the nodes are those of an application.</summary>
+    protected bool IsEmbedded => _embedded is not null;
+
+    protected Option<string?> GroupOption { get; } = new("--group")
+    {
+        Description = "A group of an application. --nodes is then the address of its MapRaft",
+        HelpName = "NAME",
+    };
 
     /// <summary>Moves the options of this class after those of the verb.</summary>
     internal void MoveCommonOptionsToEnd()
@@ -59,7 +74,37 @@ internal abstract class ClientVerb : Verb
 
     protected bool WantsJson(ParseResult line) => line.GetValue(_json);
 
-    protected ClusterClient Cluster(ParseResult line) => new(Nodes(line), TimeoutOf(line), _access.Read(line));
+    protected ClusterClient Cluster(ParseResult line) =>
+        new(_embedded?.Nodes ?? Nodes(line), TimeoutOf(line), _access.Read(line)) { IsEmbedded = IsEmbedded };
+
+    /// <summary>Finds the members of an embedded group, if the command line names one or has a path.</summary>
+    protected override async Task<int?> Prepare(ParseResult line, CancellationToken cancel)
+    {
+        var (roots, name) = (Nodes(line), line.GetValue(GroupOption));
+        if (name is null && roots.All(root => root.AbsolutePath == "/"))
+            return null;
+        using var client = new ClusterClient(roots, TimeoutOf(line), _access.Read(line)) { IsEmbedded = true };
+        if (name is null)
+        {
+            var (names, refusal) = await EmbeddedGroup.List(client, roots, cancel);
+            if (names is null)
+            {
+                using var store = Cluster(line);
+                var isStore = (await store.GetStatus(cancel)).Any(node => node.Status is not null);
+                return isStore ? null : Fail(line, refusal);
+            }
+
+            name = names is [_, _, ..] && IsForAnyGroup
+                ? throw new UsageException($"--group is missing: the application has {string.Join(", ", names)}")
+                : names[0];
+        }
+
+        if (!IsForAnyGroup)
+            throw new UsageException(
+                $"this command is for the key-value store, and {name} is a group of an application");
+        (_embedded, var why) = await EmbeddedGroup.Find(client, roots, name, cancel);
+        return why is null ? null : Fail(line, why);
+    }
 
     /// <summary>Only the first of the nodes.</summary>
     protected ClusterClient FirstNode(ParseResult line) => new([Nodes(line)[0]], TimeoutOf(line), _access.Read(line));

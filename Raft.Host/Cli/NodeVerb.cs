@@ -115,7 +115,7 @@ internal sealed class NodeVerb : Verb
         // SQLite would fail too, and that would look like damage.
         if (DataFolder.Shortage(plan.Host.DataFolder) is { Length: > 0 } full)
             throw new UsageException($"{plan.Host.Node} could not start{full}") { CanPass = true };
-        await using var offline = OfflineSystem.Open(plan);
+        await using var offline = OfflineSystem.Open(StoppedNode.Of(plan));
         var report = await offline.Node.Read(_ => { });
         if (report.Damage is not null)
             throw new UsageException($"{plan.Host.DataFolder}: {LogVerb.Damage(report)}");

@@ -26,11 +26,14 @@ internal abstract class Verb : Command
 
     protected abstract Task<int> Run(ParseResult line, CancellationToken cancel);
 
+    /// <summary>Runs before the verb. Returns an exit code to end with, or null.</summary>
+    protected virtual Task<int?> Prepare(ParseResult line, CancellationToken cancel) => Task.FromResult<int?>(null);
+
     private async Task<int> Guarded(ParseResult line, CancellationToken cancel)
     {
         try
         {
-            return await Run(line, cancel);
+            return await Prepare(line, cancel) ?? await Run(line, cancel);
         }
         catch (UsageException wrong)
         {

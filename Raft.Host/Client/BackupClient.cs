@@ -1,5 +1,5 @@
 using System.Net;
-using Raft.Host.Http;
+using Raft.AspNetCore;
 
 namespace Raft.Host.Client;
 
@@ -31,16 +31,24 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
             var members = await cluster.Get("/v1/members" + consistency, cancel);
             if (members is not { Ok: true, From: { } node })
                 return members;
-            var answer = await Download(node, target, cancel);
+            var answer = await Download(node, consistency, target, cancel);
             if (answer.Status != HttpStatusCode.ServiceUnavailable || attempt == MaxAttempts)
-                return answer with { From = node };
+                return answer with { From = answer.From ?? node };
         }
     }
 
-    private async Task<HttpAnswer> Download(NodeView node, Stream target, CancellationToken cancel)
+    private static NodeView SenderOf(HttpResponseMessage answer, NodeView asked) =>
+        answer.Headers.TryGetValues(InspectionApi.NodeHeader, out var names) && asked.Status is { } status
+            ? asked with { Status = status with { Node = names.First() } }
+            : asked;
+
+    private async Task<HttpAnswer> Download(NodeView node, string consistency, Stream target, CancellationToken cancel)
     {
+        // An application takes the backup in whichever process gets the request, so that one must catch up.
+        var (address, query) =
+            cluster.IsEmbedded ? (EmbeddedGroup.Above(node.Address), consistency) : (node.Address, "");
         var (answer, refusal) = await cluster.Open(
-            node.Address, "/v1/backup", cancel, isSlow: true, (InspectionApi.FormatHeader, "2"));
+            address, "/v1/backup" + query, cancel, isSlow: true, (InspectionApi.FormatHeader, "2"));
         if (answer is null)
             return refusal ?? HttpAnswer.Unavailable($"{node.Address.Authority} did not respond in time");
         using (answer)
@@ -62,7 +70,7 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
                     return HttpAnswer.Unavailable($"{node.Address.Authority} did not send the whole backup");
                 }
                 if (count == 0)
-                    return HttpAnswer.Of(answer.StatusCode, []);
+                    return HttpAnswer.Of(answer.StatusCode, []) with { From = SenderOf(answer, node) };
                 await target.WriteAsync(buffer.AsMemory(0, count), cancel);
             }
         }

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Authentication;
-using System.Text.Json;
 using Raft.Actors.Configuration;
 using Raft.Actors.Remoting;
 using Raft.Host.Api;
@@ -38,7 +36,6 @@ public sealed class ClusterClient : IDisposable
 
     // A process that has just started compiles the code for its first answer.
     private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(2);
-    private const string NoAnswer = "no answer";
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     // The time for a node's answer after its own time limit.
@@ -73,6 +70,9 @@ public sealed class ClusterClient : IDisposable
         _http.Timeout = Timeout.InfiniteTimeSpan;
     }
 
+    /// <summary>Whether the addresses are paths of an application: see <see cref="EmbeddedGroup"/>.</summary>
+    internal bool IsEmbedded { get; init; }
+
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
 
@@ -88,7 +88,7 @@ public sealed class ClusterClient : IDisposable
             var limit = left < most ? left : most;
             var views = await Task.WhenAll(_nodes.Select(node => GetStatus(node, limit, cancel)));
             // After a short pause of this machine no node seems to answer: ask again while there is time.
-            if (views.Any(view => view.Status is not null) || views.All(view => view.Error != NoAnswer)
+            if (views.Any(view => view.Status is not null) || views.All(view => view.Error != StatusProbe.NoAnswer)
                 || cancel.IsCancellationRequested || _timeout - clock.Elapsed <= RetryDelay)
                 return views;
         }
@@ -228,6 +228,8 @@ public sealed class ClusterClient : IDisposable
     private async Task<ClusterView> Complete(
         IReadOnlyList<NodeView> seen, TimeSpan left, CancellationToken cancel)
     {
+        if (IsEmbedded)
+            return new ClusterView([.. seen.Select(view => view with { Name = view.Address.Segments[^1] })]);
         var limit = left < StatusTimeout ? left : StatusTimeout;
         var addresses = await MemberSearch.Addresses(seen, node => Describe(node, limit, cancel));
         var named = seen.Select(view => view with
@@ -318,73 +320,22 @@ public sealed class ClusterClient : IDisposable
         return (best, seen.TrueForAll(view => view.Refused), denied);
     }
 
-    private async Task<NodeView> GetStatus(Uri node, TimeSpan timeout, CancellationToken cancel)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(timeout);
-        try
-        {
-            using var response = await _http.GetAsync(new Uri(node, "/v1/status"), limit.Token);
-            var answer = HttpAnswer.Of(
-                response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token));
-            if (answer.Ok)
-                return new NodeView(node, answer.Read(ApiJson.Bodies.StatusBody), null, false);
-            return answer.Status == HttpStatusCode.BadRequest
-                && await SchemeProbe.Problem(node, cancel) is { } scheme
-                ? PermanentFailure(node, scheme)
-                : new NodeView(node, null, answer.Problem.Detail, false, IsDenial(answer.Status) ? answer : null);
-        }
-        catch (HttpRequestException broken)
-        {
-            var refused = broken.InnerException is ConnectException { Cause: ConnectCause.Refused };
-            if (!refused && await SchemeProbe.Problem(node, cancel) is { } scheme)
-                return PermanentFailure(node, scheme);
-            return broken.HttpRequestError == HttpRequestError.SecureConnectionError
-                ? TlsFailure(node, broken)
-                : new NodeView(node, null, refused ? "not running" : broken.Message, refused);
-        }
-        catch (SocketException broken)
-        {
-            return new NodeView(node, null, broken.Message, false);
-        }
-        catch (OperationCanceledException)
-        {
-            return new NodeView(node, null, NoAnswer, false);
-        }
-        catch (JsonException)
-        {
-            return new NodeView(node, null, "not a Raft node", false);
-        }
-    }
+    private Task<NodeView> GetStatus(Uri node, TimeSpan timeout, CancellationToken cancel) =>
+        StatusProbe.Ask(_http, node, new Uri(RootOf(node) + "/v1/status"), timeout, cancel);
 
-    // The node gives these answers to every attempt.
-    private static bool IsDenial(HttpStatusCode status) =>
-        status is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
-            or HttpStatusCode.MisdirectedRequest;
-
-    private static NodeView TlsFailure(Uri node, HttpRequestException broken)
-    {
-        var why = broken.InnerException is AuthenticationException { InnerException: null } untrusted
-            ? $"the certificate of {node.Authority} is not trusted ({untrusted.Message}): "
-                + "use --ca with the CA that signed it"
-            : $"no secure connection to {node.Authority}: {(broken.InnerException ?? broken).Message}";
-        return PermanentFailure(node, why);
-    }
-
-    // Another attempt has the same result.
-    private static NodeView PermanentFailure(Uri node, string why) =>
-        new(node, null, why, false, HttpAnswer.Unavailable(why));
+    // The store has no path of its own, and ignores one in its address.
+    private string RootOf(Uri node) => IsEmbedded ? Short(node) + node.AbsolutePath.TrimEnd('/') : Short(node);
 
     // The node's time limit is a little shorter, so that its answer about the outcome still arrives.
-    private static Uri Target(Uri node, string path, TimeSpan left)
+    private Uri Target(Uri node, string path, TimeSpan left)
     {
         var limit = left > Margin * 2 ? left - Margin : left / 2;
         if (limit > MaxRequestTimeout)
             limit = MaxRequestTimeout;
         var query = $"{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}timeout={Durations.Text(limit)}";
         // Unchanged: a key such as ".." must not be resolved like a folder.
-        return new Uri(
-            Short(node) + path + query, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
+        var unchanged = new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true };
+        return new Uri(RootOf(node) + path + query, unchanged);
     }
 
     private static HttpRequestMessage Request(

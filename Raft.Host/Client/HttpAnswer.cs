@@ -27,7 +27,7 @@ public sealed record HttpAnswer(HttpStatusCode Status, byte[] Body, ProblemBody 
         JsonSerializer.Deserialize(Body, type) ?? throw new JsonException("The body is null.");
 
     /// <summary>The answer of a node.</summary>
-    public static HttpAnswer Of(HttpStatusCode status, byte[] body) => (int)status < 400
+    public static HttpAnswer Of(HttpStatusCode status, byte[] body) => (int)status < 300
         ? new HttpAnswer(status, body, None)
         : new HttpAnswer(status, body, ReadProblem(status, body));
 

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
+using Raft.AspNetCore;
 using Raft.Host.Store;
 using Raft.Host.Users;
 

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Client;
+using Raft.AspNetCore;
 using Raft.Host.Audit;
 using Raft.Host.Configuration;
 using Raft.Host.Live;
@@ -126,14 +127,14 @@ public sealed class HttpServer : IAsyncDisposable
                 Memory = service.Connections,
             },
             RequestLimits.CallsThatFit(service.Connections));
-        builder.Services.AddSingleton(service.Limits);
+        builder.Services.AddSingleton(service.Limits).AddSingleton<IProblemWriter>(new ProblemWriter());
         var other = more?.Invoke(service);
         other?.AddTo(builder.Services);
         var app = builder.Build();
         foreach (var part in new IDisposable?[] { unwatched, service }.OfType<IDisposable>())
             app.Lifetime.ApplicationStopped.Register(part.Dispose);
         var bodies = new BodyReader(service.Bodies);
-        var requests = new RequestReader(settings.RequestTimeout, settings.MaxRequestTimeout, bodies);
+        var requests = new StoreRequests(settings.RequestTimeout, settings.MaxRequestTimeout, bodies);
         var dashboard = monitor is null
             ? null
             : new DashboardApi(monitor.Feed.Node, () => monitor.Nodes.Pages, monitor.Demo);
@@ -165,9 +166,9 @@ public sealed class HttpServer : IAsyncDisposable
             new QuotasApi(users, operations, requests).Map(app);
         }
         other?.Map(app);
-        new MembersApi(operations, requests).Map(app);
-        new InspectionApi(operations, requests).Map(app);
-        var probes = await Observe(app, settings, operations, monitor, identities);
+        var site = new StoreSite(operations, requests, monitor);
+        site.Map(app);
+        var probes = await Observe(app, settings, operations, site, monitor, identities);
         RejectedRequests.Watch(app);
         await app.StartAsync();
         return new HttpServer(app, probes, other, service);
@@ -190,15 +191,13 @@ public sealed class HttpServer : IAsyncDisposable
         };
     }
 
-    /// <summary>Adds the status, the health checks and the metrics. Returns their second port, or null.</summary>
+    /// <summary>Adds the health checks and the metrics. Returns their second port, or null.</summary>
     private static async Task<WebApplication?> Observe(
-        WebApplication app, HttpSettings settings, INodeOperations operations, NodeMonitor? monitor,
+        WebApplication app, HttpSettings settings, INodeOperations operations, StoreSite site, NodeMonitor? monitor,
         Identities identities)
     {
-        var status = new StatusApi(operations, monitor);
-        var (probes, metrics) = (new ProbesApi(operations, settings.Readiness, identities), new MetricsApi(status));
+        var (probes, metrics) = (new ProbesApi(operations, settings.Readiness, identities), new MetricsApi(site));
         app.Lifetime.ApplicationStopped.Register(metrics.Dispose);
-        status.Map(app);
         probes.Map(app);
         metrics.Map(app);
         return settings.Probes is { } address
@@ -217,7 +216,7 @@ public sealed class HttpServer : IAsyncDisposable
                 context.Features.Set(other);
             return next(context);
         });
-        app.Use(Headers.Harden);
+        app.Use((context, next) => Callers.IsGrpc(context) ? next(context) : Headers.Harden(context, next));
         app.Use(settings.Readiness.CloseConnections);
         app.Use(RequestTracing.Trace);
         app.Use(AnswerFailures);
@@ -243,7 +242,6 @@ public sealed class HttpServer : IAsyncDisposable
     private static void Open(WebApplication app, NodeMonitor monitor, DashboardApi dashboard, RequestReader requests)
     {
         dashboard.Map(app);
-        new EventsApi(monitor.Feed, monitor.Picture).Map(app);
         if (monitor.Network is { } network)
             new DemoApi(network, requests).Map(app);
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
+using Raft.AspNetCore;
 using Raft.Host.Security;
 using Raft.Host.Server;
 using Raft.Host.Store;

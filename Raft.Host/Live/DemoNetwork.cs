@@ -11,7 +11,7 @@ namespace Raft.Host.Live;
 /// </summary>
 /// <param name="self">The node's name.</param>
 /// <param name="token">The token that its requests need.</param>
-internal sealed class DemoNetwork(string self, string token)
+internal sealed class DemoNetwork(string self, string token) : AspNetCore.IDemoNetwork
 {
     /// <summary>
     /// The environment variable with the demo's address and token for its nodes: other users can read a command line.

@@ -5,6 +5,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Store.Watches;
 
@@ -16,8 +17,6 @@ namespace Raft.Host.Live;
 /// </summary>
 internal sealed class NodeMonitor : IDisposable
 {
-    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
-
     private volatile string? _lastLeader;
     private volatile LeadershipChanged? _leadership;
 
@@ -78,7 +77,7 @@ internal sealed class NodeMonitor : IDisposable
     /// <summary>Reads the state of this running node from now on.</summary>
     public void Attach(RaftGroup group)
     {
-        Picture = cancel => ReadPicture(group, cancel);
+        Picture = cancel => GroupNode.PictureOf(group.Client, cancel);
         Feed.Autopilot = () => group.Autopilot;
         if (Network is not null)
             Network.TimeOut = group.Campaign;
@@ -102,34 +101,5 @@ internal sealed class NodeMonitor : IDisposable
     {
         Feed.Dispose();
         Watches.Dispose();
-    }
-
-    private static async Task<NodePicture?> ReadPicture(RaftGroup group, CancellationToken cancel)
-    {
-        try
-        {
-            var status = await group.Client.Status(StatusTimeout, cancel);
-            var from = Math.Max(1, status.LastIndex - NodePicture.TailEntries + 1);
-            var page = await group.Client.ReadLog(from, NodePicture.TailEntries, StatusTimeout, cancel);
-            return new NodePicture
-            {
-                Node = status.Node,
-                At = TimeSpan.Zero,
-                Role = status.Role,
-                Term = status.Term,
-                Leader = status.Leader,
-                VotedFor = status.VotedFor,
-                Voters = status.Configuration.Voters,
-                CommitIndex = status.CommitIndex,
-                AppliedIndex = status.AppliedIndex,
-                LastIndex = page.Entries is [.., var last] ? last.Index : status.LastIndex,
-                SnapshotIndex = status.SnapshotIndex,
-                Tail = page.Entries,
-            };
-        }
-        catch (TimeoutException)
-        {
-            return null;
-        }
     }
 }

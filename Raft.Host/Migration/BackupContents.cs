@@ -20,6 +20,24 @@ internal sealed record BackupContents(long Revision, long Keys, long Bytes, int 
         snapshot.Keys.Revision, snapshot.Keys.Count, snapshot.Keys.DataBytes, snapshot.Keys.Leases.Count,
         snapshot.Users.Count.Users, snapshot.Users.Count.Roles);
 
+    /// <summary>Counts the backup of a key-value store. Returns null for that of another kind of group.</summary>
+    /// <exception cref="InvalidDataException">It is that of a store, which this program cannot read.</exception>
+    public static BackupContents? OfStore(Backup backup, StepProgress progress)
+    {
+        try
+        {
+            return Of(backup, progress);
+        }
+        catch (InvalidDataException) when (backup.Group is not null || !IsOfStore(backup))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The group of a backup that is not the store's, as a part of a sentence.</summary>
+    public static string GroupOf(Backup backup) =>
+        backup.Group is { } name ? $"the embedded group {name}" : "an embedded group";
+
     /// <summary>Reads the image of a backup, with the memory for one item.</summary>
     /// <exception cref="InvalidDataException">It is not an image that this program reads.</exception>
     public static BackupContents Of(Backup backup, StepProgress progress)
@@ -56,6 +74,16 @@ internal sealed record BackupContents(long Revision, long Keys, long Bytes, int 
     public string InWords() =>
         $"{Counted(Keys, "key")} of {Bytes} bytes at revision {Revision}, {Counted(Leases, "lease")}, "
         + $"{Counted(Users, "user")} and {Counted(Roles, "role")}";
+
+    /// <summary>Whether a backup that does not name its group begins as that of a store.</summary>
+    private static bool IsOfStore(Backup backup)
+    {
+        backup.Image.Position = 0;
+        Actors.Driver.Applier.SkipHead(backup.Image);
+        var start = new byte[TypedBytes.JsonStart.Length];
+        backup.Image.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        return backup.Configuration.Level < TypedBytes.LevelBase && HostImage.Begins(start);
+    }
 
     private static string Counted(long count, string thing) => $"{count} {thing}{(count == 1 ? "" : "s")}";
 }

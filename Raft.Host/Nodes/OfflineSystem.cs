@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Raft.Actors.Node;
 using Raft.Actors.Offline;
 using Raft.Actors.Storage;
 using Raft.Host.Configuration;
@@ -12,15 +13,15 @@ namespace Raft.Host.Nodes;
 /// </summary>
 internal sealed class OfflineSystem : IAsyncDisposable
 {
-    private readonly DataFolder _folder;
+    private readonly DataFolder? _folder;
     private readonly ActorSystem _system;
 
-    private OfflineSystem(NodePlan plan, DataFolder folder)
+    private OfflineSystem(StoppedNode plan)
     {
-        _folder = folder;
-        _system = ActorSystem.Create("raft", Local.WithFallback(plan.SystemConfig(folder)));
         Plan = plan;
-        Node = new OfflineNode(_system, plan.Host.Group, plan.Raft);
+        _folder = plan.Store is null ? null : DataFolder.Open(plan.Folder);
+        _system = ActorSystem.Create("raft", Local.WithFallback(plan.Embedded ?? plan.Store!.SystemConfig(_folder!)));
+        Node = new OfflineNode(_system, plan.Group, plan.Raft);
     }
 
     // Problems are in the report, and not on the console.
@@ -28,32 +29,64 @@ internal sealed class OfflineSystem : IAsyncDisposable
         ConfigurationFactory.ParseString("akka { actor.provider = local, loglevel = OFF, stdout-loglevel = OFF }");
 
     /// <summary>The node's configuration.</summary>
-    public NodePlan Plan { get; }
+    public StoppedNode Plan { get; }
 
     /// <summary>The node.</summary>
     public OfflineNode Node { get; }
 
+    private string NameOnDisk => RaftNode.NameOnDisk(Plan.Group, Plan.Raft.Node);
+
     /// <summary>Opens the folder of a node that has run before.</summary>
     /// <exception cref="UsageException">There is no such folder, or a process uses it.</exception>
-    public static OfflineSystem Open(NodePlan plan)
-    {
-        var journal = Path.Combine(plan.Host.DataFolder, "journal.db");
-        return File.Exists(journal)
-            ? new OfflineSystem(plan, DataFolder.Open(plan.Host.DataFolder))
+    public static OfflineSystem Open(StoppedNode plan) => Path.Combine(plan.Folder, "journal.db") is var journal
+        && File.Exists(journal)
+            ? Make(plan)
             : throw new UsageException(
-                $"{journal}: there is no such file, so {plan.Host.Node} never ran with this data folder");
-    }
+                $"{journal}: there is no such file, so {plan.Name} never ran with this data folder");
 
     /// <summary>Opens a folder, and creates it if it does not exist.</summary>
     /// <exception cref="UsageException">The folder cannot be created, or a process uses it.</exception>
-    public static OfflineSystem Make(NodePlan plan) => new(plan, DataFolder.Open(plan.Host.DataFolder));
+    public static OfflineSystem Make(StoppedNode plan)
+    {
+        if (plan.Store is not null)
+            return new OfflineSystem(plan);
+        try
+        {
+            DurableFile.MakeFolder(plan.Folder, isPrivate: false);
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
+        {
+            throw new UsageException($"{plan.Folder}: the data folder cannot be used: {broken.Message}");
+        }
+
+        // Each step takes this lock again, and would report its refusal as damage.
+        var offline = new OfflineSystem(plan);
+        NodeLock.TryTake(offline._system, plan.Raft, offline.NameOnDisk, out var refusal)?.Dispose();
+        if (refusal is null)
+            return offline;
+        offline._system.Dispose();
+        throw new UsageException(refusal.Message);
+    }
+
+    /// <summary>Reads the node's journal.</summary>
+    /// <exception cref="UsageException">It has nothing of this node, but the data of others.</exception>
+    public async Task<JournalReport> Read(Action<JournalRecord> each)
+    {
+        var report = await Node.Read(each);
+        if (report is not { Damage: null, Ledger.Bootstrap: null }
+            || StoredNodes.In(Plan.Folder).Where(name => name != NameOnDisk).ToList() is not [_, ..] others)
+            return report;
+        throw new UsageException(
+            $"{Plan.Folder} has nothing of the node {Plan.Name} in the group {Plan.Group}. As raft-GROUP-NODE, it has "
+            + $"{string.Join(", ", others)}. For an application, use its appsettings.json and --group");
+    }
 
     /// <summary>Makes the node ask clients for tokens from its start, before it has read its users.</summary>
-    public void RequireTokens() => DurableFile.Create(_folder.NeedsTokens);
+    public void RequireTokens() => DurableFile.Create(_folder!.NeedsTokens);
 
     public async ValueTask DisposeAsync()
     {
         await _system.Terminate();
-        _folder.Dispose();
+        _folder?.Dispose();
     }
 }

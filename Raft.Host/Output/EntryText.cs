@@ -30,7 +30,7 @@ internal static class EntryText
     private static string What(CommandBody command) => command.Type switch
     {
         "delete" => $"delete {TerminalText.Plain(command.Key!)}",
-        "users" or "store" => TerminalText.Plain(command.Change!),
+        "users" or "store" or "command" => TerminalText.Plain(command.Change!),
         "unreadable" => $"unreadable: {command.Problem}",
         _ => $"put {TerminalText.Plain(command.Key!)} = {Value(command)}"
             + $"{(command.IfIndex is { } index ? $" if {index}" : "")}",

@@ -27,6 +27,10 @@ internal sealed record HostImage(UserImage? Users, IMachineImage? Locks) : IMach
         return UserList.Of(Read(backup.Image).Users);
     }
 
+    /// <summary>Whether the first bytes of an image can be those of a store. A typed state begins with 1, 4.</summary>
+    public static bool Begins(ReadOnlySpan<byte> image) => image is not [1, sizeof(int), _, _, 0, 0, ..]
+        and [UserJson.Mark or LocksMark or KeyValueImageReader.WithoutHistory or KeyValueImageReader.WithHistory, ..];
+
     /// <summary>Reads an image up to its keys.</summary>
     /// <exception cref="InvalidDataException">It is damaged.</exception>
     public static (UserImage Users, ContainerMachine Locks) Read(Stream image)

@@ -30,8 +30,8 @@ internal sealed class TopWatch(ClusterClient cluster)
 
     private async Task<NodeSample> Sample(NodeView view, CancellationToken cancel)
     {
-        if (view.Status is null)
-            return new NodeSample(view.Address, _clock.Elapsed, null, view.Error, Nothing);
+        if (view.Status is null || cluster.IsEmbedded)
+            return new NodeSample(view.Address, _clock.Elapsed, view.Status, view.Error, Nothing);
         var at = _clock.Elapsed;
         var metrics = await cluster.Ask(view.Address, HttpMethod.Get, "/metrics", cancel);
         return new NodeSample(

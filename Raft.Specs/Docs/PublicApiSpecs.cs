@@ -14,7 +14,7 @@ public sealed class PublicApiSpecs
     internal static readonly string[] Samples =
     [
         "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
-        "JobSpecs.cs", "Catalog.cs", "Maintenance.cs", "Fragments.cs", "Hall.cs", "MutableBank.cs",
+        "JobSpecs.cs", "Catalog.cs", "Fragments.cs", "Hall.cs", "MutableBank.cs",
         "Journaled.cs", "Sharded.cs", "Visits.cs",
     ];
 
@@ -30,6 +30,7 @@ public sealed class PublicApiSpecs
 
     [Theory]
     [InlineData("Raft.Actors")]
+    [InlineData("Raft.AspNetCore")]
     [InlineData("Raft.Persistence")]
     [InlineData("Raft.TestKit")]
     public void The_public_API_of_a_package_equals_its_approved_file(string assembly)

@@ -35,7 +35,7 @@ public sealed partial class TutorialSpecs : IDisposable
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_tutorial_works_as_written(string page)
     {
-        await Install("Raft.Actors", "Raft.Specs/TestKit");
+        await Install("Raft.Actors", "Raft.Actors/AspNetCore", "Raft.Specs/TestKit");
         var shell = new Terminal(_folder.Path, ["-e"], new Dictionary<string, string>());
         try
         {

@@ -135,7 +135,8 @@ public sealed class SectionSpecs : IDisposable
         {
             await first.StartAsync();
             await Deposit(first);
-            await Maintenance.Save(Group(first, "bank"), backup);
+            using (var taken = await Group(first, "bank").Client.Backup(MaxWait))
+                await taken.SaveTo(backup);
             await first.StopAsync();
         }
 
@@ -147,8 +148,9 @@ public sealed class SectionSpecs : IDisposable
         }
 
         using var restored = Start($"dataFolder={Path.Combine(_folder, "new")}", "clusterId=other");
-        await Maintenance.Restore(
-            "bank", restored.Services.GetRequiredService<IConfiguration>().GetSection("raft"), backup);
+        var section = restored.Services.GetRequiredService<IConfiguration>().GetSection("raft");
+        using (var saved = Actors.Client.Backup.Open(File.OpenRead(backup)))
+            await RaftOffline.Open("bank", section, node => node.Restore(saved));
         await restored.StartAsync();
         Assert.Equal(8, await Deposit(restored));
         await restored.StopAsync();

@@ -41,7 +41,8 @@ public sealed class FrozenDataSpecs
             """);
         var keys = new KeyValueMachine();
 
-        await using (var offline = OfflineSystem.Open(NodePlan.MakeOffline([config], [], Path.GetDirectoryName(data))))
+        var plan = NodePlan.MakeOffline([config], [], Path.GetDirectoryName(data));
+        await using (var offline = OfflineSystem.Open(StoppedNode.Of(plan)))
             Assert.Null((await offline.Node.Replay(new HostMachine(keys, new UserView(TimeProvider.System)))).Damage);
 
         Assert.Equal(KeysOf(folder), Items(keys));

@@ -42,6 +42,7 @@ public sealed class DeadCodeSpecs
     // The framework calls overrides, the constructors of configured classes, and the accessors of serialised data.
     private static bool NeedsACaller(MethodDefinition method) =>
         method is { IsVirtual: false, HasOverrides: false, IsConstructor: false, IsSetter: false, Name: not ['<', ..] }
+        && method.DeclaringType.Name is not ['<', ..]       // the declaration of an extension member
         && !((method.IsPublic || method.IsFamily) && IsPublic(method.DeclaringType))
         && !method.CustomAttributes.Concat(method.DeclaringType.CustomAttributes).Any(
             one => one.AttributeType.Name is "CompilerGeneratedAttribute" or "GeneratedCodeAttribute");

@@ -68,6 +68,9 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
         return asked.IsFast(rows.OffsetOnDisk) ? null : () => rows.Read(view => Answer(view, asked));
     }
 
+    /// <inheritdoc cref="RowStore.Read"/>
+    public T Read<T>(Func<RowView, T> read) => _rows.Read(read);
+
     public long Open(string folder, long memoryBytes) => (_opener = new(_folder = RowFile.FolderAt(folder))).Position;
 
     public IStateChanges? CaptureChanges(long index) => _folder is null ? null : _rows.Capture(index, _folder);

@@ -7,7 +7,11 @@ namespace Raft.Actors.Machines;
 internal sealed record PendingTimer(string Name, long DueMs, ReadOnlyMemory<byte> Command, bool IsUtc = false);
 
 /// <summary>The position of the command that has emitted an effect, and the effect's number in that command.</summary>
-internal readonly record struct EffectId(long Index, long Number);
+internal readonly record struct EffectId(long Index, long Number)
+{
+    /// <summary>The id that handlers and operators see.</summary>
+    public string In(string group) => $"{group}-{Index}-{Number}";
+}
 
 /// <summary>An effect whose result is not in the log yet.</summary>
 internal sealed record PendingEffect(EffectId Id, ReadOnlyMemory<byte> Effect)

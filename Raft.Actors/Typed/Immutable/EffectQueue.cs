@@ -11,7 +11,8 @@ internal sealed record EffectAttempt(PendingEffect Effect, int Number = 1, ReadO
 /// during its pause. So a failing effect blocks no other.
 /// </summary>
 /// <param name="concurrencyOf">The number of places for a type of effect.</param>
-internal sealed class EffectQueue(Func<string, int> concurrencyOf)
+/// <param name="shown">Gets the attempts for operators, or null.</param>
+internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempts? shown = null)
 {
     private const long FirstPauseMs = 500, MaxPauseMs = 60_000;
 
@@ -47,9 +48,10 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf)
                 {
                     lane.Free--;
                     begun.Add(next);
+                    shown?.Set(next.Effect.Id, new(next.Number, true, _problems.GetValueOrDefault(next.Effect.Id)));
                 }
                 else
-                    _problems.Remove(next.Effect.Id);       // the result of an earlier attempt has arrived
+                    Forget(next.Effect.Id);     // the result of an earlier attempt has arrived, or it was given up
             }
         }
 
@@ -60,12 +62,33 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf)
     public void Ended(EffectAttempt attempt, string? problem, long nowMs)
     {
         _lanes[attempt.Effect.Kind].Free++;
-        _problems.Remove(attempt.Effect.Id);
         if (problem is null)
+        {
+            Forget(attempt.Effect.Id);
             return;
+        }
+
         _problems[attempt.Effect.Id] = problem;
+        shown?.Set(attempt.Effect.Id, new(attempt.Number, false, problem));
         var pauseMs = Math.Min(MaxPauseMs, FirstPauseMs << Math.Min(attempt.Number - 1, 16));
         Add(attempt with { Number = attempt.Number + 1 }, nowMs + pauseMs);
+    }
+
+    /// <summary>Makes a waiting effect the next one of its type.</summary>
+    public void EndPause(EffectId id)
+    {
+        foreach (var lane in _lanes.Values)
+        {
+            if (lane.Waiting.UnorderedItems.FirstOrDefault(one => one.Element.Effect.Id == id).Element is { } waiting
+                && lane.Waiting.Remove(waiting, out _, out _, ReferenceEqualityComparer.Instance))
+                lane.Waiting.Enqueue(waiting, (0, id.Index, id.Number));
+        }
+    }
+
+    private void Forget(EffectId id)
+    {
+        _problems.Remove(id);
+        shown?.Remove(id);
     }
 
     private void Add(EffectAttempt attempt, long dueMs)

@@ -17,6 +17,9 @@ internal sealed record MachineStep(object State, Agenda Agenda)
 
     /// <summary>The time of day and the seed that the command has used, or null.</summary>
     public Stamp? Stamp { get; init; }
+
+    /// <summary>The effect that an operator has retried or given up, or null.</summary>
+    public EffectId? Ordered { get; init; }
 }
 
 /// <summary>
@@ -39,6 +42,9 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
 
     /// <summary>Logs the first exception of <see cref="Look"/>.</summary>
     public Action<string>? Warn { get; set; }
+
+    /// <summary>The attempts of the effects while this node runs them, or null. Only a query reads them.</summary>
+    public EffectAttempts? Attempts { get; set; }
 
     /// <summary>The step of the last applied entry.</summary>
     public MachineStep Last
@@ -100,6 +106,8 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// <summary>Answers a query from a step. It is thread-safe.</summary>
     public ReadOnlyMemory<byte> Query(MachineStep step, ReadOnlyMemory<byte> query)
     {
+        if (EffectAttempts.IsQuery(query))
+            return Attempts?.Answer(query) ?? TypedBytes.Refusal("this node runs no effects");
         if (handlers.OfQuery(query) is not { } handler)
             return TypedBytes.Refusal($"the state machine has no handler for the query '{TypedBytes.NameIn(query)}'");
         using var scope = new HandlerScope(this, step.State, step.Agenda, null);
@@ -141,7 +149,8 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// </summary>
     private static MachineEntry Decide(MachineEntry proposed, Agenda agenda, long clockMs, ILeaderInputs? leader)
     {
-        if (proposed.Cause == EntryCause.Client || (proposed.Cause == EntryCause.Effect && agenda.Has(proposed.Effect)))
+        if (proposed.Cause == EntryCause.Client
+            || ((proposed.Cause == EntryCause.Effect || proposed.Operator is not null) && agenda.Has(proposed.Effect)))
             return proposed;
         var utcMs = agenda.UtcTimers.IsEmpty ? 0 : agenda.UtcMsOf(leader);
         return proposed.Cause == EntryCause.Tick && agenda.FirstDue(clockMs, utcMs) is { } first
@@ -199,7 +208,11 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
                 $"the handler of '{TypedBytes.NameIn(command)}' threw {broken.GetType().Name}: {broken.Message}");
         }
 
-        return new MachineStep(before.State, agenda) { Failure = failure };
+        return new MachineStep(before.State, agenda)
+        {
+            Failure = failure,
+            Ordered = entry.Operator is null ? null : entry.Effect,
+        };
     }
 
     private MachineStep Run(

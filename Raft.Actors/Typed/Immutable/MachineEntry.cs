@@ -29,7 +29,7 @@ internal sealed record Stamp(long UtcMs, ReadOnlyMemory<byte> Seed);
 /// <param name="Command">
 /// The command, or its <see cref="TypedBytes.Failure"/>. Empty if the timer has it, or if there is none.
 /// </param>
-/// <param name="Timer">The name of the timer.</param>
+/// <param name="Timer">The name of the timer, or that of the <see cref="Operator"/>.</param>
 /// <param name="Effect">The id of the effect.</param>
 internal readonly record struct MachineEntry(
     EntryCause Cause, ReadOnlyMemory<byte> Command = default, string Timer = "", EffectId Effect = default)
@@ -39,6 +39,12 @@ internal readonly record struct MachineEntry(
 
     /// <summary>The stamp, or null. It needs <see cref="Protocol.FeatureLevel.Stamps"/>.</summary>
     public Stamp? Stamp { get; init; }
+
+    /// <summary>
+    /// Who has ordered this for an effect, or null. With <see cref="EntryCause.Tick"/> it is retried now, and with
+    /// <see cref="EntryCause.Effect"/> it is given up. All versions apply both alike, so they need no feature level.
+    /// </summary>
+    public string? Operator => Cause is EntryCause.Tick or EntryCause.Effect && Timer.Length > 0 ? Timer : null;
 
     public static MachineEntry Read(ReadOnlyMemory<byte> payload)
     {

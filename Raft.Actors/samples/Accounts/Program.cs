@@ -7,6 +7,7 @@ using Akka.Hosting;
 using Akka.Persistence.Query;
 using Akka.Remote.Hosting;
 using Akka.Streams.Dsl;
+using Microsoft.AspNetCore.Authentication;
 using Raft.Actors.Hosting;
 using Raft.Persistence;
 
@@ -38,6 +39,8 @@ builder.Services.AddAkka("accounts", akka => akka
         }));
 builder.Services.AddSingleton<Statement>().AddHostedService(all => all.GetRequiredService<Statement>());
 builder.Services.AddHealthChecks();
+builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
+builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
 
 var app = builder.Build();
 foreach (var tag in (string[])["live", "ready"])
@@ -49,11 +52,7 @@ app.MapGet("/accounts/{id}", (string id) => Ask(id, new GetBalance()));
 app.MapGet("/statement", (Statement statement) => statement.Lines);
 app.MapGet("/events", (ActorSystem system) => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
     .CurrentAllEvents().Where(stored => stored.Event is Deposited).Select(Line.Of).RunWith(Sink.Seq<Line>(), system));
-app.MapGet("/journal", async (ActorSystem system) =>
-{
-    var status = await RaftPersistence.Get(system).Client.Status(TimeSpan.FromSeconds(5));
-    return new { Leader = status.Leader?.Value, Voters = status.Configuration.Voters.Select(voter => voter.Value) };
-});
+app.MapRaft("/raft").RequireAuthorization("operators");
 app.Run();
 
 async Task<IResult> Ask(string id, object message)

@@ -2,7 +2,8 @@
 #
 # 1. Build the image, push it to your registry, and write its name below:
 #      dotnet publish --target:PublishContainer --property:ContainerRepository=accounts --property:ContainerImageTag=1
-# 2. kubectl create secret generic accounts-raft --from-literal=secret="$(openssl rand -hex 32)"
+# 2. kubectl create secret generic accounts-raft --from-literal=secret="$(openssl rand -hex 32)" \
+#      --from-literal=operator-token="$(openssl rand -hex 32)"
 # 3. kubectl apply --filename kubernetes.yaml
 apiVersion: v1
 kind: Service
@@ -73,6 +74,8 @@ spec:
           env:
             - name: INDEX
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+            - name: operatorToken
+              valueFrom: { secretKeyRef: { name: accounts-raft, key: operator-token } }
           ports:
             - { name: http, containerPort: 8080 }
             - { name: peers, containerPort: 9201 }

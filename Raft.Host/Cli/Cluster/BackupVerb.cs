@@ -46,6 +46,8 @@ internal sealed class BackupVerb : ClientVerb
         _consistency.AddTo(this);
     }
 
+    protected override bool IsForAnyGroup => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         var (file, keep, every) = (line.GetValue(_file)!, line.GetValue(_keep), line.GetValue(_every));

@@ -23,6 +23,8 @@ internal sealed class HashVerb : ClientVerb
             "raft hash",
             "raft hash --index 812 --json") => Add(_index);
 
+    protected override bool IsForAnyGroup => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);

@@ -19,6 +19,8 @@ internal sealed class MembersVerb : ClientVerb
             "raft members --consistency stale   # from one node's log; works without a leader")
         => _consistency.AddTo(this);
 
+    protected override bool IsForAnyGroup => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);

@@ -11,6 +11,8 @@ namespace Raft.Host.Cli;
 internal abstract class MembershipVerb(string name, string description, params string[] examples)
     : ClientVerb(name, description, examples)
 {
+    protected override bool IsForAnyGroup => true;
+
     protected static byte[] BodyOf(MemberBody member) =>
         JsonSerializer.SerializeToUtf8Bytes(member, ApiJson.Bodies.MemberBody);
 

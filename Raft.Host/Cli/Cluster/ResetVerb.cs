@@ -21,6 +21,8 @@ internal sealed class ResetVerb : ClientVerb
                 + "reset.",
             "raft reset node-3               # prints: node-3 has the state of node-1") => Add(_node);
 
+    protected override bool IsForAnyGroup => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);

@@ -15,6 +15,8 @@ internal sealed class SnapshotVerb : ClientVerb
     {
     }
 
+    protected override bool IsForAnyGroup => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);

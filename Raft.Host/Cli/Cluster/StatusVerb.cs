@@ -20,9 +20,12 @@ internal sealed class StatusVerb : ClientVerb
                 + "members. Exit code 1 without a leader, and a line with the reason.",
             "raft status",
             "raft status --json",
+            "raft status --nodes https://shop/raft --group bank   # a group of an application",
             "until raft status; do sleep 1; done   # wait for a leader")
     {
     }
+
+    protected override bool IsForAnyGroup => true;
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {

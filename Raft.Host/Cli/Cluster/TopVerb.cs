@@ -52,6 +52,8 @@ internal sealed class TopVerb : ClientVerb
         Add(_interval);
     }
 
+    protected override bool IsForAnyGroup => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         var interval = Interval(line);
@@ -61,6 +63,8 @@ internal sealed class TopVerb : ClientVerb
         try
         {
             await WriteOthers(line, cluster, await cluster.GetStatus(stop.Token), stop.Token);
+            if (IsEmbedded)
+                WriteError(line, "the latencies of an embedded group are only in the metrics of its application");
             if (line.GetValue(_once) || (!WantsJson(line) && !IsTerminal(line)))
                 return await Once(line, watch, interval, stop.Token);
             if (WantsJson(line))

@@ -20,6 +20,8 @@ internal sealed class TransferVerb : ClientVerb
             "raft transfer                   # prints: node-2 leads",
             "raft transfer node-3") => Add(_to);
 
+    protected override bool IsForAnyGroup => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Raft.Actors.Offline;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Configuration;
@@ -49,7 +50,7 @@ internal sealed class LogVerb : ClientVerb
             "raft log --config hocon/node-1.conf --data data         # of a stopped node",
             "raft log --format raftos        # every node's .log, .storage and .state_machine, into this folder")
     {
-        _offline.AddTo(this);
+        _offline.AddTo(this, GroupOption);
         Add(_from);
         Add(_count);
         _format.CompletionSources.Add("text", "raftos");
@@ -57,12 +58,19 @@ internal sealed class LogVerb : ClientVerb
         Add(_out);
     }
 
+    protected override bool IsForAnyGroup => true;
+
+    protected override Task<int?> Prepare(ParseResult line, CancellationToken cancel) =>
+        _offline.AreGiven(line) ? Task.FromResult<int?>(null) : base.Prepare(line, cancel);
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         if (line.GetValue(_from) < 1 || line.GetValue(_count) < 1)
             throw new UsageException("--from and --count must be at least 1");
         return line.GetValue(_format) switch
         {
+            "raftos" when IsEmbedded || line.GetValue(GroupOption) is not null =>
+                throw new UsageException("--format raftos is for the key-value store"),
             "raftos" => _offline.AreGiven(line) ? await StoppedAsFiles(line) : await RunningAsFiles(line, cancel),
             "text" => _offline.AreGiven(line) ? await Stopped(line) : await Running(line, cancel),
             var format => throw new UsageException($"--format {format}: must be text or raftos"),
@@ -147,20 +155,23 @@ internal sealed class LogVerb : ClientVerb
         await using var offline = OfflineSystem.Open(_offline.Plan(line));
         // The last entries are known only at the end of the journal.
         var from = line.GetValue(_from) ?? (line.GetValue(_count) is { } last
-            ? (await offline.Node.Read(_ => { })).Ledger.Log.LastIndex - last + 1
+            ? (await offline.Read(_ => { })).Ledger.Log.LastIndex - last + 1
             : 1);
         var records = 0L;
-        var report = await offline.Node.Read(record =>
+        var report = await offline.Read(record =>
         {
             records++;
-            var body = Wanted(JournalRecordBody.Of(record), from, line.GetValue(_count));
+            var body = Wanted(JournalRecordBody.Of(record, CommandOf), from, line.GetValue(_count));
             if (WantsJson(line))
                 output.WriteLine(JsonSerializer.Serialize(body, ApiJson.Bodies.JournalRecordBody));
             else
                 EntryText.Write(output, body);
         });
 
-        var (name, log) = (offline.Plan.Host.Node, report.Ledger.Log);
+        if (offline.Plan.Store is null)
+            WriteError(line, "without the application's code, this checks neither that it can read the commands and "
+                + "the state, nor a state that has files of its own");
+        var (name, log) = (offline.Plan.Name, report.Ledger.Log);
         var sum = new JournalBody(
             name, report.Ledger.Term, report.Ledger.VotedFor?.Value, log.BaseIndex + 1, log.LastIndex, records,
             Damage(report))
@@ -186,6 +197,10 @@ internal sealed class LogVerb : ClientVerb
             return ExitCode.Done;
         WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error, sum.Damage));
         return ExitCode.NotFound;
+
+        CommandBody CommandOf(ReadOnlyMemory<byte> command) => offline.Plan.Store is null
+            ? CommandText.BodyOf(CommandText.Of(command, offline.Plan.Group))
+            : CommandBody.Of(command);
     }
 
     /// <summary>What is wrong with a journal and where, or null.</summary>

@@ -37,7 +37,7 @@ internal sealed class MoveVerb : Verb
         var plan = _offline.Plan(line);
         await using var offline = OfflineSystem.Open(plan);
         // The file may also have members that were removed since.
-        var known = (await offline.Node.Read(_ => { })).Ledger.Configuration;
+        var known = (await offline.Read(_ => { })).Ledger.Configuration;
         var members = line.GetValue(_members) is { } named
             ? OfflineOptions.Members(named)
             : [.. plan.Raft.ListedMembers.Members.Values.Where(member => known.IsMember(member.Node))];
@@ -47,11 +47,11 @@ internal sealed class MoveVerb : Verb
             line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
                 ? new JsonObject
                 {
-                    ["node"] = plan.Host.Node,
+                    ["node"] = plan.Name,
                     ["members"] = new JsonObject(moved.Members.Values.Select(member =>
                         KeyValuePair.Create<string, JsonNode?>(member.Node.Value, member.Address))),
                 }.ToJsonString()
-                : $"{plan.Host.Node} finds the members at "
+                : $"{plan.Name} finds the members at "
                     + string.Join(", ", moved.Members.Values.Select(member => $"{member.Node}={member.Address}")));
             if (moved.Members.Count > 1)
                 WriteError(line, "do the same on every other node before you start one");

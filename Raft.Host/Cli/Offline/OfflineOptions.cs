@@ -32,10 +32,34 @@ internal sealed class OfflineOptions
         HelpName = "DIR",
     };
 
-    public void AddTo(Verb verb)
+    private readonly Option<string> _section = new("--section")
+    {
+        Description = "With --group: the section of the JSON files that has the group's settings",
+        HelpName = "PATH",
+        DefaultValueFactory = _ => "raft",
+    };
+
+    private readonly Option<bool> _journal = new("--journal")
+    {
+        Description = "With --group: it is a journal for persistent actors, with another name than journal",
+    };
+
+    private Option<string?> _group = new("--group")
+    {
+        Description = "A group of an application. --config is then its appsettings.json, and --data the node's folder",
+        HelpName = "NAME",
+    };
+
+    /// <summary>Adds the options to a verb, which may have one for the group already.</summary>
+    public void AddTo(Verb verb, Option<string?>? group = null)
     {
         foreach (var option in new Option[] { _config, _set, _data })
             verb.Add(option);
+        if (group is null)
+            verb.Add(_group);
+        _group = group ?? _group;
+        verb.Add(_section);
+        verb.Add(_journal);
     }
 
     /// <summary>Whether the command line selects a stopped node.</summary>
@@ -43,9 +67,24 @@ internal sealed class OfflineOptions
 
     /// <summary>The node's configuration.</summary>
     /// <exception cref="UsageException">It is not given, or wrong.</exception>
-    public NodePlan Plan(ParseResult line) => line.GetValue(_config) is { Length: > 0 } files
-        ? NodePlan.MakeOffline(files, line.GetValue(_set)!, line.GetValue(_data))
-        : throw new UsageException("--config is missing: add the node's configuration file");
+    public StoppedNode Plan(ParseResult line)
+    {
+        var (files, settings, data) = (line.GetValue(_config)!, line.GetValue(_set)!, line.GetValue(_data));
+        if (line.GetValue(_group) is { } group)
+            return StoppedNode.OfApplication(
+                group, line.GetValue(_journal), line.GetValue(_section)!, files, settings, data);
+        if (files.Length == 0)
+            throw new UsageException("--config is missing: add the node's configuration file");
+        try
+        {
+            return StoppedNode.Of(NodePlan.MakeOffline(files, settings, data));
+        }
+        catch (UsageException wrong) when (files.Any(file => file.EndsWith(".json", StringComparison.Ordinal)))
+        {
+            throw new UsageException(
+                $"for the settings of an application, add --group NAME. As the store's: {wrong.Message}");
+        }
+    }
 
     /// <summary>Reads members from the command line: node=address,node=address…</summary>
     /// <exception cref="UsageException">The text does not have this format.</exception>
@@ -70,13 +109,13 @@ internal sealed class OfflineOptions
 
     /// <summary>The members of <c>--members</c>, or null without that option.</summary>
     /// <exception cref="UsageException">The node could not start with them.</exception>
-    public static IReadOnlyList<Member>? Named(string? text, bool alone, NodePlan plan) => text switch
+    public static IReadOnlyList<Member>? Named(string? text, bool alone, StoppedNode plan) => text switch
     {
         null => null,
         _ when alone => throw new UsageException("use either --members or --alone"),
         _ => Members(text) is var members && members.Any(member => member.Node == plan.Raft.Node)
             ? members
-            : throw new UsageException($"--members: {plan.Host.Node} must be one of them, because it has the data"),
+            : throw new UsageException($"--members: {plan.Name} must be one of them, because it has the data"),
     };
 
     /// <summary>The members of a restored or recovered cluster, as text.</summary>
@@ -84,10 +123,11 @@ internal sealed class OfflineOptions
         + (next.AwaitedVoters > next.Members.Count ? $" and {next.AwaitedVoters - 1} that autopilot adds" : "");
 
     /// <summary>What the operator does after a restore or a recovery; null for a cluster of one.</summary>
-    public static string? NextStep(NodePlan plan, NewMembers next) => next is { Members.Count: 1, AwaitedVoters: 0 }
+    public static string? NextStep(StoppedNode plan, NewMembers next) => next is { Members.Count: 1, AwaitedVoters: 0 }
         ? null
-        : $"start {plan.Host.Node}, and then the others with empty data folders"
-            + (plan.Autopilot is not null || plan.Raft.Consensus.Founders == Founders.All ? "" : " and --join");
+        : $"start {plan.Name}, and then the others with empty data folders"
+            + (plan.Raft.HasAutopilot || plan.Raft.Consensus.Founders == Founders.All ? ""
+                : plan.Store is null ? " and join = true" : " and --join");
 
     /// <summary>What the journal stores with a change: the verb, the user, the time and the reason.</summary>
     public static string Note(string verb, string? why)

@@ -66,7 +66,7 @@ internal sealed class RecoverVerb : Verb
         }
 
         await using var offline = OfflineSystem.Open(plan);
-        var report = await offline.Node.Read(_ => { });
+        var report = await offline.Read(_ => { });
         if (LogVerb.Damage(report) is { } damage)
         {
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error, damage));
@@ -77,10 +77,10 @@ internal sealed class RecoverVerb : Verb
         Warn(line, plan, report.Ledger, members);
         if (offline.Node.OutvotedAt(report.Ledger) is > 0 and var outvoted)
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
-                $"the state of {plan.Host.Node} differs from the majority at index {outvoted}, and the new cluster "
+                $"the state of {plan.Name} differs from the majority at index {outvoted}, and the new cluster "
                 + "would have that state. Use another node or a backup, unless you know that this state is right"));
-        if (!line.GetValue(_yes) && !IsSure(line, plan.Host.Node))
-            throw new UsageException($"nothing was changed: type {plan.Host.Node}, or use --yes");
+        if (!line.GetValue(_yes) && !IsSure(line, plan.Name))
+            throw new UsageException($"nothing was changed: type {plan.Name}, or use --yes");
         return await Recover(line, offline, members);
     }
 
@@ -96,7 +96,7 @@ internal sealed class RecoverVerb : Verb
         }
     }
 
-    private async Task<int> Skip(ParseResult line, NodePlan plan, long index)
+    private async Task<int> Skip(ParseResult line, StoppedNode plan, long index)
     {
         await using var offline = OfflineSystem.Open(plan);
         try
@@ -109,8 +109,8 @@ internal sealed class RecoverVerb : Verb
         }
 
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-            ? new JsonObject { ["node"] = plan.Host.Node, ["skipped"] = index }.ToJsonString()
-            : $"{plan.Host.Node} skips entry {index}. Do the same on every other node before you start one.");
+            ? new JsonObject { ["node"] = plan.Name, ["skipped"] = index }.ToJsonString()
+            : $"{plan.Name} skips entry {index}. Do the same on every other node before you start one.");
         return ExitCode.Done;
     }
 
@@ -118,7 +118,7 @@ internal sealed class RecoverVerb : Verb
     {
         try
         {
-            var (node, note) = (offline.Plan.Host.Node, OfflineOptions.Note("recover", line.GetValue(_note)));
+            var (node, note) = (offline.Plan.Name, OfflineOptions.Note("recover", line.GetValue(_note)));
             var done = await offline.Node.Recover(_ => next, note);
             line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
                 ? new JsonObject
@@ -140,10 +140,10 @@ internal sealed class RecoverVerb : Verb
         }
     }
 
-    private static void Warn(ParseResult line, NodePlan plan, Ledger ledger, NewMembers members)
+    private static void Warn(ParseResult line, StoppedNode plan, Ledger ledger, NewMembers members)
     {
         var error = line.InvocationConfiguration.Error;
-        var node = plan.Host.Node;
+        var node = plan.Name;
         var lost = ledger.Configuration.Members.Keys.Where(known => known != plan.Raft.Node);
         error.WriteLine(Terminal.Alarm(error,
             $"""

@@ -41,6 +41,7 @@ internal sealed class RestoreVerb : Verb
                 + "Restore one node, and start the others with empty folders.",
             "raft restore monday.raft --config hocon/node-1.conf --data data",
             "raft restore monday.raft --config hocon/node-1.conf --data data --alone   # a cluster of one",
+            "raft restore bank.raft --config appsettings.json --group bank   # a group of an application",
             "raft restore etcd.db --config hocon/node-1.conf --data data   # a file of etcdctl snapshot save")
     {
         _backup.AddTo(this);
@@ -57,21 +58,43 @@ internal sealed class RestoreVerb : Verb
     private async Task<int> Restore(ParseResult line, Backup backup, StepProgress progress)
     {
         var plan = _offline.Plan(line);
-        BackupContents.Of(backup, progress);        // the backup of an embedded group has no keys
-        var members = await Write(
-            line, plan, backup.Snapshot, RestoredImage.CopyOf(backup), BackupContents.UsersOf(backup).NeedsTokens);
+        if (plan.Store is null)
+            CheckGroup(line, plan, backup, progress);
+        else if (BackupContents.OfStore(backup, progress) is null)
+            throw new InvalidDataException($"it is a backup of {BackupContents.GroupOf(backup)}, and not of the store. "
+                + "Restore it with the application's appsettings.json and --group");
+        var needsTokens = plan.Store is not null && BackupContents.UsersOf(backup).NeedsTokens;
+        var members = await Write(line, plan, backup.Snapshot, RestoredImage.CopyOf(backup), needsTokens);
         var saved = backup.Configuration.Members.Values;
-        if (line.GetValue(_members) is null && !line.GetValue(_alone) && plan.Autopilot is null
+        if (line.GetValue(_members) is null && !line.GetValue(_alone) && !plan.Raft.HasAutopilot
             && !members.Members.Select(one => one.Node).ToHashSet().SetEquals(saved.Select(one => one.Node)))
             WriteError(line, $"the backup is of a cluster of {Names(saved)}, and raft.members has "
                 + $"{Names(members.Members)}. If that is not what you want, empty the data folder and correct it");
         return Report(line, plan, members, backup.Index, $"everything up to {backup.Index}");
     }
 
+    /// <summary>An application would start empty beside a misspelt group, or with another shard's keys.</summary>
+    private static void CheckGroup(ParseResult line, StoppedNode plan, Backup backup, StepProgress progress)
+    {
+        if (backup.Group is { } group && group != plan.Group)
+            throw new InvalidDataException($"it is a backup of the group {group}, and not of {plan.Group}");
+        if (backup.Group is null)
+            WriteError(line, BackupContents.OfStore(backup, progress) is null
+                ? $"the backup does not name its group, so make sure that it is one of {plan.Group}"
+                : "the backup has a key-value store. Only a KeyValueMachine can read it");
+        if (backup.ClusterId != plan.Raft.ClusterId)
+            WriteError(line, $"the backup has the cluster id {backup.ClusterId}, and the node gets "
+                + $"{plan.Raft.ClusterId}. If the application sets the id in its code, empty the folder, and repeat "
+                + "this with --set");
+        WriteError(line, "only the application can check that it can read this state: watch the node's first start");
+    }
+
     private async Task<int> Restore(ParseResult line, EtcdSnapshot snapshot)
     {
         var plan = _offline.Plan(line);
         var secret = plan.Raft.Secret;
+        if (plan.Store is null)
+            throw new InvalidDataException("it is a snapshot of etcd, which only the store can restore");
         if (snapshot.ProblemWith(plan.Raft) is { } problem)
             throw new InvalidDataException(problem);
         var members = await Write(
@@ -86,7 +109,8 @@ internal sealed class RestoreVerb : Verb
     }
 
     private async Task<NewMembers> Write(
-        ParseResult line, NodePlan plan, LedgerSnapshot record, Action<Stream, SnapshotHeader> image, bool needsTokens)
+        ParseResult line, StoppedNode plan, LedgerSnapshot record, Action<Stream, SnapshotHeader> image,
+        bool needsTokens)
     {
         var named = OfflineOptions.Named(line.GetValue(_members), line.GetValue(_alone), plan);
         await using var offline = OfflineSystem.Make(plan);
@@ -98,25 +122,26 @@ internal sealed class RestoreVerb : Verb
             await offline.Node.Restore(record, image, members, line.GetValue(_at));
             if (needsTokens)
                 offline.RequireTokens();
+            plan.NameFile?.Keep(plan.Name);
             return members;
         }
         catch (Exception refused) when (refused is InvalidDataException or IOException)
         {
-            throw new UsageException($"{plan.Host.DataFolder}: {refused.Message}");
+            throw new UsageException($"{plan.Folder}: {refused.Message}");
         }
     }
 
-    private int Report(ParseResult line, NodePlan plan, NewMembers next, long index, string what)
+    private int Report(ParseResult line, StoppedNode plan, NewMembers next, long index, string what)
     {
         var members = next.Members;
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
             ? new JsonObject
             {
-                ["node"] = plan.Host.Node,
+                ["node"] = plan.Name,
                 ["index"] = index,
                 ["members"] = new JsonArray([.. members.Select(member => JsonValue.Create(member.Node.Value))]),
             }.ToJsonString()
-            : $"{plan.Host.Node} holds {what}, for a cluster of {OfflineOptions.Describe(next)}");
+            : $"{plan.Name} holds {what}, for a cluster of {OfflineOptions.Describe(next)}");
         if (OfflineOptions.NextStep(plan, next) is { } step)
             WriteError(line, step);
         return ExitCode.Done;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Raft.Actors.Client;
 using Raft.Host.Api;
 using Raft.Host.Migration;
 
@@ -25,8 +26,28 @@ internal sealed class VerifyVerb : Verb
 
     protected override Task<int> Run(ParseResult line, CancellationToken cancel) => _backup.With(
         line,
-        (backup, progress) => Print(line, "raft", "backup", BackupContents.Of(backup, progress)),
+        (backup, progress) => BackupContents.OfStore(backup, progress) is { } store
+            ? Print(line, "raft", "backup", store)
+            : PrintEmbedded(line, backup),
         snapshot => Print(line, "etcd", "snapshot of etcd", BackupContents.Of(snapshot)));
+
+    private Task<int> PrintEmbedded(ParseResult line, Backup backup)
+    {
+        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
+            ? new JsonObject
+            {
+                ["file"] = _backup.FileOf(line),
+                ["format"] = "embedded",
+                ["group"] = backup.Group,
+                ["index"] = backup.Index,
+                ["bytes"] = backup.Image.Length,
+            }.ToJsonString()
+            : $"{_backup.FileOf(line)} is a valid backup of {BackupContents.GroupOf(backup)}: {backup.Image.Length} "
+                + $"bytes up to {backup.Index}");
+        WriteError(line, "all checksums are correct. Only the application can check that it can read this state: "
+            + "restore it with --alone for a drill");
+        return Task.FromResult(ExitCode.Done);
+    }
 
     private Task<int> Print(ParseResult line, string format, string kind, BackupContents has)
     {

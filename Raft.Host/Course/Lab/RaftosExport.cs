@@ -70,7 +70,7 @@ internal static class RaftosExport
                 : node;
         var votedFor = ledger.VotedFor is { } voted ? AddressOf(voted.Value) : null;
         return (RaftosFiles.Of(
-            AddressOf(offline.Plan.Host.Node), ledger.Term, votedFor, entries, StateOf(machine)), report);
+            AddressOf(offline.Plan.Name), ledger.Term, votedFor, entries, StateOf(machine)), report);
     }
 
     private static IEnumerable<ListItemBody> StateOf(KeyValueMachine machine)

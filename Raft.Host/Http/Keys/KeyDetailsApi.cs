@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Client;
 using Raft.Actors.Store;
+using Raft.AspNetCore;
 using Raft.Host.Server;
 using Raft.Host.Store;
 

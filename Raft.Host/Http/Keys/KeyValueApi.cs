@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Server;
 using Raft.Host.Store;
@@ -12,7 +13,7 @@ using Raft.Host.Store;
 namespace Raft.Host.Http;
 
 /// <summary>The key-value store over HTTP. Any node answers: a follower forwards the request to the leader.</summary>
-internal sealed class KeyValueApi(StoreService service, INodeOperations operations, RequestReader requests)
+internal sealed class KeyValueApi(StoreService service, INodeOperations operations, StoreRequests requests)
 {
     private const string Prefix = "/v1/kv/";
     private const string KeyRoute = Prefix + "{key}";
@@ -221,7 +222,7 @@ internal sealed class KeyValueApi(StoreService service, INodeOperations operatio
     // needs no read before it.
     private static KeyWrite? WriteOf(HttpContext context)
     {
-        var write = new KeyWrite(Key(context), null) { Place = RequestReader.Place(context) };
+        var write = new KeyWrite(Key(context), null) { Place = StoreRequests.Place(context) };
         var hasHeader = Preconditions.Has(context.Request.Headers);
         if (RequestReader.Target(context)["ifIndex"] is { } text)
             return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var position) && !hasHeader

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Store;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Server;
 using Raft.Host.Store;
@@ -24,7 +25,7 @@ internal sealed class TransactionApi(StoreService service, RequestReader request
 
     private async Task Execute(HttpContext context)
     {
-        var place = RequestReader.Place(context);
+        var place = StoreRequests.Place(context);
         if (await requests.Timeout(context) is not { } timeout
             || await requests.Json(context, TransactionJson.Bodies.TransactionBody, MaxBodyBytes) is not { } body)
             return;
@@ -46,7 +47,7 @@ internal sealed class TransactionApi(StoreService service, RequestReader request
             return;
         }
         var delete = Transaction.Of(new Operation.Delete(KeyRange.Prefix(prefix)));
-        var done = await service.Execute(Callers.Of(context), delete, timeout, RequestReader.Place(context));
+        var done = await service.Execute(Callers.Of(context), delete, timeout, StoreRequests.Place(context));
         // In a session the response is that of the first request with this number, which may be another one.
         await (done.Result.Results is [OperationResult.Delete { Count: var count }]
             ? JsonAnswer.Send(

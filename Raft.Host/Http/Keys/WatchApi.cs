@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Server;
 using Raft.Host.Store;

@@ -1,15 +1,14 @@
 using System.Net;
-using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Net.Http.Headers;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 
 namespace Raft.Host.Http;
 
 /// <summary>
-/// The dashboard at <c>/</c>: static files of this assembly only. The page connects to every node itself, so each node
+/// The dashboard at <c>/</c>: the page connects to every node itself, so each node
 /// accepts the pages of the others, and no other pages.
 /// </summary>
 /// <param name="node">The node that serves it.</param>
@@ -17,15 +16,6 @@ namespace Raft.Host.Http;
 /// <param name="demo">The demo's remote control, if a demo started this node.</param>
 internal sealed class DashboardApi(string node, Func<IReadOnlyDictionary<string, string>> nodes, DemoAccess? demo)
 {
-    private const string Prefix = "dashboard/";
-
-    private static readonly Dictionary<string, byte[]> Files = Load();
-
-    private string Policy() =>
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
-        + $"connect-src {string.Join(' ', nodes().Values.Prepend("'self'").Append(demo?.Control).OfType<string>())}; "
-        + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapGet("/", context => Send(context, "index.html"));
@@ -62,23 +52,9 @@ internal sealed class DashboardApi(string node, Func<IReadOnlyDictionary<string,
 
     private Task Send(HttpContext context, string file)
     {
-        if (!Files.TryGetValue(file, out var bytes))
-        {
-            context.Response.StatusCode = StatusCodes.Status404NotFound;
-            return Task.CompletedTask;
-        }
-        var headers = context.Response.Headers;
-        headers.ContentSecurityPolicy = Policy();
-        headers["Cross-Origin-Opener-Policy"] = "same-origin";
-        headers.CacheControl = "no-cache";
-        // The files are the same for every client. Otherwise the page's worker would not find a file again that it
-        // stored for a request with another Accept.
-        headers.Remove(HeaderNames.Vary);
         if (file == "worker.js")
-            headers["Service-Worker-Allowed"] = "/";
-        context.Response.ContentType = TypeOf(file);
-        context.Response.ContentLength = bytes.Length;
-        return context.Response.Body.WriteAsync(bytes, context.RequestAborted).AsTask();
+            context.Response.Headers["Service-Worker-Allowed"] = "/";
+        return DashboardFiles.Send(context, file, nodes().Values.Append(demo?.Control).OfType<string>());
     }
 
     private Task Describe(HttpContext context)
@@ -94,28 +70,4 @@ internal sealed class DashboardApi(string node, Func<IReadOnlyDictionary<string,
     private static bool IsLoopback(string host) =>
         host == "localhost"
         || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
-
-    private static string TypeOf(string file) => Path.GetExtension(file) switch
-    {
-        ".html" => "text/html; charset=utf-8",
-        ".css" => "text/css; charset=utf-8",
-        ".js" => "text/javascript; charset=utf-8",
-        ".svg" => "image/svg+xml",
-        _ => "application/octet-stream",
-    };
-
-    private static Dictionary<string, byte[]> Load()
-    {
-        var assembly = Assembly.GetExecutingAssembly();
-        return assembly.GetManifestResourceNames().Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
-            .ToDictionary(name => name[Prefix.Length..], name => Read(assembly, name), StringComparer.Ordinal);
-    }
-
-    private static byte[] Read(Assembly assembly, string name)
-    {
-        using var resource = assembly.GetManifestResourceStream(name)!;
-        using var bytes = new MemoryStream();
-        resource.CopyTo(bytes);
-        return bytes.ToArray();
-    }
 }

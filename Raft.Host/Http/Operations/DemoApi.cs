@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Live;
 

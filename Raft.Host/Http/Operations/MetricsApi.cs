@@ -12,7 +12,7 @@ namespace Raft.Host.Http;
 /// <c>GET /metrics</c>: the meters of the process, the numbers of the status, and some of both under the names that
 /// etcd's alerts use. Those have no labels, because the alerts add up series by all labels but the instance.
 /// </summary>
-internal sealed class MetricsApi(StatusApi status) : IDisposable
+internal sealed class MetricsApi(StoreSite site) : IDisposable
 {
     /// <summary>The gauges from the status that have a name of this project.</summary>
     public static readonly (string Name, string Help, Func<StatusBody, long?> Value)[] Gauges =
@@ -55,7 +55,9 @@ internal sealed class MetricsApi(StatusApi status) : IDisposable
 
     private async Task Serve(HttpContext context)
     {
-        var now = await status.Read(withCounts: true, context.RequestAborted);
+        var now = await site.Node.Status(context.RequestAborted) is { } status
+            ? site.StatusOf(status, withCounts: true)
+            : null;
         var text = new StringBuilder(_meters.Render());
         // The usual name outside of .NET. etcdctl check datascale reads it.
         Gauge(text, "process_resident_memory_bytes", "The memory of the process", Environment.WorkingSet);

@@ -10,7 +10,7 @@ namespace Raft.Host.Http;
 public sealed class Readiness(int maxApplyLag)
 {
     /// <summary>The reason if a node does not report its status.</summary>
-    public const string NoStatus = "The node does not report its status: it is busy, or suspended.";
+    public const string NoStatus = AspNetCore.StatusApi.NoStatus;
 
     private static readonly TimeSpan LongestQuiet = TimeSpan.FromSeconds(2);
 

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Machines;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Security;
 using Raft.Host.Server;

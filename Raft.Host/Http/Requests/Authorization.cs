@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Store;
+using Raft.AspNetCore;
 using Raft.Host.Security;
 using Raft.Host.Server;
 using Raft.Host.Store;

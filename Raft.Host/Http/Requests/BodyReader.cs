@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Raft.AspNetCore;
 using Raft.Host.Store;
 
 namespace Raft.Host.Http;

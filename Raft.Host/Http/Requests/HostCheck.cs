@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Server;
 
 namespace Raft.Host.Http;
@@ -31,24 +32,9 @@ internal sealed class HostCheck(HttpSettings settings, Func<IEnumerable<string>>
         var origin = request.Headers.Origin is [{ } value] ? value : null;
         if (origin is not null && DashboardApi.Origins(pages()).Contains(origin))
             return next(context);
-        if (IsFromAnotherSite(request))
-            return Problems.Forbidden(context, "A page of another site may not read or change anything here.");
-        return IsReadOnly(request.Method) || origin is null || IsSameOrigin(request, origin)
-            ? next(context)
-            : Problems.Forbidden(context, $"A page of {origin} may not change anything here.");
+        var hasData = request.Path.StartsWithSegments("/v1") || request.Path.StartsWithSegments("/metrics");
+        return OtherSites.Refusal(request, hasData) is { } why ? Problems.Forbidden(context, why) : next(context);
     }
-
-    // Browsers send the origin of each request in this header, also without an Origin header: for images, links and
-    // scripts.
-    private static bool IsFromAnotherSite(HttpRequest request) =>
-        request.Headers["Sec-Fetch-Site"] == "cross-site"
-        && (request.Path.StartsWithSegments("/v1") || request.Path.StartsWithSegments("/metrics"));
-
-    private static bool IsReadOnly(string method) =>
-        HttpMethods.IsGet(method) || HttpMethods.IsHead(method) || HttpMethods.IsOptions(method);
-
-    private static bool IsSameOrigin(HttpRequest request, string origin) =>
-        string.Equals(origin, $"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase);
 
     private HashSet<string> Names() => pages()
         .Select(page => Uri.TryCreate(page, UriKind.Absolute, out var address) ? address.Host : "localhost")

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Raft.AspNetCore;
 using Raft.Host.Security;
 using Raft.Host.Store;
 

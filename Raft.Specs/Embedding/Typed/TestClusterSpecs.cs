@@ -126,9 +126,10 @@ public sealed class TestClusterSpecs
 
         cluster.AdvanceUntil(() => HostedGroup.Ready(late.Group()).Description!.Contains("catching up"));
         cluster.AdvanceUntil(() => HostedGroup.Ready(late.Group()).Status == HealthStatus.Healthy);
-        Assert.IsType<CommandAnswer.Committed>(cluster.Wait(Shop.Maintenance.RemoveNode(leader.Group(), late.Name)));
+        var (members, name, wait) = (leader.Group().Client.Members, new NodeId(late.Name), TimeSpan.FromMinutes(1));
+        Assert.IsType<CommandAnswer.Committed>(cluster.Wait(members.Remove(name, wait)));
         Assert.IsType<CommandAnswer.Committed>(
-            cluster.Wait(Shop.Maintenance.AddNode(leader.Group(), late.Name, "new:1")));
+            cluster.Wait(members.AddVoter(new Member(name, "new:1"), wait)));
     }
 
     private static ReplicatedContainers Shared(TestNode node) => new(node.Group().Client);

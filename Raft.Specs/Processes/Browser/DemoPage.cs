@@ -138,7 +138,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     /// <summary>Replaces the picture in the README by a screenshot.</summary>
     public static void ShowInReadme(string name) => File.Copy(
         Path.Combine(Pictures, $"{name}.png"),
-        Path.Combine(Repository.Root, "Raft.Host", "Dashboard", "dashboard.png"), overwrite: true);
+        Path.Combine(Repository.Root, "Raft.Actors", "AspNetCore", "Dashboard", "dashboard.png"), overwrite: true);
 
     private static string MakePictures()
     {

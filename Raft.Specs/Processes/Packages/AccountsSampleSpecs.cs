@@ -17,7 +17,12 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
     private readonly UserFolder _folder = new();
-    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(10) };
+    private readonly HttpClient _http = new()
+    {
+        Timeout = TimeSpan.FromSeconds(10),
+        DefaultRequestHeaders = { Authorization = new("Bearer", "my-token") },
+    };
+
     private readonly CancellationTokenSource _stop = new();
     private readonly (int Http, int Akka)[] _ports = [.. Members.Select(_ => (FreePort.Next(), FreePort.Next()))];
     private readonly Dictionary<int, HostProcess> _processes = [];
@@ -105,7 +110,8 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     {
         Group? group = null;
         await Until("three voters have a leader", async () =>
-            (group = await Get<Group>(0, "journal")) is { Leader: not null, Voters.Length: Voters });
+            (group = await Get<Group>(0, "raft/groups/journal/v1/status")) is { Leader: not null }
+            && group.Peers.Count(peer => peer.Role == "voter") == Voters - 1);
         return Array.FindIndex(_ports, port => group!.Leader == $"127.0.0.1-{port.Akka}");
     }
 
@@ -159,6 +165,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     private async Task Build()
     {
         await _folder.Pack("Raft.Actors");
+        await _folder.Pack("Raft.Actors/AspNetCore");
         await _folder.Pack("Raft.Actors/Persistence");
         var samples = Path.Combine(Repository.Root, "Raft.Actors", "samples");
         foreach (var file in Directory.GetFiles($"{samples}/Accounts").Append($"{samples}/Directory.Build.props"))
@@ -172,7 +179,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
             $"{_folder.Path}/app/Accounts.dll", $"--contentRoot={_folder.Path}/app", $"--port={_ports[member].Akka}",
             $"--urls=http://127.0.0.1:{_ports[member].Http}",
             $"--seeds={string.Join(',', _ports[..Voters].Select(port => $"127.0.0.1:{port.Akka}"))}",
-            "--raft:snapshot:everyEntries=300", "--raft:autopilot:bootstrapExpect=3",
+            "--operatorToken=my-token", "--raft:snapshot:everyEntries=300", "--raft:autopilot:bootstrapExpect=3",
             .. member < Voters ? [$"--raft:dataFolder={_folder.Path}/data/{member}"] : Array.Empty<string>(),
         ]);
 
@@ -180,5 +187,5 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
 
     private sealed record Line(long Offset, string Account, long Number, string Reference);
 
-    private sealed record Group(string? Leader, string[] Voters);
+    private sealed record Group(string? Leader, Raft.Host.Api.PeerBody[] Peers);
 }

@@ -40,4 +40,12 @@ internal static class Wait
         await Until(what, async () => (seen = await look()) is not null, evidence, limit);
         return seen!.Value;
     }
+
+    /// <summary>Looks repeatedly until a value is the expected one, and returns it.</summary>
+    public static async Task<T> For<T>(string what, Func<Task<T>> look, Func<T, bool> isExpected)
+    {
+        var seen = default(T)!;
+        await Until(what, async () => isExpected(seen = await look()), () => $"{seen}");
+        return seen;
+    }
 }

@@ -2,8 +2,8 @@ using System.Text;
 using System.Text.Json;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Api;
-using Raft.Host.Live;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Verbs;

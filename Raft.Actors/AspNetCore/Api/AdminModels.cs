@@ -1,0 +1,102 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+using Raft.Actors.Protocol;
+
+namespace Raft.Host.Api;
+
+/// <summary>One member of a cluster, in answers and in requests.</summary>
+/// <param name="Node">Its name.</param>
+/// <param name="Address">Where its peers reach it, host:port.</param>
+/// <param name="Role"> <c>voter</c>, <c>learner</c>, or <c>leaving</c> while its vote still counts in a change in
+/// progress. </param>
+/// <param name="Priority">Its priority in elections, 0 (leads only if no other can) to 100; absent if it is 1.</param>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record MemberBody(string Node, string Address, string? Role = null, int? Priority = null);
+
+/// <summary>
+/// The members: what a GET answers and a PUT sends. A change that is done carries its position in the log.
+/// </summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index = null);
+
+/// <summary>The next leader; without <c>to</c>, the voter with the longest log.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record TransferBody(string? To = null);
+
+/// <summary>Leadership was transferred: the new leader, if it is known in time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record TransferredBody(
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Leader, long Term);
+
+/// <summary>A node's snapshot, and the last position that it covers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record SnapshotBody(string Node, long Index);
+
+/// <summary>A node has begun to replace its state. It has one again when it has applied the index.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record ResetBody(string Node, long Index);
+
+/// <summary>A part of a node's log.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record LogBody(long FirstIndex, long LastIndex, long CommitIndex, IReadOnlyList<EntryBody> Entries)
+{
+    /// <summary>The body for a page.</summary>
+    internal static LogBody From(LogPage page, Func<ReadOnlyMemory<byte>, CommandBody> commandOf) => new(
+        page.FirstIndex, page.LastIndex, page.CommitIndex,
+        [.. page.Entries.Select(entry => EntryBody.From(entry, commandOf))]);
+}
+
+/// <summary>One entry of the log, with the fields of its kind.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record EntryBody(
+    long Index,
+    long Term,
+    string Kind,
+    long? Session = null,
+    long? Sequence = null,
+    CommandBody? Command = null,
+    IReadOnlyList<MemberBody>? Members = null)
+{
+    /// <summary>The body for an entry.</summary>
+    internal static EntryBody From(LogEntry entry, Func<ReadOnlyMemory<byte>, CommandBody> commandOf) => new(
+        entry.Index,
+        entry.Term,
+        entry.Kind switch
+        {
+            EntryKind.NoOp => "noop",
+            EntryKind.Command => "command",
+            EntryKind.Configuration => "configuration",
+            EntryKind.Level or EntryKind.LibraryLevel => "level",
+            _ => "openSession",
+        },
+        entry.Session == 0 ? null : entry.Session,
+        entry.Sequence == 0 ? null : entry.Sequence & uint.MaxValue,        // the other bits are for its user
+        entry.Kind == EntryKind.Command ? commandOf(entry.Payload) : null,
+        entry.Configuration is { } configuration ? Membership.Of(configuration) : null);
+}
+
+/// <summary>
+/// A command of the key-value machine: <c>put</c>, <c>delete</c>, <c>compareAndPut</c> or <c>unreadable</c>. Or
+/// <c>users</c>: a change of the users, as text. Or <c>store</c>: a transaction or another change of the store, as
+/// text. Or <c>command</c>: one of an embedded group, as text.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record CommandBody(
+    string Type,
+    [property: JsonConverter(typeof(LongTextConverter))] string? Key = null,
+    [property: JsonConverter(typeof(LongTextConverter))] string? Value = null,
+    [property: JsonConverter(typeof(LongTextConverter))] string? ValueBase64 = null,
+    long? IfIndex = null,
+    string? Problem = null,
+    [property: JsonConverter(typeof(LongTextConverter))] string? Change = null);
+
+/// <summary>The hash over all that a node applied up to an index, as sixteen hexadecimal digits.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record HashBody(long Index, string Hash)
+{
+    /// <summary>The hash of the state after that entry; absent from a node that computes none.</summary>
+    public string? State { get; init; }
+}

@@ -1,0 +1,47 @@
+using System.Text;
+using Raft.Actors.Machines;
+using Raft.Host.Api;
+
+namespace Raft.AspNetCore;
+
+/// <summary>
+/// Says what a command of an embedded group does. A typed command has its name and its JSON in the log, so this needs
+/// none of the application's code.
+/// </summary>
+internal static class CommandText
+{
+    private const int MaxBytes = 2000;
+
+    public static CommandBody BodyOf(string text) => new("command", Change: text);
+
+    /// <summary>The text of the payload of an entry.</summary>
+    public static string Of(ReadOnlyMemory<byte> payload, string group)
+    {
+        var entry = MachineEntry.Read(payload);
+        var (effect, result) = (entry.Effect.In(group), entry.Command.IsEmpty ? "" : $": {Of(entry.Command)}");
+        return entry switch
+        {
+            { Cause: EntryCause.Client } => Of(entry.Command),
+            { Cause: EntryCause.Tick, Operator: { } who } => $"{who} retries the effect {effect}",
+            { Operator: { } who } => $"{who} gives up the effect {effect}",
+            { Cause: EntryCause.Effect } => $"the effect {effect} is done{result}",
+            { Cause: EntryCause.Timer } => $"the timer {entry.Timer} fires{result}",
+            { Cause: EntryCause.Postponed } => $"the timer {entry.Timer} is postponed{result}",
+            _ => "checks the timers",
+        };
+    }
+
+    /// <summary>The name and the beginning of the JSON of a command or an effect; or else its size.</summary>
+    public static string Of(ReadOnlyMemory<byte> typed)
+    {
+        if (TypedBytes.ReasonIn(typed) is { } reason)
+            return $"rejected: {reason}";
+        if (TypedBytes.NameIn(typed) is not { } name)
+            return $"{typed.Length} bytes";
+        return JsonOf(typed) is { Length: > 0 } json ? $"{name} {json}" : $"{name} ({typed.Length} bytes)";
+    }
+
+    /// <summary>The beginning of the JSON of a command or an effect.</summary>
+    public static string JsonOf(ReadOnlyMemory<byte> typed) => TypedBytes.JsonIn(typed).Span is var json
+        && json.Length > MaxBytes ? $"{Encoding.UTF8.GetString(json[..MaxBytes])}…" : Encoding.UTF8.GetString(json);
+}

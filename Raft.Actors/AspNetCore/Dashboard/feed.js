@@ -1,0 +1,55 @@
+// Reads the events of every node. If a node does not answer, it tries again while the page is open.
+
+import { ask, events } from "./access.js";
+
+const RETRY_MS = 1000;
+
+export class Feed {
+  /**
+   * @param {Map<string, string>} origins each node's HTTP address
+   * @param {(record: import("./model.js").TapeRecord) => void} take
+   * @param {boolean} isShared whether the page's own address has the events of all nodes, as in an application
+   */
+  constructor(origins, take, isShared) {
+    this.take = take;
+    if (isShared)
+      this.#listenToAll([...origins.keys()]);
+    else
+      origins.forEach((origin, node) => this.#listen(node, origin));
+  }
+
+  // The stream ends regularly, so that the application checks the user again.
+  async #listenToAll(nodes) {
+    for (;;) {
+      const begun = Date.now();
+      await this.#read("v1/events", (frame) =>
+        this.take({ t: Date.now(), node: frame.node, ...frame.down ? { link: "down" } : { frame } }));
+      if (Date.now() - begun > 5 * RETRY_MS)
+        continue;
+      for (const node of nodes)
+        this.take({ t: Date.now(), node, link: "down" });
+      await new Promise((later) => setTimeout(later, RETRY_MS));
+    }
+  }
+
+  async #listen(node, origin) {
+    for (;;) {
+      await this.#read(`${origin}/v1/events`, (frame) => this.take({ t: Date.now(), node, frame }));
+      this.take({ t: Date.now(), node, link: "down" });
+      await new Promise((later) => setTimeout(later, RETRY_MS));
+    }
+  }
+
+  // An EventSource cannot send a token.
+  async #read(url, take) {
+    try {
+      const answer = await ask(url);
+      if (answer.ok) {
+        for await (const data of events(answer.body))
+          take(JSON.parse(data));
+      }
+    } catch {
+      // The node has stopped, or did not answer.
+    }
+  }
+}

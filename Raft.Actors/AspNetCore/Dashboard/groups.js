@@ -1,0 +1,21 @@
+// The overview of an application: one row for each group that has a node in its process.
+
+import { askWithToken, showTokenButton } from "./access.js";
+import { byId, count, el } from "./dom.js";
+import { PagedList } from "./list.js";
+
+const KINDS = { machine: "RaftMachine", journal: "journal" };
+
+await askWithToken("v1/groups?count=1").catch(() => null);
+showTokenButton();
+const list = new PagedList(byId("groups"));
+list.open({
+  url: "v1/groups",
+  empty: "This process has no node. A process finds the groups of AddRaftGroup, and those of the ActorSystem among its services.",
+  headings: ["Group", "Kind", "This node", "Leader", "Members", "Health"],
+  cellsOf: (group) => [
+    el("a", { href: `groups/${encodeURIComponent(group.name)}/` }, group.name), KINDS[group.kind] ?? "state machine",
+    `${group.node}, ${group.role ?? "starting"}`, group.leader ? `${group.leader}, term ${count(group.term)}` : "none",
+    count(group.members), el("span", { class: group.health }, group.problem ? `${group.health}: ${group.problem}` : group.health),
+  ],
+});

@@ -1,0 +1,86 @@
+// A table for a list of any length. It shows one part, and reads it again regularly.
+
+import { ask } from "./access.js";
+import { count, el, set, setText } from "./dom.js";
+
+const ROWS = 50;
+const REFRESH_MS = 2000;
+
+/** @typedef {{url: string, headings: string[], cellsOf: (item: object) => (Node | string)[], empty: string, once?: boolean}} View */
+
+export class PagedList {
+  constructor(parent) {
+    this.back = el("button", { type: "button", onclick: () => this.#turn(() => this.starts.pop()) }, "Previous");
+    this.next = el("button", { type: "button", onclick: () => this.#turn(() => this.starts.push(this.following)) }, "Next");
+    this.note = el("p", { class: "key", role: "status" });
+    this.table = el("table");
+    this.loads = 0;
+    parent.append(el("div", { class: "list" },
+      el("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": "The list" }, this.table),
+      el("div", { class: "head" }, this.note, el("div", { class: "buttons small" }, this.back, this.next))));
+  }
+
+  /** Shows the first part of a {@link View}. */
+  open(view) {
+    this.view = view;
+    this.#turn(() => this.starts = [0]);
+  }
+
+  /** Reads the present part again. Without a leader it shows what the node has. */
+  async load() {
+    const [load, { url, once }, begun] = [++this.loads, this.view, Date.now()];
+    clearTimeout(this.timer);
+    const address = `${url}${url.includes("?") ? "&" : "?"}from=${this.starts.at(-1)}&count=${ROWS}&timeout=2s`;
+    let part = await read(address);
+    if (part.status === 503)
+      part = { ...await read(`${address}&consistency=stale`), isStale: true };
+    if (load !== this.loads)
+      return;
+    this.#show(part);
+    // A list that takes long is read less often.
+    const again = () => this.timer = setTimeout(() => document.hidden ? again() : this.load(),
+      Math.max(REFRESH_MS, once ? 0 : 5 * Math.min(2000, Date.now() - begun)));
+    if (!once || !part.items || part.note?.includes("still"))
+      again();
+  }
+
+  #turn(change) {
+    change();
+    this.shown = null;
+    this.back.disabled = this.next.disabled = true;
+    this.table.replaceChildren();
+    setText(this.note, "Loading…");
+    this.load();
+  }
+
+  #show({ items, next, total, note, detail, isStale }) {
+    const { headings, cellsOf, empty } = this.view;
+    this.following = next;
+    this.back.disabled = this.starts.length < 2;
+    this.next.disabled = !next;
+    const first = Number(this.starts.at(-1));
+    const range = !items ? detail : items.length === 0 ? empty
+      : total ? `${count(first + 1)} to ${count(first + items.length)} of ${count(total)}.` : "";
+    setText(this.note, [range, note, items && isStale && "No leader confirms this, so it may be old."].filter(Boolean).join(" "));
+    set(this.note, "class", items ? "key" : "key bad");
+    // An unchanged table keeps the focus and the selection.
+    if (this.shown === JSON.stringify(items))
+      return;
+    this.shown = JSON.stringify(items);
+    this.table.replaceChildren(...items?.length > 0 ? [
+      el("thead", {}, el("tr", {}, ...headings.map((text) => el("th", { scope: "col" }, text)))),
+      el("tbody", {}, ...items.map((item) =>
+        el("tr", {}, ...cellsOf(item).map((cell, at) => el("td", { "data-label": headings[at] }, cell ?? ""))))),
+    ] : []);
+  }
+}
+
+/** The JSON of an answer, or a problem with a detail. */
+export async function read(url, options) {
+  try {
+    const answer = await ask(url, options);
+    return await answer.json().catch(() => ({ detail: `The application answers with ${answer.status}.` }));
+  } catch {
+    return { detail: "The application does not respond." };
+  }
+}

@@ -1,0 +1,84 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.AspNetCore;
+
+/// <summary>The timers and effects of a <c>RaftMachine</c>, and an operator's orders for an effect.</summary>
+internal static class AgendaLists
+{
+    /// <exception cref="IOException">The node has stopped.</exception>
+    public static MachineCore MachineOf(GroupSite site) =>
+        site.Machine ?? throw new IOException("this node has no state now");
+
+    /// <summary>The timers of the cluster's clock, and then those for a UTC time; the earliest first.</summary>
+    public static ListPart Timers(MachineCore machine, long clockMs, ListRequest asked)
+    {
+        var agenda = machine.Last.Agenda;
+        var all = agenda.Timers.Concat(agenda.UtcTimers);
+        return ListPart.Of(all, agenda.TimerCount, asked.From, asked.Count, timer => new JsonObject
+        {
+            ["name"] = timer.Name,
+            ["dueAt"] = timer.IsUtc ? TimeOf(timer.DueMs) : null,
+            ["dueInMs"] = timer.IsUtc ? null : Math.Max(0, timer.DueMs - clockMs),
+            ["command"] = CommandText.Of(timer.Command),
+        });
+    }
+
+    /// <summary>The effects, the oldest first. Only the leader knows their attempts.</summary>
+    public static async Task<ListPart> Effects(GroupSite site, ListRequest asked, CancellationToken cancel)
+    {
+        var all = MachineOf(site).Last.Agenda.Effects;
+        var shown = all.Skip((int)Math.Min(asked.From, all.Count)).Take(asked.Count).ToList();
+        var progress = shown.Count > 0 && site.Group.Link.Role.Now?.Leader is { } leader
+            && MemberClients.Of(site.Group).Find(leader) is { } client
+            && await client.Read(
+                EffectAttempts.QueryFor(shown.Select(effect => effect.Id)), ReadConsistency.Stale, asked.Timeout,
+                cancel) is ReadAnswer.Value answer
+                ? EffectAttempts.Read(answer.Result)
+                : null;
+        var items = shown.Select((effect, at) => new JsonObject
+        {
+            ["id"] = effect.Id.In(site.Group.Name),
+            ["type"] = effect.Kind,
+            ["json"] = CommandText.JsonOf(effect.Effect),
+            ["attempts"] = progress?[at].Attempts,
+            ["running"] = progress?[at].IsRunning,
+            ["lastError"] = progress?[at].Error,
+        });
+        return new ListPart(
+            [.. items], asked.From < all.Count - asked.Count ? asked.From + asked.Count : null, all.Count,
+            progress is null && shown.Count > 0 ? "No leader reports the attempts now." : null);
+    }
+
+    /// <summary>Retries an effect now or gives it up, with an entry of the log that names the operator.</summary>
+    public static async Task Order(GroupSite site, HttpContext context, EntryCause cause)
+    {
+        if (await ContentsApi.Begin(site, context, "machine") is not { } asked)
+            return;
+        var name = (string)context.Request.RouteValues["id"]!;
+        if (IdOf(name) is not { } id || id.In(site.Group.Name) != name || site.Machine?.Last.Agenda.Has(id) != true)
+        {
+            await Problems.NotFound(context, $"There is no effect '{name}'. It may have succeeded meanwhile.");
+            return;
+        }
+
+        var entry = new MachineEntry(cause, Timer: OperatorAccess.UserOf(context), Effect: id);
+        var answer = await site.Group.Client.Execute(entry.Write(), asked.Timeout, context.RequestAborted);
+        await (answer is CommandAnswer.Committed done
+            ? ContentsApi.Send(context, new JsonObject { ["id"] = name, ["index"] = done.Index })
+            : Problems.Of(context, answer));
+    }
+
+    private static EffectId? IdOf(string name) => name.Split('-') is [.., var index, var number]
+        && long.TryParse(index, CultureInfo.InvariantCulture, out var one)
+        && long.TryParse(number, CultureInfo.InvariantCulture, out var other)
+            ? new EffectId(one, other)
+            : null;
+
+    // A timer is rounded up to a millisecond, which can be after the last time of .NET.
+    private static DateTimeOffset TimeOf(long unixMs) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(unixMs, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
+}

@@ -1,0 +1,141 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Host.Api;
+
+namespace Raft.AspNetCore;
+
+/// <summary>
+/// The routes of <c>MapRaft</c>. A group has those of the store below <c>groups/NAME</c>, for the node of this process,
+/// and again below <c>groups/NAME/nodes/MEMBER</c> for each member.
+/// </summary>
+internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess access)
+{
+    private const string Group = "/groups/{group}", Member = Group + "/nodes/{member}";
+
+    private readonly ProcessGroups _groups = new(services);
+    private readonly ContentsApi _contents = new();
+
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        OperatorAccess.WithoutData(routes.MapGet("/", context => Page(context, "groups.html", "")));
+        OperatorAccess.WithoutData(routes.MapGet(Group, context => Page(context, "index.html", "../../")));
+        OperatorAccess.WithoutData(routes.MapGet("/dashboard/{file}", context => Headers.Harden(
+            context, _ => DashboardFiles.Send(context, (string)context.Request.RouteValues["file"]!, []))));
+        Add(routes, "GET", "/v1/groups", onlyLooks: true, Overview);
+        // The first request of each command for the store.
+        Add(routes, "GET", "/v1/status", onlyLooks: true, (context, _) => Problems.Write(context, new(
+            "Not the store", StatusCodes.Status421MisdirectedRequest,
+            "This is an application with embedded groups, and not the key-value store. Name one with --group.")));
+        AddForGroup(routes, Group, "GET", "/v1/dashboard", onlyLooks: true, Describe);
+        foreach (var route in AdminRoute.OfAnyNode.Append(AdminRoute.Backup).Append(AdminRoute.Events))
+            AddForGroup(routes, Group, route.Method, route.Path, route.OnlyLooks, route.Serve);
+        foreach (var route in AdminRoute.OfAnyNode)
+            AddForGroup(routes, Member, route.Method, route.Path, route.OnlyLooks, route.Serve);
+        foreach (var (method, path, serve) in _contents.Routes)
+            AddForGroup(routes, Group, method, path, onlyLooks: false, serve);
+    }
+
+    private static Task Describe(GroupSite site, HttpContext context) => context.Response.WriteAsJsonAsync(
+        new DashboardBody(site.Self.Value, site.Members.ToDictionary(name => name.Value, _ => ""), null)
+        {
+            Group = site.Group.Name,
+            Kind = GroupSite.KindOf(site.Group),
+            IsAdmin = site.IsAdmin,
+        },
+        AdminJson.Bodies.DashboardBody);
+
+    /// <summary>What a node shows without a message. The reason of a warning can quote the state.</summary>
+    private static JsonObject Summary(RaftGroup group, bool isAdmin)
+    {
+        var (role, live) = (group.Link.Role.Now, HostedGroup.Live(group));
+        var health = live.Status == HealthStatus.Healthy ? HostedGroup.Ready(group) : live;
+        return new JsonObject
+        {
+            ["name"] = group.Name,
+            ["kind"] = GroupSite.KindOf(group),
+            ["node"] = group.Settings.Node.Value,
+            ["role"] = group.Stopped.IsCompleted ? "stopped" : role?.Role.ToString().ToLowerInvariant(),
+            ["term"] = role?.Term,
+            ["leader"] = role?.Leader?.Value,
+            ["members"] = group.Link.Members?.Members.Count ?? 0,
+            ["health"] = health.Status.ToString().ToLowerInvariant(),
+            ["problem"] = isAdmin && health.Status != HealthStatus.Healthy ? health.Description : null,
+        };
+    }
+
+    private async Task Overview(HttpContext context, bool isAdmin)
+    {
+        if (await ContentsApi.Read(context) is not { } asked)
+            return;
+        // Shards in the order of their numbers.
+        var all = _groups.All().OrderBy(group => group.Link.Shard?.Name ?? group.Name, StringComparer.Ordinal)
+            .ThenBy(group => group.Link.Shard?.Index).ToList();
+        await ContentsApi.Send(
+            context, ListPart.Of(all, all.Count, asked.From, asked.Count, group => Summary(group, isAdmin)));
+    }
+
+    private static Task Page(HttpContext context, string file, string root) => Headers.Harden(context, async _ =>
+    {
+        // The links of a page are relative to its folder. So is this one, because a proxy can change the beginning.
+        if ((context.Request.PathBase + context.Request.Path).ToUriComponent() is [_, ..] path && path[^1] != '/')
+            context.Response.Redirect($"./{path[(path.LastIndexOf('/') + 1)..]}/");
+        else if (await OperatorAccess.MayShowPage(context))
+            await DashboardFiles.SendPage(context, file, root);
+    });
+
+    private void AddForGroup(
+        IEndpointRouteBuilder routes, string prefix, string method, string path, bool onlyLooks,
+        Func<GroupSite, HttpContext, Task> serve) => Add(routes, method, prefix + path, onlyLooks, (context, isAdmin) =>
+    {
+        var name = (string)context.Request.RouteValues["group"]!;
+        if (_groups.Find(name) is not { } group)
+            return NoGroup(context, name);
+        var member = context.Request.RouteValues["member"] is string other ? new NodeId(other) : group.Settings.Node;
+        return MemberClients.Of(group).Find(member) is { } client
+            ? serve(new GroupSite(group, client, isAdmin, _groups.Stopping), context)
+            : Problems.NoAnswer(context, $"{group.Settings.Node} knows no member {member} of the group {name}.");
+    });
+
+    // Behind a load balancer, the next request may reach a process that has a node.
+    private Task NoGroup(HttpContext context, string name) =>
+        _groups.All().Select(group => group.Name).Order(StringComparer.Ordinal).ToList() is [_, ..] others
+            ? Problems.NotFound(context, $"This process has no group '{name}'. It has {string.Join(", ", others)}.")
+            : Problems.NoAnswer(context, "This process has no node of any group. Ask one that has a data folder.");
+
+    /// <summary>Each route passes here, so none can lack a check.</summary>
+    private void Add(
+        IEndpointRouteBuilder routes, string method, string path, bool onlyLooks, Func<HttpContext, bool, Task> serve)
+    {
+        routes.MapMethods(path, [method], context =>
+            Headers.Harden(context, _ => RequestReader.Take(context, $"/{context.Request.QueryString}", Serve)));
+
+        async Task Serve(HttpContext context)
+        {
+            var isAdmin = await access.IsAdmin(context);
+            try
+            {
+                await (OtherSites.Refusal(context.Request, hasData: true) is { } why ? Problems.Forbidden(context, why)
+                    : onlyLooks || isAdmin ? serve(context, isAdmin)
+                    : access.Refuse(context));
+            }
+            catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested
+                || context.Response.ContentType == "text/event-stream")
+            {
+                // The client has left, or its stream has had its time.
+            }
+            finally
+            {
+                if (!OtherSites.IsReadOnly(method) || path == Group + AdminRoute.Backup.Path)
+                    access.LogChange(
+                        OperatorAccess.UserOf(context), method, context.Request.Path, context.Response.StatusCode);
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+
+namespace Raft.AspNetCore;
+
+/// <summary>
+/// A client for each member of a group, which sends all its requests to that node over Akka.Remote. So an operator
+/// needs the HTTP address of only one process, and it does not matter which one a load balancer picks.
+/// </summary>
+internal sealed class MemberClients
+{
+    private static readonly ConditionalWeakTable<RaftGroup, MemberClients> Known = [];
+
+    private readonly Dictionary<string, RaftClient> _byAddress = new(StringComparer.Ordinal);
+    private readonly RaftGroup _group;
+
+    private MemberClients(RaftGroup group) => _group = group;
+
+    /// <summary>The members as this node knows them. One without data has only those of its settings.</summary>
+    public ClusterConfiguration Members =>
+        _group.Link.Members is { Members.IsEmpty: false } known ? known : _group.Settings.ListedMembers;
+
+    public static MemberClients Of(RaftGroup group) => Known.GetValue(group, static one => new(one));
+
+    /// <summary>The client of a member or of this process's node; null for any other name.</summary>
+    public RaftClient? Find(NodeId node)
+    {
+        var members = Members.Members;
+        if (node == _group.Settings.Node)
+            return _group.Client;
+        if (!members.TryGetValue(node, out var member))
+            return null;
+        lock (_byAddress)
+        {
+            foreach (var gone in _byAddress.Keys.Except(members.Values.Select(one => one.Address)).ToList())
+            {
+                _byAddress.Remove(gone, out var unused);
+                unused!.Gateway.Tell(PoisonPill.Instance);
+            }
+
+            if (!_byAddress.TryGetValue(member.Address, out var client))
+                _byAddress[member.Address] = client = RaftClient.Through(_group.System, _group.Name, [NodeAt(member)]);
+            return client;
+        }
+    }
+
+    private IActorRef NodeAt(Member member)
+    {
+        var provider = ((ExtendedActorSystem)_group.System).Provider;
+        return provider.ResolveActorRef(
+            RemotePeers.RootOf(member.Address, provider.DefaultAddress) + RemotePeers.LocalPath(_group.Name));
+    }
+}

@@ -1,0 +1,35 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.AspNetCore.Routing;
+using Raft.AspNetCore;
+
+namespace Microsoft.AspNetCore.Builder;
+
+/// <summary>The dashboard and the admin API of the Raft groups in an application.</summary>
+public static class RaftEndpoints
+{
+    /// <summary>
+    /// Serves a dashboard and an admin API for all groups, shards and journals of this process:
+    /// <c>app.MapRaft("/raft").RequireAuthorization("operators")</c>. The <c>raft</c> command uses this API too.
+    /// </summary>
+    /// <remarks>
+    /// The API can remove members and download all data. So the host does not start unless you call
+    /// <c>RequireAuthorization</c> on the result, or <c>AllowAnonymous</c> to open it to everyone. One process is
+    /// enough to reach all members, so it can be behind a load balancer.
+    /// </remarks>
+    /// <param name="endpoints">The application, or a group of its routes.</param>
+    /// <param name="path">The path of the dashboard. The API is below it.</param>
+    /// <param name="adminPolicy">
+    /// The name of a second policy, which a user needs in addition to change anything, to take a backup, and to see the
+    /// state and the commands. With null, every authorized user may do all of that.
+    /// </param>
+    public static IEndpointConventionBuilder MapRaft(
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string path = "/raft", string? adminPolicy = null)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        var routes = endpoints.MapGroup(path);
+        var access = new OperatorAccess(endpoints.ServiceProvider, path, adminPolicy);
+        access.CheckAtStartup(endpoints, routes);
+        new GroupRoutes(endpoints.ServiceProvider, access).Map(routes);
+        return routes;
+    }
+}

@@ -1,0 +1,109 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Raft.Actors.Protocol;
+using Raft.Host.Api;
+using Raft.Host.Configuration;
+
+namespace Raft.Host.Client;
+
+/// <summary>
+/// A group in an application that has called <c>MapRaft</c>. Each of its processes has a path for each member, with the
+/// routes of a node of the store. So one address is enough, also that of a load balancer.
+/// </summary>
+/// <param name="Name">The group's name.</param>
+/// <param name="Nodes">The path of each member.</param>
+internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
+{
+    // A process without a node, or one that has just stopped, can be behind the same address.
+    private const int Tries = 5;
+
+    /// <summary>The path of the group in the process that serves the path of a member.</summary>
+    public static Uri Above(Uri node) => new(node, "..");
+
+    /// <summary>Finds the members of a group.</summary>
+    /// <param name="client">A client for the paths of an application.</param>
+    /// <param name="roots">The addresses of <c>MapRaft</c>.</param>
+    /// <param name="name">The group's name.</param>
+    /// <param name="cancel">Cancels the requests.</param>
+    /// <returns>The group, or why it was not found.</returns>
+    public static async Task<(EmbeddedGroup? Group, HttpAnswer? Refusal)> Find(
+        ClusterClient client, IReadOnlyList<Uri> roots, string name, CancellationToken cancel)
+    {
+        if (!NodeId.IsValid(name))
+            throw new UsageException($"--group {name}: must be the name of a group");
+        var answers = await AskAll(client, roots, $"/groups/{name}/v1/dashboard", cancel);
+        var found = roots.Zip(answers, (root, answer) => (Root: root, Body: BodyOf(answer)))
+            .Where(one => one.Body?.Nodes is not null).ToList();
+        if (found.Count == 0)
+            return (null, Explain(answers, roots));
+        var nodes = found.SelectMany(one => one.Body!.Nodes.Keys).Distinct().Order(StringComparer.Ordinal).Select(
+            node => (found.Find(one => one.Body!.Node == node).Root
+                ?? found.Find(one => one.Body!.Nodes.ContainsKey(node)).Root, node));
+        return (new(name, [.. nodes.Select(one => PathOf(one.Item1, name, one.node))]), null);
+    }
+
+    /// <summary>The names of an application's groups, or why there are none.</summary>
+    public static async Task<(List<string>? Names, HttpAnswer Refusal)> List(
+        ClusterClient client, IReadOnlyList<Uri> roots, CancellationToken cancel)
+    {
+        var answers = await AskAll(client, roots, "/v1/groups", cancel);
+        return (answers.Select(NamesIn).FirstOrDefault(names => names?.Count > 0), Explain(answers, roots));
+    }
+
+    private static Uri PathOf(Uri root, string group, string node) =>
+        new($"{root.GetLeftPart(UriPartial.Path).TrimEnd('/')}/groups/{group}/nodes/{Uri.EscapeDataString(node)}");
+
+    private static async Task<HttpAnswer[]> AskAll(
+        ClusterClient client, IReadOnlyList<Uri> roots, string path, CancellationToken cancel)
+    {
+        for (var left = Tries; ; left--)
+        {
+            var answers = await Task.WhenAll(roots.Select(root => client.Ask(root, HttpMethod.Get, path, cancel)));
+            if (left == 1 || answers.Any(answer => answer.Ok)
+                || !answers.Any(answer => answer.Problem is { Status: >= 502, Title: not HttpAnswer.NoNode }))
+                return answers;
+        }
+    }
+
+    private static HttpAnswer Explain(HttpAnswer[] answers, IReadOnlyList<Uri> roots)
+    {
+        var at = Math.Max(0, Array.FindIndex(answers, one => one.Problem.Title != HttpAnswer.NoNode));
+        var (answer, root) = (answers[at], roots[at]);
+        return (int)answer.Status switch
+        {
+            >= 300 and < 400 => Refusal(
+                HttpStatusCode.Unauthorized, $"{root} redirects the request, probably to a login. The policy of "
+                + "MapRaft must accept a bearer token or a client certificate"),
+            404 when answer.Problem.Detail.StartsWith("This process", StringComparison.Ordinal) =>
+                Refusal(HttpStatusCode.BadRequest, answer.Problem.Detail),
+            < 300 or 404 => Refusal(
+                HttpStatusCode.BadRequest,
+                $"{root} is not the address of MapRaft in an application with a group, such as https://shop/raft"),
+            _ => answer,
+        };
+    }
+
+    private static HttpAnswer Refusal(HttpStatusCode status, string detail) =>
+        new(status, [], new ProblemBody("Refused", (int)status, detail));
+
+    private static DashboardBody? BodyOf(HttpAnswer answer) =>
+        Read(answer, () => answer.Read(FeedJson.Bodies.DashboardBody));
+
+    private static List<string>? NamesIn(HttpAnswer answer) => Read(answer, () =>
+        JsonNode.Parse(answer.Body)?["items"]?.AsArray().Select(group => $"{group?["name"]}").ToList());
+
+    // Many applications answer an unknown path with their own page.
+    private static T? Read<T>(HttpAnswer answer, Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return (int)answer.Status == 200 ? read() : null;
+        }
+        catch (Exception other) when (other is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}

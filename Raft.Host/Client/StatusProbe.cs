@@ -1,0 +1,73 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text.Json;
+using Raft.Actors.Remoting;
+using Raft.Host.Api;
+
+namespace Raft.Host.Client;
+
+/// <summary>Asks a node for its status, and says why there is none.</summary>
+internal static class StatusProbe
+{
+    /// <summary>The error of a node that has not answered in time.</summary>
+    public const string NoAnswer = "no answer";
+
+    public static async Task<NodeView> Ask(
+        HttpClient http, Uri node, Uri status, TimeSpan timeout, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(timeout);
+        try
+        {
+            using var response = await http.GetAsync(status, limit.Token);
+            var answer = HttpAnswer.Of(
+                response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token));
+            if (answer.Ok)
+                return new NodeView(node, answer.Read(ApiJson.Bodies.StatusBody), null, false);
+            return answer.Status == HttpStatusCode.BadRequest
+                && await SchemeProbe.Problem(node, cancel) is { } scheme
+                ? PermanentFailure(node, scheme)
+                : new NodeView(node, null, answer.Problem.Detail, false, IsDenial(answer.Status) ? answer : null);
+        }
+        catch (HttpRequestException broken)
+        {
+            var refused = broken.InnerException is ConnectException { Cause: ConnectCause.Refused };
+            if (!refused && await SchemeProbe.Problem(node, cancel) is { } scheme)
+                return PermanentFailure(node, scheme);
+            return broken.HttpRequestError == HttpRequestError.SecureConnectionError
+                ? TlsFailure(node, broken)
+                : new NodeView(node, null, refused ? "not running" : broken.Message, refused);
+        }
+        catch (SocketException broken)
+        {
+            return new NodeView(node, null, broken.Message, false);
+        }
+        catch (OperationCanceledException)
+        {
+            return new NodeView(node, null, NoAnswer, false);
+        }
+        catch (JsonException)
+        {
+            return new NodeView(node, null, "not a Raft node", false);
+        }
+    }
+
+    // The node gives these answers to every attempt.
+    private static bool IsDenial(HttpStatusCode status) =>
+        status is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
+            or HttpStatusCode.MisdirectedRequest;
+
+    private static NodeView TlsFailure(Uri node, HttpRequestException broken)
+    {
+        var why = broken.InnerException is AuthenticationException { InnerException: null } untrusted
+            ? $"the certificate of {node.Authority} is not trusted ({untrusted.Message}): "
+                + "use --ca with the CA that signed it"
+            : $"no secure connection to {node.Authority}: {(broken.InnerException ?? broken).Message}";
+        return PermanentFailure(node, why);
+    }
+
+    // Another attempt has the same result.
+    private static NodeView PermanentFailure(Uri node, string why) =>
+        new(node, null, why, false, HttpAnswer.Unavailable(why));
+}

@@ -1,0 +1,27 @@
+using System.Runtime.CompilerServices;
+using Raft.Host.Api;
+
+// Public types of earlier versions of this assembly, which are in RaftAkka.AspNetCore.
+[assembly: TypeForwardedTo(typeof(AlarmBody))]
+[assembly: TypeForwardedTo(typeof(CommandBody))]
+[assembly: TypeForwardedTo(typeof(DashboardBody))]
+[assembly: TypeForwardedTo(typeof(DemoAccess))]
+[assembly: TypeForwardedTo(typeof(EntryBody))]
+[assembly: TypeForwardedTo(typeof(FeedEntry))]
+[assembly: TypeForwardedTo(typeof(FeedFrame))]
+[assembly: TypeForwardedTo(typeof(FeedNews))]
+[assembly: TypeForwardedTo(typeof(FeedSettings))]
+[assembly: TypeForwardedTo(typeof(FeedState))]
+[assembly: TypeForwardedTo(typeof(HashBody))]
+[assembly: TypeForwardedTo(typeof(LogBody))]
+[assembly: TypeForwardedTo(typeof(MemberBody))]
+[assembly: TypeForwardedTo(typeof(MembersBody))]
+[assembly: TypeForwardedTo(typeof(PeerBody))]
+[assembly: TypeForwardedTo(typeof(ProblemBody))]
+[assembly: TypeForwardedTo(typeof(ResetBody))]
+[assembly: TypeForwardedTo(typeof(SnapshotBody))]
+[assembly: TypeForwardedTo(typeof(StatusBody))]
+[assembly: TypeForwardedTo(typeof(TransferBody))]
+[assembly: TypeForwardedTo(typeof(TransferredBody))]
+[assembly: TypeForwardedTo(typeof(Raft.Host.Http.RequestTarget))]
+[assembly: TypeForwardedTo(typeof(Raft.Host.Store.IRunningNode))]

@@ -1,0 +1,83 @@
+using System.Text.Json.Nodes;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>The lists that show what a group holds, and the orders for an effect.</summary>
+public sealed class ContentsSpecs
+{
+    [Fact]
+    public async Task The_state_is_a_tree_whose_collections_come_in_parts()
+    {
+        var many = SpecRun.Size(5000, 1_000_000);
+        await using var shop = await new ShopCluster().Start();
+        await shop.Orders().Send(new PlaceOrder("a/b~c", 3));
+        await shop.Orders().Send(new PlaceMany(many));
+
+        var top = await shop.Json("/v1/state");
+        var end = await shop.Json($"/v1/state?path=/Numbered&from={many - 3}&count=2");
+
+        Assert.Equal(["Shop ", "ById 1", $"Numbered {many}"], Rows(top, "key", "items"));
+        Assert.InRange(top.ToJsonString().Length, 500, 5000);
+        Assert.Equal([$"{many - 3} {3 - many}", $"{many - 2} {2 - many}"], Rows(end, "key", "json"));
+        Assert.Equal((many - 1, many), ((int)end["next"]!, (int)end["total"]!));
+        Assert.Equal(
+            ["Seats 3", "Notes [\"paid\"]"], Rows(await shop.Json("/v1/state?path=/ById/a~1b~0c"), "key", "json"));
+        Assert.Equal([$"{1 - many}"], Rows(await shop.Json($"/v1/state?path=/Numbered/{many - 1}"), "json"));
+        Assert.Equal(404, (int)(await shop.Json("/v1/state?path=/ById/nobody"))["status"]!);
+        Assert.Equal(404, (int)(await shop.Json("/v1/journal/ids"))["status"]!);
+    }
+
+    [Fact]
+    public async Task Through_a_follower_an_operator_sees_why_an_effect_is_stuck_and_retries_it_or_gives_it_up()
+    {
+        await using var shop = await new ShopCluster(3).Start();
+        await shop.Orders().Send(new PlaceOrder("ana", 1, Ships: true));
+        await shop.Orders().Send(new PlaceOrder("bob", 1, Ships: true));
+        var node = shop.Follower();
+
+        var stuck = await Wait.For(
+            "both have failed", () => shop.Json("/v1/effects", node),
+            list => Rows(list, "lastError").Count(error => error.EndsWith("<b>is closed</b>")) == 2);
+        var (ids, timers) = (Rows(stuck, "id"), await shop.Json("/v1/timers", node));
+        await shop.Json($"/v1/effects/{ids[1]}", node, "DELETE");
+        await shop.Json($"/v1/effects/{ids[0]}/retry", node, "POST");
+        var log = (await shop.Raft(node, "log")).Output;
+        shop.Carrier.IsOpen = true;
+        await Wait.For("none is left", () => shop.Json("/v1/effects", node), list => (int?)list["total"] == 0);
+
+        Assert.Equal(["ship {\"Id\":\"ana\"}", "ship {\"Id\":\"bob\"}"], Rows(stuck, "type", "json"));
+        Assert.Equal(["remind ana", "remind bob"], Rows(timers, "name"));
+        Assert.InRange((long)timers["items"]![0]!["dueInMs"]! / 60_000, 290, 300);
+        Assert.Contains($"the admin gives up the effect {ids[1]}", log, StringComparison.Ordinal);
+        Assert.Contains($"the admin retries the effect {ids[0]}", log, StringComparison.Ordinal);
+        Assert.Equal(["ana"], shop.Carrier.Shipped.Distinct());
+        Assert.Equal(404, (int)(await shop.Json($"/v1/effects/{ids[1]}", node, "DELETE"))["status"]!);
+    }
+
+    [Fact]
+    public async Task A_journal_shows_its_largest_ids_and_their_events_and_snapshots()
+    {
+        await using var shop = await new ShopCluster { IsJournal = true }.Start();
+        string[] few = ["one", "two", "three"], many = [.. Enumerable.Range(1, 12_000).Select(n => $"e{n}")];
+        await shop.Persist("a small", [few]);
+        await shop.Persist("busy", [many]);
+        await shop.Persist("only/snapshot", new string('x', 5000));
+        await shop.Persist("zoe", few, "her state");
+
+        var events = await shop.Json("/v1/journal/events?id=a%20small&count=2");
+
+        Assert.Equal(
+            ["busy 12000 0", "only/snapshot 0 1", "zoe 3 1", "a small 3 0"],
+            Rows(await shop.Json("/v1/journal/ids"), "id", "events", "snapshots"));
+        Assert.Equal(["1", "2"], Rows(events, "sequenceNr"));
+        Assert.Contains("two", Rows(events, "text")[1], StringComparison.Ordinal);
+        Assert.Equal(
+            ["3"], Rows(await shop.Json($"/v1/journal/events?id=a%20small&from={events["next"]}"), "sequenceNr"));
+        Assert.Matches(
+            "^3 .*her state", Rows(await shop.Json("/v1/journal/snapshots?id=zoe"), "sequenceNr", "text")[0]);
+        Assert.Matches("save snapshot 3 of zoe", (await shop.Raft(0, "log", "--count", "1")).Output);
+    }
+
+    private static List<string> Rows(JsonNode list, params string[] fields) =>
+        [.. (list["items"]?.AsArray() ?? []).Select(item => string.Join(' ', fields.Select(field => item![field])))];
+}

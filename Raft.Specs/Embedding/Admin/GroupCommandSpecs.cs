@@ -1,0 +1,105 @@
+using Raft.Specs.Host;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>The raft command operates the groups of an application, without its code.</summary>
+public sealed class GroupCommandSpecs
+{
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task One_address_is_enough_to_look_at_all_members_and_to_replace_a_disk()
+    {
+        await using var shop = await new ShopCluster(3).Start();
+        await shop.Orders().Send(new PlaceOrder("ana", 1));
+
+        Assert.Equal("n1 leads\n", (await shop.Raft(0, "transfer", "n1")).Output);
+        Assert.Equal(["n0", "n1", "n2"], Column(await shop.Raft(0, "status"), 0));
+        Assert.Equal(["n0", "n1", "n2"], Column(await shop.Raft(0, "top", "--once", "--interval", "100ms"), 0));
+        Assert.Equal(["n0", "n1", "n2"], Column(await shop.Raft(2, "hash"), 0));
+        Assert.Matches("(?s)n0 has a snapshot.*n1 has a.*n2 has a", (await shop.Raft(0, "snapshot")).Output);
+        Assert.Matches("^n2 has the state of n", (await shop.Raft(0, "reset", "n2")).Output);
+
+        await shop.Stop(2);
+        Directory.Delete(shop.Data(2), recursive: true);
+        await shop.Start(2);
+        var address = shop.Group(0).Link.Members!.Members[new("n2")].Address;
+        Assert.Equal("n2 added as voter\n", (await shop.Raft(0, "add", "n2", address)).Output);
+        await shop.Start();
+        Assert.Equal(0, (await shop.Raft(1, "remove", "n0")).Code);
+        Assert.Equal(["n1", "n2"], Column(await shop.Raft(2, "members"), 0));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_backup_is_taken_verified_and_restored(bool isJournal)
+    {
+        await using var shop = await new ShopCluster { IsJournal = isJournal }.Start();
+        var (file, first) = (Path.Combine(shop.Folder, "monday.raft"), new[] { "first" });
+        await (isJournal ? shop.Persist("ana", [first]) : shop.Orders().Send(new PlaceOrder("ana", 1)));
+        Assert.EndsWith("from n0\n", (await shop.Raft(0, "backup", file)).Output, StringComparison.Ordinal);
+        await (isJournal ? shop.Persist("bob", [first]) : shop.Orders().Send(new PlaceOrder("bob", 1)));
+        var running = await shop.Offline(0, "log");
+        await shop.Stop();
+        Directory.Move(shop.Data(0), $"{shop.Data(0)}-old");
+
+        var verified = await Cli.Run("verify", file);
+        var misspelt = await Cli.Run(
+            "restore", file, "--config", shop.Settings, "--group", "order", "--set", "raft:node=n0",
+            "--data", shop.Data(0));
+        var restored = await shop.Offline(0, "restore", file);
+        await shop.Start();
+
+        Assert.True(running.Code == 2 && running.Error.Contains("in use", StringComparison.Ordinal), running.Error);
+        Assert.Contains($"a valid backup of the embedded group {shop.Name}", verified.Output, StringComparison.Ordinal);
+        Assert.Contains($"of the group {shop.Name}, and not of order", misspelt.Error, StringComparison.Ordinal);
+        Assert.True(restored.Code == 0, restored.Error);
+        var items = (await shop.Json(isJournal ? "/v1/journal/ids" : "/v1/state?path=/ById"))["items"]!.AsArray();
+        Assert.Equal("ana", $"{Assert.Single(items)![isJournal ? "id" : "key"]}");
+    }
+
+    [Fact]
+    public async Task A_stopped_node_shows_its_commands_and_can_be_moved_and_recovered()
+    {
+        await using var shop = await new ShopCluster().Start();
+        await shop.Orders().Send(new PlaceOrder("ana\u001b[2J", 1));
+        await shop.Stop();
+        var conf = Path.Combine(shop.Folder, "store.conf");
+        await File.WriteAllTextAsync(conf, "raft { node = n0, members.n0 = \"127.0.0.1:9001\" }");
+
+        var log = await shop.Offline(0, "log");
+        var asStore = await Cli.Run("log", "--config", conf, "--data", shop.Folder);
+        var withoutGroup = await Cli.Run("log", "--config", shop.Settings);
+        var moved = await shop.Offline(0, "move");
+        var recovered = await shop.Offline(0, "recover", "--yes");
+        await shop.Start();
+
+        Assert.Contains("order {\"Id\":\"ana\\u001B[2J\",\"Seats\":1", log.Output, StringComparison.Ordinal);
+        Assert.Contains("without the application's code", log.Error, StringComparison.Ordinal);
+        Assert.Contains("it has raft-orders-n0", asStore.Error, StringComparison.Ordinal);
+        Assert.Contains("add --group", withoutGroup.Error, StringComparison.Ordinal);
+        Assert.Equal((0, 2, 2, 0, 0), (log.Code, asStore.Code, withoutGroup.Code, moved.Code, recovered.Code));
+        Assert.Equal(1, await shop.Orders().Read(new CountOrders()));
+    }
+
+    [Fact]
+    public async Task A_command_says_what_is_wrong_with_its_address()
+    {
+        await using var shop = await new ShopCluster().Start();
+
+        await Says("is for the key-value store, and orders is a group", "get", "ana", "--token", "admin");
+        await Says("is for the key-value store", "user", "list", "--group", "orders");
+        await Says("no group 'bank'. It has orders.", "status", "--group", "bank", "--token", "admin");
+        await Says("--token-file", "status", "--group", "orders");
+        await Says("need the policy 'admins'", "transfer", "--token", "viewer");
+
+        async Task Says(string text, params string[] arguments)
+        {
+            var result = await Cli.Run([.. arguments, "--nodes", shop.Root(), "--timeout", "60s"]);
+            Assert.True(result.Code == 2 && result.Error.Contains(text, StringComparison.Ordinal), $"{result}");
+        }
+    }
+
+    private static IEnumerable<string> Column(Cli result, int column) =>
+        result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('\t')[column]);
+}

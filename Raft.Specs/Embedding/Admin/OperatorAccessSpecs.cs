@@ -1,0 +1,145 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>Who may use the routes of <c>MapRaft</c>.</summary>
+public sealed class OperatorAccessSpecs
+{
+    private const string Group = "/groups/{group}", Member = Group + "/nodes/{member}";
+
+    /// <summary>Every route that is not here must refuse a user who may only look. So a new one is closed.</summary>
+    private static readonly string[] ForViewers =
+    [
+        "GET /", "GET /dashboard/{file}", "GET /v1/groups", "GET /v1/status", $"GET {Group}",
+        $"GET {Group}/v1/dashboard", $"GET {Group}/v1/events",
+        .. ((string[])["status", "members", "hash"]).SelectMany(
+            path => (string[])[$"GET {Group}/v1/{path}", $"GET {Member}/v1/{path}"]),
+    ];
+
+    [Fact]
+    public async Task Every_route_needs_a_login_and_all_but_a_few_need_an_administrator()
+    {
+        await using var shop = await new ShopCluster().Start();
+        var routes = shop[0].GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
+            .SelectMany(route => route.Metadata.GetMetadata<HttpMethodMetadata>()!.HttpMethods
+                .Select(method => (Method: method, Path: route.RoutePattern.RawText!["/ops/raft".Length..]))).ToList();
+
+        Assert.True(routes.Count > 30, $"only {routes.Count} routes were found");
+        Assert.Empty(ForViewers.Except(routes.Select(route => $"{route.Method} {route.Path}")));
+        foreach (var (method, pattern) in routes)
+        {
+            var path = (pattern == Group ? $"{pattern}/" : pattern).Replace("{group}", "orders")
+                .Replace("{member}", "n0").Replace("{file}", "dom.js").Replace("{node}", "n9").Replace("{id}", "x");
+            var (isFile, mayLook) = (pattern == "/dashboard/{file}", ForViewers.Contains($"{method} {pattern}"));
+            Assert.Equal(
+                (pattern, isFile ? 0 : 401, isFile ? 0 : 403, mayLook ? 0 : 403, 0),
+                (pattern, await Refusal(null), await Refusal("guest"), await Refusal("viewer"),
+                    await Refusal("admin")));
+
+            async Task<int> Refusal(string? role)
+            {
+                using var answer = await shop.Send(method, path, role);
+                return (int)answer.StatusCode is 401 or 403 ? (int)answer.StatusCode : 0;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_user_who_may_only_look_sees_no_command_and_no_error_of_an_effect()
+    {
+        await using var shop = await new ShopCluster().Start();
+        await shop.Orders().Send(new PlaceOrder("secret", 1, Ships: true));
+        await Wait.Until("the effect has failed", () => shop.Group(0).Link.EffectProblem is not null);
+
+        Assert.Contains("secret", await FirstLine("/groups/orders/v1/events", "admin"), StringComparison.Ordinal);
+        Assert.Contains("is closed", await FirstLine("/v1/groups", "admin"), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "secret", await FirstLine("/groups/orders/v1/events", "viewer"), StringComparison.Ordinal);
+        Assert.DoesNotContain("is closed", await FirstLine("/v1/groups", "viewer"), StringComparison.Ordinal);
+
+        async Task<string> FirstLine(string path, string role) => await Wait.For($"{path} has data", async () =>
+        {
+            using var answer = await shop.Send("GET", path, role);
+            using var lines = new StreamReader(await answer.Content.ReadAsStreamAsync());
+            var line = "";
+            while (line?.Contains('{', StringComparison.Ordinal) == false)
+                line = await lines.ReadLineAsync();
+            return line ?? "";
+        }, line => line.Contains("\"term\"", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("POST", "cross-site", "https://evil.example", 403)]
+    [InlineData("POST", "same-site", "https://blog.shop.example", 403)]
+    [InlineData("POST", null, "http://evil.example", 403)]
+    [InlineData("POST", null, "null", 403)]
+    [InlineData("GET", "cross-site", null, 403)]
+    [InlineData("POST", "same-origin", "https://proxy.example", 200)]
+    public async Task Another_site_cannot_use_the_login(string method, string? site, string? origin, int status)
+    {
+        await using var shop = await new ShopCluster().Start();
+        (string, string?)[] headers = [("Sec-Fetch-Site", site), ("Origin", origin)];
+
+        using var answer = await shop.Send(
+            method, $"/groups/orders/v1/{(method == "GET" ? "backup" : "snapshot")}?timeout=60s",
+            headers: [.. headers.Where(one => one.Item2 is not null).Select(one => (one.Item1, one.Item2!))]);
+
+        Assert.Equal(status, (int)answer.StatusCode);
+    }
+
+    [Fact]
+    public async Task The_host_does_not_start_without_a_policy_that_exists()
+    {
+        await Refused("RequireAuthorization(\"operators\")", app => app.MapRaft());
+        await Refused("needs a policy", app => app.MapGroup("/ops").MapRaft(adminPolicy: "admins"));
+        await Refused("'operators', which does not exist", app => app.MapRaft().RequireAuthorization("operators"));
+        await Refused("'admin', which does not exist", app => app.MapRaft(adminPolicy: "admin").AllowAnonymous());
+        await Refused("has both", app => app.MapRaft().RequireAuthorization("viewers").AllowAnonymous());
+
+        static async Task Refused(string remedy, Action<WebApplication> map)
+        {
+            await using var shop = new ShopCluster { Map = map };
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.Start(0));
+            Assert.Contains(remedy, refusal.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_host_without_any_authorization_does_not_serve_the_routes_either()
+    {
+        await using WebApplication direct = Bare(), nested = Bare();
+        direct.MapRaft();
+        nested.MapGroup("/ops").MapRaft();
+
+        var exitCode = Environment.ExitCode;
+        await Assert.ThrowsAsync<InvalidOperationException>(() => direct.StartAsync());
+        await nested.StartAsync();
+        Environment.ExitCode = exitCode;
+
+        Assert.True(nested.Lifetime.ApplicationStopping.IsCancellationRequested);
+
+        static WebApplication Bare()
+        {
+            var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+            builder.WebHost.UseKestrelCore().ConfigureKestrel(web => web.Listen(IPAddress.Loopback, 0));
+            builder.Services.AddRouting();
+            return builder.Build();
+        }
+    }
+
+    [Fact]
+    public async Task Open_routes_still_need_the_policy_for_administrators()
+    {
+        await using var shop = new ShopCluster { Map = app => app.MapRaft("/ops/raft", "admins").AllowAnonymous() };
+        await shop.Start();
+
+        using var members = await shop.Send("GET", "/groups/orders/v1/members?timeout=60s", role: null);
+        using var backup = await shop.Send("GET", "/groups/orders/v1/backup", role: null);
+
+        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.Forbidden), (members.StatusCode, backup.StatusCode));
+    }
+}
