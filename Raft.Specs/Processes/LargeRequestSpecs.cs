@@ -89,10 +89,13 @@ public sealed class LargeRequestSpecs : IDisposable
         }
 
         await cluster.Send(1, HttpMethod.Post, "/v3/lease/grant", """{"ID":7,"TTL":3600}""");
-        var stored = 0;
-        while (stored < 50 && (await PutWithLease(stored)).Status == 200)
-            stored++;
-        Assert.Equal((32 << 20) / 1_000_000, stored);
+        const int fitting = (32 << 20) / 1_000_000;
+        for (var n = 0; n <= fitting; n++)
+        {
+            var put = await PutWithLease(n);
+            Assert.True(put.Status == 200 == n < fitting, $"put {n}: {put}\n{cluster[1].Output}");
+        }
+
         Assert.Equal(200, (await PutWithLease(0, "\"ignore_lease\":true")).Status);
         Assert.NotEqual(200, (await PutWithLease(0, "\"ignore_lease\":true", 1_570_000)).Status);
         Assert.Equal(200, (await cluster.Send(1, HttpMethod.Post, "/v3/lease/revoke", """{"ID":7}""")).Status);

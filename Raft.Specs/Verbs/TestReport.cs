@@ -6,7 +6,7 @@ namespace Raft.Specs.Verbs;
 /// <summary>The results of a run of the specs, from the file that <c>dotnet test</c> writes.</summary>
 internal sealed class TestReport
 {
-    private const int SlowestSpecs = 10, SlowestClasses = 25;
+    private const int SlowestSpecs = 10, SlowestClasses = 25, ShownReason = 600;
     private const string Skip = "NotExecuted", ForbiddenSkip = "ForbiddenSkip";
 
     private readonly List<Result> _results;
@@ -42,6 +42,13 @@ internal sealed class TestReport
         where result.Outcome is Skip or ForbiddenSkip
         select $"{(result.Outcome == Skip ? "skipped" : "FAILED, because it must run here")}: "
             + $"{result.Name}: {result.Reason}";
+
+    /// <summary>The failed specs, each in one line with the beginning of its message.</summary>
+    public IEnumerable<string> Failures() =>
+        from result in _results
+        where result.Outcome is not ("Passed" or Skip or ForbiddenSkip)
+        let reason = result.Reason.ReplaceLineEndings(" ")
+        select $"failed: {result.Name}: {reason[..Math.Min(reason.Length, ShownReason)]}";
 
     /// <summary>The slowest specs, one in each line.</summary>
     public IEnumerable<string> Slowest() => Longest(result => result.Name).Take(SlowestSpecs);

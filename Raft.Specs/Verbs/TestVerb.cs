@@ -68,7 +68,7 @@ internal static class TestVerb
         var report = TestReport.Read(
             Path.Combine(results, "specs.trx"), forbidsSkips: Environment.GetEnvironmentVariable(NoSkips) == "1");
         var times = size == Size.Quick ? report.Slowest() : report.Times();
-        foreach (var line in times.Concat(report.Skips()))
+        foreach (var line in times.Concat(report.Skips()).Concat(report.Failures()))
             Terminal.Out.WriteLine(line);
         if (size == Size.Quick && arguments.Length == 0)
             Terminal.Out.WriteLine(AddedByAll);
