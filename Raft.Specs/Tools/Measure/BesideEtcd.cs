@@ -12,8 +12,10 @@ namespace Raft.Specs.Measure;
 /// </summary>
 internal static class BesideEtcd
 {
-    private const int Rounds = 5;
+    private const int Rounds = 5, TailRounds = 3;
     private const int Keys = GrpcLoad.Keys;
+
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
 
     private static readonly Dictionary<string, Func<Task>> Parts = new()
     {
@@ -21,13 +23,14 @@ internal static class BesideEtcd
         ["rates"] = () => ShowRates(
             ("puts", GrpcLoad.Put, GrpcLoad.Put, [1, 64, 256]),
             ("linearizable reads", GrpcLoad.Range, GrpcLoad.Range, [64])),
+        ["tail"] = ShowTail,
         ["http"] = () => ShowRates(
             ("writes by HTTP/2", GrpcLoad.Put, H2Load.Http2, [64]),
             ("writes by HTTP/1.1", GrpcLoad.Put, H2Load.Http1, [64])),
         ["get"] = ShowGet,
         ["pages"] = () => ForEach(ShowPages),
         ["watchers"] = () => ForEach(ShowWatchers),
-        ["memory"] = () => ForEach(ShowMemory),
+        ["memory"] = ShowMemory,
         ["zones"] = () => ShowApart(roundTripMs: 4, fsyncMs: 4),
         ["regions"] = () => ShowApart(roundTripMs: 60, fsyncMs: 2),
     };
@@ -85,6 +88,25 @@ internal static class BesideEtcd
                     pairs.Add((await theirs.Run(etcd, clients, 2), await ours.Run(raft, clients, 2)));
                 Show($"{clients} {(clients == 1 ? "client" : "clients")}, {name}", pairs);
             }
+        }
+    }
+
+    /// <summary>Each run has two snapshots of each node.</summary>
+    private static async Task ShowTail()
+    {
+        await using var etcd = await Contender.StartEtcd();
+        await using var raft = await Contender.StartRaft();
+        GrpcLoad.Fill(etcd);
+        GrpcLoad.Fill(raft);
+        foreach (var clients in (int[])[64, 256])
+        {
+            var pairs = new List<(Rate Etcd, Rate Raft)>();
+            for (var round = 0; round < TailRounds; round++)
+                pairs.Add((GrpcLoad.Put.Repeat(etcd, clients, Keys), GrpcLoad.Put.Repeat(raft, clients, Keys)));
+            Show($"{clients} clients, {Keys:N0} puts", pairs);
+            var ratios = pairs.ConvertAll(pair => pair.Raft.P999Ms / pair.Etcd.P999Ms);
+            Console.WriteLine(
+                $"  p99.9: {Rate.Median(ratios):F2} times as long ({ratios.Min():F2} to {ratios.Max():F2})");
         }
     }
 
@@ -179,12 +201,33 @@ internal static class BesideEtcd
             + string.Join(", ", nodes.Select(times => $"{times.Percentile(99).TotalMilliseconds:N0}")) + " ms");
     }
 
-    private static Task ShowMemory(Contender target)
+    private static async Task ShowMemory()
     {
-        for (var round = 0; round < 5; round++)
+        await using var etcd = await Contender.StartEtcd();
+        await using var raft = await Contender.StartRaft();
+        await ShowIdle("empty", etcd, raft);
+        foreach (var target in (Contender[])[etcd, raft])
+        {
             GrpcLoad.Fill(target);
-        Console.WriteLine($"{target.Name}: after {5 * Keys:N0} puts of {Keys:N0} keys: "
-            + string.Join(", ", target.Processes.Select(process => MeasureVerb.MiB(process.Memory.Now))));
-        return Task.CompletedTask;
+            GrpcLoad.Put.Repeat(target, 64, Keys / 2);
+        }
+
+        await ShowIdle($"after {Keys * 3 / 2:N0} puts", etcd, raft);
+    }
+
+    /// <summary>The resident memory and the CPU time of an average node, after a rest.</summary>
+    private static async Task ShowIdle(string state, Contender etcd, Contender raft)
+    {
+        await Task.Delay(IdleTime / 2);
+        var before = (Etcd: etcd.Cpu, Raft: raft.Cpu);
+        await Task.Delay(IdleTime);
+        var (theirs, ours) = (Of(etcd, before.Etcd), Of(raft, before.Raft));
+        Console.WriteLine($"an idle node, {state} | etcd {theirs.MiB:F0} MiB, {theirs.Core:P1} of a core | raft "
+            + $"{ours.MiB:F0} MiB, {ours.Core:P1} | {ours.MiB / theirs.MiB:F2} times the memory, "
+            + $"{ours.Core / theirs.Core:F2} times the CPU");
+
+        static (double MiB, double Core) Of(Contender target, TimeSpan cpu) => (
+            target.Processes.Average(process => process.Memory.Now) / (1 << 20),
+            (target.Cpu - cpu) / IdleTime / target.Processes.Count);
     }
 }

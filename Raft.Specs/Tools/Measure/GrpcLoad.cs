@@ -33,6 +33,10 @@ internal sealed record GrpcLoad(string Method, Func<ByteString, IMessage> Reques
     /// <summary>Puts each key once.</summary>
     public static void Fill(Contender target) => Put.Run(target, 256, (sent, _) => sent < Keys ? sent : null);
 
+    /// <summary>Sends a number of requests.</summary>
+    public Rate Repeat(Contender target, int clients, int requests) =>
+        Run(target, clients, (sent, _) => sent < requests ? Random.Shared.Next(Keys) : null);
+
     public Task<Rate> Run(Contender target, int clients, int seconds) => Task.FromResult(
         Run(target, clients, (_, time) => time.TotalSeconds < seconds ? Random.Shared.Next(Keys) : null));
 
