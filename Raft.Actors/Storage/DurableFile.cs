@@ -104,6 +104,9 @@ internal static class DurableFile
             Complete(file);
     }
 
+    /// <summary>Writes what a file has so far to the disk. It is not durable before <see cref="Complete"/>.</summary>
+    public static void WriteOut(FileStream file) => NativeFiles.Sync(file);
+
     /// <summary>Makes a file durable that was written under its final name, and that nothing refers to yet.</summary>
     public static void Complete(FileStream file)
     {

@@ -8,8 +8,8 @@ using Raft.Actors.Security;
 namespace Raft.Actors.Storage;
 
 /// <summary>
-/// Stores images as files, in a folder beside the database of the snapshots. Each file is synced once, when the image
-/// is complete. Images of older versions are parts in the database, and are deleted there.
+/// Stores images as files, in a folder beside the database of the snapshots. Images of older versions are parts in the
+/// database, and are deleted there.
 /// </summary>
 /// <param name="database">The database of the snapshots.</param>
 /// <param name="system">The node's system.</param>
@@ -56,6 +56,8 @@ internal sealed class ImageFolder(
 
         return file;
     }
+
+    public override Stream InSteps(Stream created) => new SyncedInSteps((FileStream)created);
 
     public override void Complete(long image, Stream written) => DurableFile.Complete((FileStream)written);
 

@@ -63,6 +63,8 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
         return file;
     }
 
+    public virtual Stream InSteps(Stream created) => created;
+
     public virtual void Complete(long image, Stream written)
     {
         Delete(image);

@@ -51,7 +51,7 @@ internal interface IImageStore
     (long Length, uint Checksum, ReadOnlyMemory<byte> Small) Write(long image, Action<Stream> write)
     {
         using var written = Create(image, null);
-        var buffer = new BufferedStream(written, SmallBytes);
+        var buffer = new BufferedStream(InSteps(written), SmallBytes);
         write(buffer);
         buffer.Flush();
         written.Position = 0;
@@ -68,6 +68,9 @@ internal interface IImageStore
         Delete(image);
         return (length, checksum, small);
     }
+
+    /// <summary>The stream through which an own image is written: see <c>SyncedInSteps</c>.</summary>
+    Stream InSteps(Stream created) => created;
 
     /// <summary>Makes a complete image durable.</summary>
     /// <param name="image">The image's number.</param>

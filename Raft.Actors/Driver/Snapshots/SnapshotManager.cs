@@ -143,9 +143,8 @@ internal sealed class SnapshotManager
     }
 
     /// <summary>
-    /// Takes a snapshot if an applied entry makes it due. It covers exactly the entries up to this one. So all nodes
-    /// take their snapshots at the same entries, and a new leader can continue the transfer of the old leader's
-    /// snapshot.
+    /// Takes a snapshot if an applied entry makes it due. It covers exactly the entries up to this one. So nodes with
+    /// the same <see cref="SnapshotTurn"/> have equal images, and one can continue the transfer of another's.
     /// </summary>
     public void Applied(LogEntry entry)
     {

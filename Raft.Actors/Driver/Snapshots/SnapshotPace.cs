@@ -10,6 +10,8 @@ internal sealed class SnapshotPace(INodeState node)
     /// <summary>A node that lacks four times as many entries takes no snapshots.</summary>
     private const long NearEnd = 10_000;
 
+    private SnapshotTurn _turn;
+    private (NodeSettings? Settings, ClusterConfiguration? Members) _turnOf;
     private long _entries;
     private long _bytes;
     private long _bytesSinceCapture;
@@ -17,6 +19,17 @@ internal sealed class SnapshotPace(INodeState node)
     private EntryLog Log => node.Ledger.Log;
 
     private NodeSettings Settings => node.Settings;
+
+    private SnapshotTurn Turn
+    {
+        get
+        {
+            var members = node.Ledger.Configuration;
+            if (!ReferenceEquals(Settings, _turnOf.Settings) || !ReferenceEquals(members, _turnOf.Members))
+                (_turn, _turnOf) = (SnapshotTurn.Of(Settings, members), (Settings, members));
+            return _turn;
+        }
+    }
 
     /// <summary>The memory that a snapshot would free, with the entries that stay for followers.</summary>
     public long HeldBytes => node.Memory.Account[MemoryShare.Log];
@@ -26,8 +39,8 @@ internal sealed class SnapshotPace(INodeState node)
 
     /// <summary>Whether an entry in the log that is not applied yet may make a snapshot due.</summary>
     public bool IsDueSoon => node.Applier.AppliedIndex is var applied
-        && (_entries + Log.LastIndex - applied >= Settings.SnapshotEveryEntries
-            || _bytes + Log.MemoryUpTo(Log.LastIndex) - Log.MemoryUpTo(applied) >= Settings.SnapshotEveryBytes
+        && (Log.LastIndex >= Turn.NextIndex(applied - _entries)
+            || _bytes + Log.MemoryUpTo(Log.LastIndex) - Log.MemoryUpTo(applied) >= Turn.Bytes
             || node.Applier.UncommittedBytes >= Settings.SnapshotEveryBytes);
 
     /// <summary>Counts from here to the next snapshot.</summary>
@@ -51,7 +64,7 @@ internal sealed class SnapshotPace(INodeState node)
         _bytes += entry.SizeBytes;
         _bytesSinceCapture += entry.SizeBytes;
         // A small entry can bring a large value from the disk into memory, where it stays until the next snapshot.
-        if (_entries < Settings.SnapshotEveryEntries && _bytes < Settings.SnapshotEveryBytes
+        if (entry.Index < Turn.NextIndex(entry.Index - _entries) && _bytes < Turn.Bytes
             && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)
             return false;
         (_entries, _bytes) = (0, 0);
