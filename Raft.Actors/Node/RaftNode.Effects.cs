@@ -20,7 +20,9 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     private readonly TimeProvider _time = Timing.SystemTime.Of(Context.System);
     private readonly ITimer _shortTimer;
-    private readonly TimerThread? _ownTimers = Context.Dispatcher is GroupDispatcher ? TimerThread.Shared : null;
+    private readonly TimerThread? _ownTimers =
+        Context.Dispatcher is GroupDispatcher or StorageDispatcher ? TimerThread.Shared : null;
+
     private readonly SharedMarks? _marks;
     private Action<Exception?>? _snapshotSaved;
     private Action? _eventsDeleted;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Threads;
 using Raft.Host.Api;
 
 namespace Raft.Host.Live;
@@ -59,11 +60,11 @@ internal sealed class DemoNetwork(string self, string token) : AspNetCore.IDemoN
     }
 
     /// <summary>Gives the node this clock and this network.</summary>
-    public NodeSetup Adjust(NodeSetup setup, IScheduler scheduler)
+    public NodeSetup Adjust(NodeSetup setup)
     {
         _clock = setup.Clock;
         _outerStart = _innerStart = _clock();
-        return setup with { Clock = Clock, Peers = new Peers(this, setup.Peers, scheduler) };
+        return setup with { Clock = Clock, Peers = new Peers(this, setup.Peers) };
     }
 
     /// <summary>Changes the network and the speed of the clock, which continues from its current time.</summary>
@@ -84,9 +85,9 @@ internal sealed class DemoNetwork(string self, string token) : AspNetCore.IDemoN
     }
 
     /// <summary>
-    /// Delays and drops messages. The scheduler's thread sends the delayed ones, so a lock protects the inner object.
+    /// Delays and drops messages. A timer's thread sends the delayed ones, so a lock protects the inner object.
     /// </summary>
-    private sealed class Peers(DemoNetwork network, IPeers inner, IScheduler scheduler) : IPeers
+    private sealed class Peers(DemoNetwork network, IPeers inner) : IPeers
     {
         private readonly Lock _sending = new();
 
@@ -111,7 +112,9 @@ internal sealed class DemoNetwork(string self, string token) : AspNetCore.IDemoN
         public void Send(NodeId to, object message, IActorRef sender)
         {
             if (network.DelayMs is > 0 and var delay)
-                scheduler.Advanced.ScheduleOnce(TimeSpan.FromMilliseconds(delay), () => SendNow(to, message, sender));
+                TimerThread.Shared.CreateTimer(
+                    _ => SendNow(to, message, sender), null, TimeSpan.FromMilliseconds(delay),
+                    Timeout.InfiniteTimeSpan);
             else
                 SendNow(to, message, sender);
         }

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
@@ -68,10 +67,10 @@ internal sealed class NodeMonitor : IDisposable
         Task.FromResult<NodePicture?>(null);
 
     /// <summary>Adds the observers to a node's setup.</summary>
-    public NodeSetup Adjust(NodeSetup setup, IScheduler scheduler)
+    public NodeSetup Adjust(NodeSetup setup)
     {
         var watched = setup with { Observer = Feed };
-        return Network is null ? watched : Network.Adjust(watched, scheduler);
+        return Network is null ? watched : Network.Adjust(watched);
     }
 
     /// <summary>Reads the state of this running node from now on.</summary>

@@ -103,8 +103,7 @@ public sealed class NodeFeedSpecs : IDisposable
                 Peers = null!,
                 Clock = () => wall,
                 Random = Random.Shared,
-            },
-            scheduler: null!).Clock;
+            }).Clock;
 
         wall += TimeSpan.FromSeconds(1);
         Assert.Equal(TimeSpan.FromSeconds(101), clock());
