@@ -5,8 +5,9 @@ namespace Raft.Actors.Store;
 
 /// <summary>
 /// The changed keys in their order, each with its last change. So a page of a read in the past costs its own keys, and
-/// not all changes since its revision. A write finds its key by a hash, and adds a new one at the end of its page: to
-/// compare keys, it would have to read memory that is not in the processor's cache.
+/// not all changes since its revision. Reads in the past fill this index, so writes alone do not pay for it. A
+/// change finds its key by a hash, and adds a new one at the end of its page: to compare keys, it would have to read
+/// memory that is not in the processor's cache.
 /// </summary>
 internal sealed partial class ChangeLog
 {
@@ -14,6 +15,7 @@ internal sealed partial class ChangeLog
 
     private readonly List<KeyPage> _pages = [];     // in order, and none is empty
     private readonly List<PageStart> _starts = [];
+    private (long First, long End) _indexed;        // the ids in the pages, unless they are dropped
 
     /// <summary>The keys of a range that changed after a revision, as they were at it.</summary>
     public IEnumerable<KeyState> ChangedAfter(long revision, KeyRange keys, bool isBackwards)
@@ -72,6 +74,7 @@ internal sealed partial class ChangeLog
     /// <summary>The pages that may have changes after a revision, each with its part of a range.</summary>
     private IEnumerable<(KeyPage Page, int First, int End)> PagesOf(KeyRange keys, long revision, bool isBackwards)
     {
+        IndexAfter(revision);
         if (_pages.Count == 0)
             yield break;
         var after = keys.End ?? (byte[])[.. keys.Start.Span, 0];
@@ -86,9 +89,34 @@ internal sealed partial class ChangeLog
         }
     }
 
+    /// <summary>Brings all changes after a revision into the pages.</summary>
+    private void IndexAfter(long revision)
+    {
+        var first = _oldest + FirstAfter(revision);
+        var kept = _indexed.End - Math.Max(_indexed.First, _oldest);
+        // Reads that reach further and further back must not build it again each time.
+        if (first < _indexed.First)
+            BeginIndex(Math.Max(_oldest, Math.Min(first, _indexed.First - kept)));
+        else if (first - _indexed.End > kept)
+            BeginIndex(first);
+        for (var id = Math.Max(_indexed.End, _oldest); id < _oldest + Count; id++)
+            AddKey(id);
+        _indexed.End = _oldest + Count;
+    }
+
+    private void BeginIndex(long first)
+    {
+        for (var id = Math.Max(_indexed.First, _oldest); id < Math.Min(_indexed.End, _oldest + Count); id++)
+            SlotOf(id).Page = null;
+        _pages.Clear();
+        _starts.Clear();
+        _indexed = (first, first);
+    }
+
     private void AddKey(long id)
     {
         ref var slot = ref SlotOf(id);
+        slot.Earlier = -1;
         var key = slot.Change.Either.Key;
         if (_pages.Count == 0)
             AddPage(0, []);

@@ -27,9 +27,8 @@ internal sealed partial class ChangeLog
             Grow();
         var id = _oldest + Count++;
         ChunkOf(id) ??= new Slot[ChunkSlots];
-        SlotOf(id) = new Slot { Change = change, Earlier = -1 };
+        SlotOf(id) = new Slot { Change = change };
         Bytes += change.SizeBytes;
-        AddKey(id);
     }
 
     public ItemChange RemoveOldest()
@@ -49,9 +48,8 @@ internal sealed partial class ChangeLog
     public void Clear()
     {
         _chunks = new Slot[]?[2];
-        _pages.Clear();
-        _starts.Clear();
         (Count, Bytes) = (0, 0);
+        BeginIndex(_oldest);
     }
 
     /// <summary>The number of the first change after a position.</summary>
