@@ -14,7 +14,7 @@ public sealed partial class KeyValueMachine
     private bool _fittedAtStart;
     private bool _isReplacing;
 
-    int IStateMachine.Level => StoreLimits.SinceLevel;
+    int IStateMachine.Level => StoreLimits.KnownLevel;
 
     long IDurableStateMachine.UncommittedBytes => IsLeavingDisk ? 0 : _store.UncommittedBytes;
 

@@ -63,23 +63,21 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
 
     /// <inheritdoc/>
     /// <remarks>
-    /// A client's first transaction or lease after an upgrade takes the level of the budget. What the leader writes by
-    /// itself takes it only if it must, because the level prevents a downgrade.
+    /// A client's first transaction or lease after an upgrade takes the level of the budget, and the next one that of
+    /// the marks. What the leader writes by itself takes one only if it must, because a level prevents a downgrade.
     /// </remarks>
     public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel)
     {
         if (logLevel >= StoreLimits.SinceLevel)
-            return default;
+            return logLevel < StoreLimits.LevelOfMarks && KeyValueCodec.IsLater(command)
+                && !KeyValueCodec.EndsLeases(command) ? new(StoreLimits.LevelOfMarks) : default;
         if (!KeyValueCodec.IsLater(command))
             return !_store.HasHistory ? default
                 : _store.IsOnDisk ? new(StoreLimits.SinceLevel)
                 : logLevel < StoreLimits.LevelOfDisks ? new(StoreLimits.LevelOfDisks)    // another node may be on disk
                 : default;
-        var decoded = KeyValueCodec.DecodeCommand(command, out _);
-        var isRequired = StoreCommands.NeedsBudget(_store, decoded);
-        return isRequired || decoded is not KeyValueCommand.EndLeases
-            ? new(StoreLimits.SinceLevel, isRequired)
-            : default;
+        var isRequired = StoreCommands.NeedsBudget(_store, KeyValueCodec.DecodeCommand(command, out _));
+        return isRequired || !KeyValueCodec.EndsLeases(command) ? new(StoreLimits.SinceLevel, isRequired) : default;
     }
 
     /// <summary>Captures all items. This is fast, and any thread may call it.</summary>
@@ -144,7 +142,7 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
 
     private ReadOnlyMemory<byte> ShortenHistory(long bytes) =>
         _store.RevisionWithin(bytes) is var revision && revision > _store.Compacted
-            ? KeyValueCodec.Encode(new KeyValueCommand.Compact(revision))
+            ? KeyValueCodec.Encode(new KeyValueCommand.Compact(revision) { IsOwn = _store.HasMarks })
             : default;
 
     /// <summary>
@@ -179,6 +177,13 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
     {
         lock (_gate)
             return _store.ReadChanges(after, most, maxBytes);
+    }
+
+    /// <summary>See <see cref="VersionedStore.GapAfter"/>. Any thread may call this.</summary>
+    internal HistoryGap? GapAfter(long revision)
+    {
+        lock (_gate)
+            return _store.GapAfter(revision);
     }
 
     /// <summary>The bytes of keys and values of a range.</summary>

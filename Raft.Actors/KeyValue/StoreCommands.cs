@@ -96,6 +96,8 @@ internal readonly struct StoreCommands(VersionedStore store, Moment at, StoreLim
 
     private ReadOnlyMemory<byte> Execute(Transaction transaction)
     {
+        if (TryPut(transaction))
+            return ResultWriter.OfPut(store.Revision);
         var plan = NewPlan();
         if (plan.Plan(transaction) is { } problem)
             return KeyValueCodec.Encode(Rejected(problem));
@@ -105,9 +107,29 @@ internal readonly struct StoreCommands(VersionedStore store, Moment at, StoreLim
         return plan.Result.Finish(store.Revision);
     }
 
+    /// <summary>
+    /// Applies the most common transaction without a plan: one small put, which no lease and no quota concerns. This
+    /// never refuses anything. If a rule might, it returns false and the plan decides.
+    /// </summary>
+    private bool TryPut(Transaction transaction)
+    {
+        if (quotas is not null || transaction is not { If: [], Then: [Operation.Put put], Else: [] }
+            || put is not { Lease: 0, TimeToLiveMs: 0, KeepValue: false, KeepLease: false, WithPrevious: false }
+            || put.Key.Length is 0 or > StoreLimits.MaxCommonPrefixBytes)
+            return false;
+        var before = store.Find(put.Key.Span);
+        if (before is { Lease: not 0 }
+            || !limits.AllowOneKey((before?.DataBytes ?? 0L) + put.Key.Length + put.Value.Length))
+            return false;
+        var after = StoredItem.After(before, put.Key, put.Value, at.Index, at.Term, lease: 0);
+        store.Write(new ItemChange(before, after, at), quotas: null);
+        return true;
+    }
+
     private KeyValueAnswer Execute(KeyValueCommand command) => command switch
     {
-        KeyValueCommand.Compact compact => store.Compact(compact.Revision) is { } refused ? Rejected(refused) : Done(),
+        KeyValueCommand.Compact compact =>
+            store.Compact(compact.Revision, isOrdered: !compact.IsOwn) is { } refused ? Rejected(refused) : Done(),
         KeyValueCommand.Grant grant => Grant(grant),
         KeyValueCommand.Renew renew => new KeyValueAnswer.Renewed([.. renew.Leases.Select(Renew)]),
         KeyValueCommand.Revoke revoke => Revoke(revoke),

@@ -79,7 +79,11 @@ public sealed record OperationResultBody(
 }
 
 /// <summary>The answer to <c>DELETE /v1/kv?prefix=</c>.</summary>
-public sealed record PrefixDeletedBody(string Prefix, long Deleted, long Index, long Term);
+public sealed record PrefixDeletedBody(string Prefix, long Deleted, long Index, long Term)
+{
+    /// <summary>With <c>limit</c>: whether keys are left.</summary>
+    public bool? More { get; init; }
+}
 
 /// <summary>Reads and writes these bodies without reflection.</summary>
 [JsonSerializable(typeof(TransactionBody))]

@@ -78,6 +78,10 @@ internal sealed class AuditLog : IAsyncDisposable
     private void Append(AuditLine line)
     {
         byte[] bytes = [.. JsonSerializer.SerializeToUtf8Bytes(line, AuditJson.Lines.AuditLine), (byte)'\n'];
+        // A tool such as logrotate has moved, deleted or emptied the file.
+        if (_file is not null && new FileInfo(PathOf(0)) is var named
+            && !(named.Exists && named.Length == _file.Position))
+            Close();
         if (_file is { Length: > 0 } full && full.Length + bytes.Length > _settings.MaxFileBytes)
             Rotate();
         _file ??= Open();

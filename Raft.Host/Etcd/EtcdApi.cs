@@ -104,7 +104,8 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
         // Patroni and scripts ask for it.
         routes.MapGet("/version", context => context.Response.WriteAsync(
             "{\"etcdserver\":\"" + MaintenanceCalls.ApiVersion
-                + "\",\"etcdcluster\":\"" + MaintenanceCalls.StorageVersion + "\"}"));
+                + "\",\"etcdcluster\":\"" + MaintenanceCalls.StorageVersion
+                + "\",\"storage\":\"" + MaintenanceCalls.StorageVersion + "\"}"));
     }
 
     public bool Has(RouteEndpoint route) => route.Metadata.GetMetadata<GrpcMethodMetadata>() is not null

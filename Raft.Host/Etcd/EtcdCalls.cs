@@ -39,10 +39,10 @@ internal sealed class EtcdCalls(
         call.GetHttpContext().Request.Headers["hasleader"] == "true";
 
     /// <summary>The header of an answer that is not about a revision.</summary>
-    public ResponseHeader Header() => Header(service.Revision);
+    public ResponseHeader Header() => Header(service.KnownRevision);
 
     /// <summary>The header of an answer.</summary>
-    /// <param name="at">The revision of the store, at least 1: for some clients 0 is an error.</param>
+    /// <param name="at">The revision. A watch of an empty store is at 0, which is an error for some clients.</param>
     public ResponseHeader Header(long at) => new()
     {
         ClusterId = _cluster,

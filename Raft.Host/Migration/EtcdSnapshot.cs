@@ -12,7 +12,7 @@ using Raft.Host.Users;
 namespace Raft.Host.Migration;
 
 /// <summary>
-/// A snapshot of etcd 3.4 or 3.5, as the first state of a cluster. All checks are done when it is open. Then it writes
+/// A snapshot of etcd 3.4 to 3.7, as the first state of a cluster. All checks are done when it is open. Then it writes
 /// the same image on every node.
 /// </summary>
 internal sealed class EtcdSnapshot : IDisposable

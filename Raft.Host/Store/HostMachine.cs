@@ -17,7 +17,7 @@ namespace Raft.Host.Store;
 internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurableStateMachine, IHashedState
 {
     /// <summary>The highest feature level that the keys, the users and the locks know.</summary>
-    public const int KnownLevel = StoreLimits.SinceLevel;
+    public const int KnownLevel = StoreLimits.KnownLevel;
 
     private const byte Mark = UserJson.Mark;
 

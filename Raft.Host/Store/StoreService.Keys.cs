@@ -85,6 +85,15 @@ internal sealed partial class StoreService
             : throw RefusalException.Of(reply);
     }
 
+    /// <summary>The part of a range that has its first keys, for a delete, and whether more keys follow.</summary>
+    public async Task<(KeyRange Keys, bool More)> FirstKeys(Caller caller, KeyRange keys, int limit, TimeSpan timeout)
+    {
+        caller.Require(Demand.Of("delete", Right.Write, keys));
+        var read = new RangeRead(keys) { KeysOnly = true, Limit = limit + 1L };
+        var found = (await ReadRange(caller, read, Latest, timeout)).Result.Items;
+        return found.Count > limit ? (keys.Before(found.Skip(limit).First().Key.ToArray()), true) : (keys, false);
+    }
+
     /// <summary>Opens a session, and returns its id.</summary>
     public async Task<long> OpenSession(Caller caller, TimeSpan timeout)
     {

@@ -12,12 +12,13 @@ namespace Raft.Host.Store;
 internal sealed partial class StoreService
 {
     /// <summary>Creates a lease. An id of 0 lets the store choose one.</summary>
-    public async Task<LeaseState> Grant(Caller caller, long id, TimeSpan timeToLive, TimeSpan timeout)
+    public async Task<KeyValueReply.Leased> Grant(Caller caller, long id, TimeSpan timeToLive, TimeSpan timeout)
     {
         caller.Require(Demand.WriteSome);
-        var lease = Expect<KeyValueReply.Leased>(await _store.Grant(id, timeToLive, timeout, caller.Cancel)).Lease;
-        caller.Note?.Change = $"grant lease {lease.Id:x}";
-        return lease;
+        var granted = Expect<KeyValueReply.Leased>(await _store.Grant(id, timeToLive, timeout, caller.Cancel));
+        caller.Note?.Change = $"grant lease {granted.Lease.Id:x}";
+        Answered(granted.Revision);
+        return granted;
     }
 
     /// <summary>Ends a lease and deletes its keys. Returns the revision of the store.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Unicode;
+using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Host.Security;
@@ -9,6 +10,9 @@ namespace Raft.Host.Store;
 /// <summary>Watches.</summary>
 internal sealed partial class StoreService
 {
+    // A node that has just started answers no read until it has replayed its log.
+    private static readonly TimeSpan MaxProofTime = TimeSpan.FromSeconds(10);
+
     /// <summary>Opens a stream for any number of watches. Dispose it.</summary>
     public WatchSession OpenWatches(Caller caller)
     {
@@ -63,6 +67,24 @@ internal sealed partial class StoreService
             session.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Continues a watch that has ended as compacted, if it has provably missed nothing.</summary>
+    public async Task<bool> TryContinue(WatchSession session, WatchNews ended)
+    {
+        if (ended.EndedBy is not null || _watches.GapAfter(ended.UpTo) is not { } gap)
+            return false;
+        foreach (var read in gap.ReadsFor(ended.Watch.Filter.Keys))
+        {
+            if (await _store.Read(read, new(ReadConsistency.Stale), MaxProofTime, session.Caller.Cancel)
+                is KeyValueReply.Ranged found && gap.IsClosedBy(found.Result.Items))
+            {
+                session.Continue(ended.Watch, read.Revision);
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>

@@ -75,6 +75,9 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>The revision of this node's store.</summary>
     public long Revision => _watches.Revision;
 
+    /// <summary>The highest revision that this node has or has answered. It never goes back.</summary>
+    public long KnownRevision => Math.Max(Revision, Volatile.Read(ref _answered));
+
     /// <summary>What the node may serve.</summary>
     public Serving Serving => _node.Serving;
 
@@ -195,8 +198,16 @@ internal sealed partial class StoreService : IDisposable
     private async Task<KeyValueReply.Ranged> ReadRange(
         Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
     {
-        var found = await new ResponseSpace(this, caller).Fill<KeyValueReply.Ranged>(
-            space => _store.Read(range, freshness, space, timeout, caller.Cancel), timeout);
+        // One key has a bounded size, so it needs neither pages nor a file.
+        var found = range is { Keys.End: null, IsPlain: true, IsValid: true }
+            ? Expect<KeyValueReply.Ranged>(await caller.ReadWithMemory(
+                () => _store.ReadPage(range, freshness, timeout, caller.Cancel),
+                static reply => reply is KeyValueReply.Ranged { Result.Items: [var item] }
+                    ? item.Key.Length + item.Value.Length
+                    : 0,
+                timeout))
+            : await new ResponseSpace(this, caller).Fill<KeyValueReply.Ranged>(
+                space => _store.Read(range, freshness, space, timeout, caller.Cancel), timeout);
         Answered(found.Revision);
         return found;
     }

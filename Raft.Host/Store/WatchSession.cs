@@ -35,7 +35,7 @@ internal sealed class WatchSession : IDisposable
         caller.GrowStream(0);       // also an empty stream counts among the watches
         caller.YieldIfStalled();
         lock (_engine)
-            _group = _engine.Open(() => _due?.TrySetResult()) ?? throw TooMany;
+            _group = _engine.Open(() => _due?.TrySetResult(), caller.From) ?? throw TooMany;
     }
 
     public Caller Caller { get; }
@@ -80,6 +80,13 @@ internal sealed class WatchSession : IDisposable
         var demand = _demands.GetValueOrDefault(watch);
         Remove(watch);
         return Add(watch.Id, watch.Filter, after, demand);
+    }
+
+    /// <summary>See <see cref="WatchEngine.Continue"/>.</summary>
+    public void Continue(Watcher watch, long after)
+    {
+        lock (_engine)
+            _engine.Continue(watch, after);
     }
 
     /// <summary>One step of the next watch; null if it found nothing. Call <see cref="Wait"/> then.</summary>

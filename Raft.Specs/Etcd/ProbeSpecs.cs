@@ -46,6 +46,20 @@ public sealed class ProbeSpecs
     }
 
     [Theory]
+    [InlineData("/readyz")]
+    [InlineData("/health/ready")]
+    public async Task A_probe_answers_the_OPTIONS_of_HAProxy(string path)
+    {
+        await using var node = await Start();
+        using var http = new HttpClient { BaseAddress = node.Node.Address };
+        using var request = new HttpRequestMessage(HttpMethod.Options, path);
+
+        using var response = await http.SendAsync(request);
+
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+    }
+
+    [Theory]
     [InlineData("full", true)]
     [InlineData("differs", false)]
     [InlineData("starting", false)]
@@ -100,7 +114,7 @@ public sealed class ProbeSpecs
             new HashSet<string>
             {
                 "raft_keys{node=\"node-1\"} 2", "raft_leases{node=\"node-1\"} 1", "raft_watchers{node=\"node-1\"} 1",
-                "raft_feature_level{node=\"node-1\"} 4", "raft_state_quota_bytes{node=\"node-1\"} 100",
+                "raft_feature_level{node=\"node-1\"} 5", "raft_state_quota_bytes{node=\"node-1\"} 100",
                 $"raft_build_info{{node=\"node-1\",version=\"{FakeStatus.Version}\"}} 1",
                 "etcd_mvcc_db_total_size_in_bytes 70", "etcd_server_quota_backend_bytes 100",
             },

@@ -67,6 +67,42 @@ public class WatchSpecs
         Assert.Equal(next, Assert.Single((await Next(watch.ResponseStream)).Events).Kv.ModRevision);
     }
 
+    [Theory]
+    [InlineData("quiet", true)]
+    [InlineData("missing", true)]
+    [InlineData("busy", false)]
+    public async Task A_watch_continues_after_the_stores_own_compaction_if_it_has_missed_nothing(
+        string key, bool continues)
+    {
+        await using var node = await Start();
+        await node.Put("busy", "0");
+        var seen = await node.Put("quiet", "0");
+        foreach (var value in (string[])["1", "2", "3"])
+            await node.Put("busy", value);
+        node.Node.Store.ShortenHistory();
+
+        using var watch = await node.Watch(new WatchCreateRequest { Key = Bytes(key), StartRevision = seen + 1 });
+        await Next(watch.ResponseStream);
+        var next = await node.Put(key, "new");
+
+        var response = await Next(watch.ResponseStream);
+        Assert.Equal(continues ? [next] : [], response.Events.Select(change => change.Kv.ModRevision));
+        Assert.Equal(continues, response.CompactRevision == 0);
+    }
+
+    [Fact]
+    public async Task A_header_has_the_revision_of_its_command_also_on_a_node_that_has_not_applied_it()
+    {
+        await using var node = await Start();
+        var empty = await node.Leases.LeaseLeasesAsync(new LeaseLeasesRequest());
+        node.Node.Store.Always = Host.LocalStore.Committed(50, new Actors.Machines.KeyValueAnswer.Done(42, 7));
+
+        var granted = await node.Leases.LeaseGrantAsync(new LeaseGrantRequest { TTL = 60 });
+        var later = await node.Leases.LeaseLeasesAsync(new LeaseLeasesRequest());
+
+        Assert.Equal((1, 42, 42), (empty.Header.Revision, granted.Header.Revision, later.Header.Revision));
+    }
+
     [Fact]
     public async Task A_compaction_also_ends_the_history_that_a_node_keeps_for_itself()
     {

@@ -56,6 +56,13 @@ internal sealed class LocalStore
     public static CommandAnswer Committed(long index, KeyValueAnswer result) =>
         new CommandAnswer.Committed(index, Term, KeyValueCodec.Encode(result));
 
+    /// <summary>Drops the history, as a leader that needs its memory.</summary>
+    public void ShortenHistory()
+    {
+        lock (_machine)
+            Apply(new ClientCommand(((IStateMachine)_machine).Abilities.ShortenHistory(0)));
+    }
+
     private async Task<ClientAnswer> Serve(IClientRequest request, TimeSpan timeout)
     {
         if (request is ClientCommand && Hold is { } hold)

@@ -170,6 +170,19 @@ public sealed class WatchEngineSpecs : IDisposable
     }
 
     [Fact]
+    public void A_client_that_has_filled_the_limit_leaves_room_for_others_up_to_a_bound()
+    {
+        Begin(maxWatchers: 100, maxHeldBytes: 1000);
+        int Fill(int client)
+        {
+            var group = _engine.Open(() => { }, new System.Net.IPAddress(client))!;
+            return Enumerable.Range(0, 200).Count(id => _engine.Add(group, id, new(KeyRange.All), null) is not null);
+        }
+
+        Assert.Equal([100, 10, 10, 10, 10, 10, 0], Enumerable.Range(1, 7).Select(Fill));
+    }
+
+    [Fact]
     public void The_limit_counts_watches_streams_and_long_keys()
     {
         Begin(maxWatchers: 2, maxHeldBytes: 1000);

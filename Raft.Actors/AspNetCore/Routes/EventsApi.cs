@@ -28,7 +28,7 @@ internal sealed class EventsApi(AdminSite site)
         {
             var stream = await site.BeginEvents(context);
             using var ending = CancellationTokenSource.CreateLinkedTokenSource(stream.Ended, _feed.Closed);
-            context.Response.ContentType = "text/event-stream";
+            Headers.OfStream(context, "text/event-stream");
             if (!RequestReader.Target(context).IsHead)
                 await Send(context, stream, client, ending);
         }

@@ -24,4 +24,11 @@ internal static class Headers
         headers.ContentSecurityPolicy = DenyAll;
         return next(context);
     }
+
+    /// <summary>Begins a response without an end. Without the second header, nginx holds its events back.</summary>
+    public static void OfStream(HttpContext context, string contentType)
+    {
+        context.Response.ContentType = contentType;
+        context.Response.Headers["X-Accel-Buffering"] = "no";
+    }
 }

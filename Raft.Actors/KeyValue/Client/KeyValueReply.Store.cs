@@ -28,7 +28,7 @@ public abstract partial record KeyValueReply
     /// <param name="Lease">The state of the lease.</param>
     public sealed record Leased(LeaseState Lease) : KeyValueReply
     {
-        /// <summary>The revision at which the keys were read, or 0.</summary>
+        /// <summary>The revision at which the lease was granted or its keys were read, or 0.</summary>
         internal long Revision { get; init; }
     }
 

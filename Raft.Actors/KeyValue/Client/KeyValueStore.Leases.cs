@@ -21,6 +21,9 @@ public sealed partial class KeyValueStore
         var reply = await Execute(grant, null, timeout, cancel).ConfigureAwait(false);
         return reply is KeyValueReply.Done done
             ? new KeyValueReply.Leased(new LeaseState(done.Lease, timeToLive, timeToLive, []))
+            {
+                Revision = done.Revision,
+            }
             : reply;
     }
 

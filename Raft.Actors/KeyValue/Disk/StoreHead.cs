@@ -9,13 +9,24 @@ namespace Raft.Actors.Store;
 /// <param name="Changes">The number of changes in the replicated history.</param>
 /// <param name="Leases">The leases.</param>
 /// <param name="Counts">The numbers of the keys.</param>
+/// <param name="Marks">The marks of the history, or null.</param>
 internal sealed record StoreHead(
-    long Position, long Revision, long Compacted, int Changes, LeaseImage Leases, KeyCounts Counts)
+    long Position, long Revision, long Compacted, int Changes, LeaseImage Leases, KeyCounts Counts,
+    HistoryMarks? Marks = null)
 {
+    // In the place of the revision: the marks come first. A head without them has the bytes of earlier versions.
+    private const long Marked = long.MaxValue;
+
     /// <summary>Writes the state.</summary>
     public void WriteTo(BinaryWriter writer)
     {
         writer.Write7BitEncodedInt64(Position);
+        if (Marks is not null)
+        {
+            writer.Write7BitEncodedInt64(Marked);
+            Marks.WriteTo(writer);
+        }
+
         writer.Write7BitEncodedInt64(Revision);
         writer.Write7BitEncodedInt64(Compacted);
         writer.Write7BitEncodedInt64(Changes);
@@ -24,7 +35,12 @@ internal sealed record StoreHead(
     }
 
     /// <summary>Reads what <see cref="WriteTo"/> wrote.</summary>
-    public static StoreHead Read(ItemReader reader) => new(
-        reader.Number(), reader.Number(), reader.Number(), checked((int)reader.Number()), LeaseImage.Read(reader),
-        KeyCounts.Read(reader));
+    public static StoreHead Read(ItemReader reader)
+    {
+        var (position, next) = (reader.Number(), reader.Number());
+        var marks = next == Marked ? HistoryMarks.Read(reader) : null;
+        return new(
+            position, marks is null ? next : reader.Number(), reader.Number(), checked((int)reader.Number()),
+            LeaseImage.Read(reader), KeyCounts.Read(reader), marks);
+    }
 }

@@ -37,7 +37,10 @@ internal sealed class ItemReader(BinaryReader reader)
     public StoredItem PlainItem() => StoredItem.Copy(Key(), Blob(ref _values), Number(), Number());
 
     /// <summary>Whether nothing follows.</summary>
-    public bool IsAtEnd() => reader.BaseStream.ReadByte() < 0;
+    public bool IsAtEnd() => ByteOrEnd() is null;
+
+    /// <summary>The next byte, or null at the end.</summary>
+    public byte? ByteOrEnd() => reader.BaseStream.ReadByte() is >= 0 and var next ? (byte)next : null;
 
     /// <summary>Reads into a buffer that the next item uses again, because an image can be very large.</summary>
     private ReadOnlySpan<byte> Blob(ref byte[] buffer)

@@ -29,6 +29,7 @@ internal static class KeyValueCodec
         Revoke = 8,
         EndLeases = 9,
         Extended = 10,      // the kind of a command follows, and then its fields with those of feature level 4
+        Shorten = 11,
 
         Get = 16,
         List = 17,
@@ -75,7 +76,8 @@ internal static class KeyValueCodec
                 .Text(put.Key).Blob(put.Value.Span).Number(put.IfIndex).Written,
         KeyValueCommand.Execute run when run.IsExtended is var isExtended =>
             Begin(Kind.Execute, isExtended, run.Transaction.SizeBytes).Write(run.Transaction, isExtended).Written,
-        KeyValueCommand.Compact compact => Begin(Kind.Compact).Number(compact.Revision).Written,
+        KeyValueCommand.Compact compact =>
+            Begin(compact.IsOwn ? Kind.Shorten : Kind.Compact).Number(compact.Revision).Written,
         KeyValueCommand.Grant grant =>
             Begin(Kind.Grant, grant.IsExtended).Signed(grant.Lease).Number(grant.TimeToLiveMs).Written,
         KeyValueCommand.Renew renew => Begin(Kind.Renew, renew.IsExtended).All(renew.Leases, Signed).Written,
@@ -159,12 +161,16 @@ internal static class KeyValueCodec
     {
         [Version, > (byte)Kind.CompareAndPut and <= (byte)Kind.EndLeases, ..] => LevelOfTransactions,
         [Version, (byte)Kind.Extended, ..] => StoreLimits.SinceLevel,
-        [Version, > (byte)Kind.Extended and < (byte)Kind.Get, ..] => int.MaxValue,
+        [Version, (byte)Kind.Shorten, ..] => StoreLimits.LevelOfMarks,
+        [Version, > (byte)Kind.Shorten and < (byte)Kind.Get, ..] => int.MaxValue,
         _ => 0,
     };
 
     /// <summary>Whether a command needs the history: it is no put or delete of one key.</summary>
     public static bool IsLater(ReadOnlyMemory<byte> bytes) => LevelOf(bytes) > 0;
+
+    /// <summary>Whether a command is <see cref="KeyValueCommand.EndLeases"/>.</summary>
+    public static bool EndsLeases(ReadOnlyMemory<byte> bytes) => bytes.Span is [Version, (byte)Kind.EndLeases];
 
     private static KeyValueCommand? DecodeLater(ReadOnlyMemory<byte> bytes, out string problem)
     {
@@ -175,6 +181,7 @@ internal static class KeyValueCodec
         {
             Kind.Execute => new KeyValueCommand.Execute(TransactionCodec.ReadTransaction(ref reader, isExtended)),
             Kind.Compact => new KeyValueCommand.Compact(reader.Number()),
+            Kind.Shorten => new KeyValueCommand.Compact(reader.Number()) { IsOwn = true },
             Kind.Grant => new KeyValueCommand.Grant(reader.Signed(), reader.Number()),
             Kind.Renew => new KeyValueCommand.Renew(TransactionCodec.All(ref reader, Signed)),
             Kind.Revoke => new KeyValueCommand.Revoke(reader.Signed(), isExtended ? reader.Number() : 0),

@@ -94,5 +94,10 @@ public sealed class KeyValueImage : IMachineView, IReadOnlyCollection<KeyValueIt
             writer.Write7BitEncodedInt(change.Either.Key.Length);
             writer.Write(change.Either.Key);
         }
+
+        if (history.Marks is null)
+            return;
+        writer.Write(KeyValueImageReader.Marked);
+        history.Marks.WriteTo(writer);
     }
 }

@@ -14,6 +14,11 @@ internal sealed class KeyValueImageReader(ItemReader reader, ItemLoader loader)
     /// <summary>What a change has of the time before it: the new key, or the old item.</summary>
     public const byte Created = 4, Replaced = 5;
 
+    /// <summary>After the changes: <see cref="HistoryMarks"/> follow.</summary>
+    public const byte Marked = 6;
+
+    private const string TooLong = "The key-value image has more bytes after its end.";
+
     /// <summary>Reads the image to its end.</summary>
     /// <param name="local">The history that the node keeps for itself.</param>
     /// <param name="revision">The revision if the image has no history.</param>
@@ -26,9 +31,7 @@ internal sealed class KeyValueImageReader(ItemReader reader, ItemLoader loader)
             var store = hasHistory
                 ? new VersionedStore(local, items, reader.Number(), ReadHistory(items))
                 : new VersionedStore(local, items, revision, null);
-            return reader.IsAtEnd()
-                ? store
-                : throw new InvalidDataException("The key-value image has more bytes after its end.");
+            return reader.IsAtEnd() ? store : throw new InvalidDataException(TooLong);
         }
         catch
         {
@@ -91,7 +94,12 @@ internal sealed class KeyValueImageReader(ItemReader reader, ItemLoader loader)
             });
         }
 
-        return new StoreHistory(compacted, leases, changes.Count, Complete(changes, items));
+        return new StoreHistory(compacted, leases, changes.Count, Complete(changes, items), reader.ByteOrEnd() switch
+        {
+            null => null,
+            Marked => HistoryMarks.Read(reader),
+            _ => throw new InvalidDataException(TooLong),
+        });
     }
 
     /// <summary>

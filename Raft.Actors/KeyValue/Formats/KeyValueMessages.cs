@@ -80,7 +80,11 @@ internal abstract record KeyValueCommand
 
     /// <summary>Drops the changes before a revision. The answer is <see cref="KeyValueAnswer.Done"/>.</summary>
     /// <param name="Revision">The first revision that can be read afterwards.</param>
-    public sealed record Compact(long Revision) : KeyValueCommand;
+    public sealed record Compact(long Revision) : KeyValueCommand
+    {
+        /// <summary>Whether the leader frees memory, and no client has asked for it.</summary>
+        internal bool IsOwn { get; init; }
+    }
 
     /// <summary>Creates a lease. The answer is <see cref="KeyValueAnswer.Done"/> with its id.</summary>
     /// <param name="Lease">Its id, or 0 for a new one.</param>

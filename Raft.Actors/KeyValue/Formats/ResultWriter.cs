@@ -31,6 +31,15 @@ internal sealed class ResultWriter
         return writer.Finish(result.Revision);
     }
 
+    /// <summary>The result of a transaction that is one put, without the previous item.</summary>
+    public static ReadOnlyMemory<byte> OfPut(long revision)
+    {
+        var writer = new ResultWriter();
+        writer.Begin(succeeded: true, operations: 1);
+        writer.Put(previous: null);
+        return writer.Finish(revision);
+    }
+
     /// <summary>Begins the results of the transaction, or of a nested one.</summary>
     public void Begin(bool succeeded, int operations)
     {

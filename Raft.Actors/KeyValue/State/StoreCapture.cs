@@ -21,4 +21,6 @@ internal sealed record StoreCapture(IItems Items, long Count, long Index, StoreH
 /// <param name="Leases">The leases.</param>
 /// <param name="Count">The number of changes.</param>
 /// <param name="Changes">The changes from that revision on, the oldest first.</param>
-internal sealed record StoreHistory(long Compacted, LeaseImage Leases, int Count, IEnumerable<ItemChange> Changes);
+/// <param name="Marks">What it remembers of earlier changes, or null.</param>
+internal sealed record StoreHistory(
+    long Compacted, LeaseImage Leases, int Count, IEnumerable<ItemChange> Changes, HistoryMarks? Marks = null);

@@ -48,7 +48,7 @@ internal sealed partial class VersionedStore : IDisposable
         var (changed, counts) = _items.BeginCommit(newDisk);
         var head = new StoreHead(
             position, Revision, HasHistory ? Compacted : 0, _replicated,
-            HasHistory ? _leases.Capture() : LeaseImage.Empty, counts);
+            HasHistory ? _leases.Capture() : LeaseImage.Empty, counts, _marks);
         return new StoreChanges(_committed, head, _changes.Slice(first, _changes.Count - first), changed.From([]));
     }
 
@@ -76,5 +76,5 @@ internal sealed partial class VersionedStore : IDisposable
     private static (long Index, StoreHistory? History) HistoryOf(IStoreView view, StoreHead head) =>
         head.Compacted == 0
             ? (RevisionOf(head.Position, head.Revision), null)
-            : (head.Revision, new StoreHistory(head.Compacted, head.Leases, head.Changes, view.History));
+            : (head.Revision, new StoreHistory(head.Compacted, head.Leases, head.Changes, view.History, head.Marks));
 }

@@ -112,6 +112,14 @@ internal sealed partial class VersionedStore
             end < _changes.Count ? _changes[end - 1].At.Index : Math.Max(index, _revision), 0);
     }
 
+    /// <summary>
+    /// The dropped changes after a revision. Null if there are none, or if a client has compacted some of them: they
+    /// stay compacted for all watches, as in etcd.
+    /// </summary>
+    public HistoryGap? GapAfter(long revision) => revision < _completeAfter && revision + 1 >= _marks?.Ordered
+        ? new HistoryGap(revision, Math.Max(_completeAfter, OldestReadable), _revision, _marks.LastDelete > revision)
+        : null;
+
     private bool IsPast(long revision) => revision != 0 && revision < _revision;
 }
 

@@ -13,9 +13,7 @@ namespace Raft.Actors.Store;
 /// </remarks>
 internal sealed partial class VersionedStore
 {
-    /// <summary>
-    /// The longest time in the replicated history. All nodes must drop the same changes, so it is not a setting.
-    /// </summary>
+    /// <summary>The longest time in the replicated history below <see cref="StoreLimits.LevelOfMarks"/>.</summary>
     public const long MaxHistoryMs = 10 * 60_000;
 
     private const int TrimInterval = 4096;
@@ -29,6 +27,7 @@ internal sealed partial class VersionedStore
     private long _revision;
     private long _completeAfter;            // _changes has all changes after this position, also before Oldest
     private bool _isOrderKnown;
+    private HistoryMarks? _marks;
     private StoreLimits _limits = StoreLimits.Of(0);
     private long _committed;                // the position of the last commit, or 0
 
@@ -49,7 +48,8 @@ internal sealed partial class VersionedStore
         _completeAfter = history is null ? index : history.Compacted - 1;
         if (history is null)
             return;
-        (HasHistory, Compacted, Ordered, Oldest) = (true, history.Compacted, history.Compacted, history.Compacted);
+        (HasHistory, Compacted, Oldest, _marks) = (true, history.Compacted, history.Compacted, history.Marks);
+        Ordered = _marks?.Ordered ?? Compacted;
         _leases = LeaseTable.Of(history.Leases);
         foreach (var change in history.Changes)
             Record(change);
@@ -76,6 +76,9 @@ internal sealed partial class VersionedStore
     /// <summary>Whether the history is part of the replicated state.</summary>
     public bool HasHistory { get; private set; }
 
+    /// <summary>Whether the store has <see cref="HistoryMarks"/>.</summary>
+    public bool HasMarks => _marks is not null;
+
     /// <summary>The position of the last change, at least 1.</summary>
     public long Revision => Math.Max(1, Volatile.Read(ref _revision));
 
@@ -83,8 +86,8 @@ internal sealed partial class VersionedStore
     public long Compacted { get; private set; }
 
     /// <summary>
-    /// The highest revision up to which a client has ordered a compaction. Images do not have it, so after a restore it
-    /// is <see cref="Compacted"/>. No command depends on it.
+    /// The highest revision up to which a client has ordered a compaction. After a restore from an image without
+    /// <see cref="HistoryMarks"/> it is <see cref="Compacted"/>. No command depends on it.
     /// </summary>
     public long Ordered { get; private set; }
 
@@ -119,13 +122,14 @@ internal sealed partial class VersionedStore
         if (limits.HasBudget && BytesFor(limits) > limits.HistoryBytes && _changes[^_replicated].At.Index == _revision)
             DropHistory();
         var isOtherEpoch = at.Index >> EpochShift != _revision >> EpochShift;
-        if (HasHistory && !isOtherEpoch)
-            return;
+        var isFirst = !HasHistory;
         HasHistory = true;
         if (isOtherEpoch)
             BeginEpoch(at.Index);
-        else
+        else if (isFirst)
             (_replicated, _replicatedBytes, _revision, Compacted) = (0, default, at.Index, at.Index);
+        if (limits.HasMarks)
+            _marks ??= new HistoryMarks(Compacted, _revision);
     }
 
     /// <summary>Continues at a much higher revision, and counts all before it as compacted.</summary>
@@ -133,6 +137,7 @@ internal sealed partial class VersionedStore
     {
         (_replicated, _replicatedBytes, _revision) = (0, default, position);
         Compacted = HasHistory ? position : Compacted;
+        _marks = _marks is null ? null : new HistoryMarks(position, position);
         Pins.Clear();
         _changes.Clear();
         (Oldest, _completeAfter) = (position, position - 1);
@@ -174,13 +179,21 @@ internal sealed partial class VersionedStore
     }
 
     /// <summary>Drops the changes before a revision. Returns the problem, or null.</summary>
-    public StoreProblem? Compact(long revision)
+    /// <param name="revision">The revision.</param>
+    /// <param name="isOrdered">Whether a client wants it. If not, the leader frees memory.</param>
+    public StoreProblem? Compact(long revision, bool isOrdered)
     {
         if (revision > Revision)
             return StoreProblem.FutureRevision;
+        if (isOrdered)
+        {
+            _isOrderKnown |= revision >= Ordered;
+            Ordered = Math.Max(Ordered, revision);
+            _marks = _marks?.Ordered < revision ? _marks with { Ordered = revision } : _marks;
+        }
+
         // This node may have older changes than the replicated history.
-        _isOrderKnown |= revision >= Ordered;
-        (Ordered, Oldest) = (Math.Max(Ordered, revision), Math.Max(Oldest, revision));
+        Oldest = Math.Max(Oldest, revision);
         if (revision <= Compacted)
             return StoreProblem.Compacted;
         Compacted = revision;
@@ -195,7 +208,7 @@ internal sealed partial class VersionedStore
         Pins.Expire(clockMs);
         while (_replicated > 0 && _changes[^_replicated] is var first && first.At.Index != _revision
             && (first.At.Index < Compacted || BytesFor(limits) > limits.HistoryBytes
-                || first.At.ClockMs < clockMs - MaxHistoryMs))
+                || (!limits.HasMarks && first.At.ClockMs < clockMs - MaxHistoryMs)))
         {
             _replicated--;
             _replicatedBytes = (_replicatedBytes.Old - first.OldBytes, _replicatedBytes.New - first.NewBytes);
@@ -222,7 +235,7 @@ internal sealed partial class VersionedStore
 
     /// <summary>Captures the state. The copy does not change, and must be disposed.</summary>
     public StoreCapture Capture() => new(_items.Capture(), Count, _revision, HasHistory
-        ? new StoreHistory(Compacted, _leases.Capture(), _replicated, _changes.CaptureLast(_replicated))
+        ? new StoreHistory(Compacted, _leases.Capture(), _replicated, _changes.CaptureLast(_replicated), _marks)
         : null);
 
     private void DropHistory()
@@ -243,6 +256,8 @@ internal sealed partial class VersionedStore
         if (_itemsHash is not null)
             _itemsHash += HashOf(change);
         _revision = at.Index;
+        if (after is null && _marks?.LastDelete < at.Index)
+            _marks = _marks with { LastDelete = at.Index };
         quotas?.Count(new KeyGrowth(before, after));
         if (after is { Lease: not 0 } && _leases.Find(after.Lease) is { } joined)
             joined.MemoryBytes += after.MemoryBytes;

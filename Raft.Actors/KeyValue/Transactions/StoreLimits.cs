@@ -16,8 +16,14 @@ namespace Raft.Actors.Store;
 /// </param>
 internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long DeletedBytes, bool HasBudget)
 {
-    /// <summary>The first feature level with the present limits.</summary>
+    /// <summary>The first feature level with the present limits of a command.</summary>
     public const int SinceLevel = 4;
+
+    /// <summary>The first feature level whose history has <see cref="HistoryMarks"/>, and no limit by age.</summary>
+    public const int LevelOfMarks = 5;
+
+    /// <summary>The highest feature level of the store.</summary>
+    public const int KnownLevel = LevelOfMarks;
 
     /// <summary>The first feature level whose history has a limit in a store on the disk too.</summary>
     public const int LevelOfDisks = 3;
@@ -48,9 +54,13 @@ internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long 
 
     private static readonly StoreLimits AtLevel2 = new(32 << 20, false, long.MaxValue, HasBudget: false);
     private static readonly StoreLimits AtLevel3 = new(64 << 20, true, MaxChangedBytes, HasBudget: false);
+    private static readonly StoreLimits AtLevel4 = AtLevel3 with { HasBudget = true, HasLeaseGrace = true };
 
-    /// <summary>The limits from <see cref="SinceLevel"/> on.</summary>
-    public static StoreLimits Present { get; } = AtLevel3 with { HasBudget = true, HasLeaseGrace = true };
+    /// <summary>The limits at <see cref="KnownLevel"/>.</summary>
+    public static StoreLimits Present { get; } = AtLevel4 with { HasMarks = true };
+
+    /// <summary>See <see cref="LevelOfMarks"/>.</summary>
+    public bool HasMarks { get; init; }
 
     /// <summary>Whether a new term gives leases <see cref="LeaseTable.GraceMs"/>, and not their whole TTL.</summary>
     public bool HasLeaseGrace { get; init; }
@@ -70,7 +80,16 @@ internal sealed record StoreLimits(long HistoryBytes, bool CountsNewItems, long 
     /// <summary>See <see cref="MaxLeases"/>.</summary>
     public int Leases { get; init; } = MaxLeases;
 
+    /// <summary>Whether a change of one key with this many old and new bytes is far below every limit.</summary>
+    public bool AllowOneKey(long bytes) =>
+        bytes + ItemPages.ItemOverhead <= Math.Min(ResultBytes, Math.Min(LoadedBytes, ChangedBytes));
+
     /// <summary>The limits at a feature level of the log.</summary>
-    public static StoreLimits Of(int level) =>
-        level >= SinceLevel ? Present : level == LevelOfDisks ? AtLevel3 : AtLevel2;
+    public static StoreLimits Of(int level) => level switch
+    {
+        >= LevelOfMarks => Present,
+        SinceLevel => AtLevel4,
+        LevelOfDisks => AtLevel3,
+        _ => AtLevel2,
+    };
 }

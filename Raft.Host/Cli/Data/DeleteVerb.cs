@@ -11,7 +11,8 @@ internal sealed class DeleteVerb : ClientVerb
 
     private readonly Option<bool> _prefix = new("--prefix")
     {
-        Description = "Delete all keys that begin with KEY, together. An empty KEY means all keys",
+        Description = "Delete all keys that begin with KEY: together, or in pages if they are too large for that. An "
+            + "empty KEY means all keys",
     };
 
     public DeleteVerb()
@@ -48,6 +49,8 @@ internal sealed class DeleteVerb : ClientVerb
     {
         var path = $"/v1/kv?prefix={Uri.EscapeDataString(line.GetValue(_key)!)}";
         var answer = await cluster.Write(HttpMethod.Delete, path, null, null, cancel);
+        if (PagedDelete.MayBeTooLarge(answer))
+            answer = await new PagedDelete(cluster, path, line.InvocationConfiguration.Error).Run(cancel) ?? answer;
         if (!answer.Ok)
             return Fail(line, answer);
         var count = answer.Read(TransactionJson.Bodies.PrefixDeletedBody).Deleted;

@@ -12,7 +12,7 @@ internal sealed class BackupOptions
 
     private readonly Argument<string> _file = new("FILE")
     {
-        Description = "A file that raft backup wrote, or etcdctl snapshot save of etcd 3.4 or 3.5",
+        Description = "A file that raft backup wrote, or etcdctl snapshot save of etcd 3.4 to 3.7",
     };
 
     private readonly Option<bool> _skipHash = new("--skip-hash-check")

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
+using Raft.AspNetCore;
 using Raft.Host.Store;
 
 namespace Raft.Host.Etcd;
@@ -173,7 +174,7 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
         public Task WriteAsync(T message, CancellationToken cancellationToken)
         {
             if (!context.Response.HasStarted)
-                context.Response.ContentType = Json;
+                Headers.OfStream(context, Json);
             return ProtobufJson.WriteResult(context.Response.Body, (IMessage)message!, cancellationToken);
         }
     }

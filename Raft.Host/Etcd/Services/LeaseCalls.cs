@@ -17,10 +17,15 @@ internal sealed class LeaseCalls(EtcdCalls calls) : LeaseService.LeaseBase
     {
         if (request.TTL > MaxSeconds)
             throw EtcdError.LongLease;
-        var lease = await calls.Service.Grant(
+        var granted = await calls.Service.Grant(
             EtcdCalls.CallerOf(context), request.ID, TimeSpan.FromSeconds(Math.Max(1, request.TTL)),
             calls.Timeout(context));
-        return new LeaseGrantResponse { Header = calls.Header(), ID = lease.Id, TTL = Seconds(lease.TimeToLive) };
+        return new LeaseGrantResponse
+        {
+            Header = calls.Header(granted.Revision),
+            ID = granted.Lease.Id,
+            TTL = Seconds(granted.Lease.TimeToLive),
+        };
     }
 
     public override async Task<LeaseRevokeResponse> LeaseRevoke(LeaseRevokeRequest request, ServerCallContext context)

@@ -14,12 +14,12 @@ internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) :
 {
     /// <summary>
     /// The version of etcd whose API this is. Clients choose their calls by it: kube-apiserver needs 3.5.13 for
-    /// consistent lists from its cache.
+    /// consistent lists from its cache, and kubeadm refuses an old one.
     /// </summary>
-    public const string ApiVersion = "3.5.21";
+    public const string ApiVersion = "3.6.14";
 
     /// <summary>The version of etcd from which all members have these calls.</summary>
-    public const string StorageVersion = "3.5.0";
+    public const string StorageVersion = "3.6.0";
 
     private const int MaxAlarms = 1000;
 
@@ -48,6 +48,7 @@ internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) :
             RaftTerm = (ulong)status.Term,
             RaftAppliedIndex = (ulong)status.AppliedIndex,
             IsLearner = !status.Configuration.IsVoter(status.Node),
+            DowngradeInfo = new DowngradeInfo(),
         };
         if (status.Leader is null)
             response.Errors.Add("etcdserver: no leader");

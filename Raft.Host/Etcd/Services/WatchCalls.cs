@@ -147,7 +147,8 @@ internal sealed class WatchStream(
             return false;
         if (news.Compacted > 0)
         {
-            await End(watch.Id, news.Compacted);
+            if (!await calls.Service.TryContinue(session, news))
+                await End(watch.Id, news.Compacted);
             return true;
         }
 

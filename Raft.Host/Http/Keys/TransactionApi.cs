@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -39,19 +40,31 @@ internal sealed class TransactionApi(StoreService service, RequestReader request
 
     private async Task DeletePrefix(HttpContext context)
     {
-        if (await requests.Timeout(context, "prefix") is not { } timeout)
+        if (await requests.Timeout(context, "prefix", "limit") is not { } timeout)
             return;
         if (RequestReader.Target(context)["prefix"] is not { } prefix)
         {
             await Problems.BadRequest(context, "prefix is missing: it says which keys to delete.");
             return;
         }
-        var delete = Transaction.Of(new Operation.Delete(KeyRange.Prefix(prefix)));
+        var (keys, more) = (KeyRange.Prefix(prefix), (bool?)null);
+        if (RequestReader.Target(context)["limit"] is { } text)
+        {
+            if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) || limit == 0)
+            {
+                await Problems.BadRequest(context, "limit must be a number of keys, at least 1.");
+                return;
+            }
+
+            (keys, more) = await service.FirstKeys(Callers.Of(context), keys, limit, timeout);
+        }
+
+        var delete = Transaction.Of(new Operation.Delete(keys));
         var done = await service.Execute(Callers.Of(context), delete, timeout, StoreRequests.Place(context));
         // In a session the response is that of the first request with this number, which may be another one.
         await (done.Result.Results is [OperationResult.Delete { Count: var count }]
             ? JsonAnswer.Send(
-                context, new PrefixDeletedBody(prefix, count, done.Index, done.Term),
+                context, new PrefixDeletedBody(prefix, count, done.Index, done.Term) { More = more },
                 TransactionJson.Bodies.PrefixDeletedBody)
             : Problems.Of(context, done));
     }

@@ -47,7 +47,7 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
         var (session, watch) = await service.WatchReadable(Callers.Of(context), filter, after, timeout);
         using (session)
         {
-            context.Response.ContentType = "text/event-stream";
+            Headers.OfStream(context, "text/event-stream");
             if (!target.IsHead)
                 await new EventStream(context, service, session, watch, after).Run(node);
         }
@@ -93,7 +93,7 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
                 }
 
                 if (session.TryNext() is { } news)
-                    await (news.Compacted > 0 ? SendAll() : Send(news));
+                    await (news.Compacted > 0 ? PassGap(news) : Send(news));
                 else if (ProgressInterval - sinceProgress.Elapsed is { Ticks: > 0 } left)
                     await session.Wait(left + TimeSpan.FromMilliseconds(1));
                 if (sinceProgress.Elapsed < ProgressInterval)
@@ -135,6 +135,12 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
             }
 
             _after = Math.Max(_after, news.UpTo);
+        }
+
+        private async Task PassGap(WatchNews ended)
+        {
+            if (!await service.TryContinue(session, ended))
+                await SendAll();
         }
 
         /// <summary>Sends all items in the place of changes that are gone.</summary>

@@ -14,13 +14,16 @@ namespace Raft.Host.Http;
 /// <param name="identities">Knows whether the node has caught up since its start.</param>
 internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Identities identities)
 {
+    // HAProxy's checks send OPTIONS.
+    private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Options];
+
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/health/live", context => Write(context, new HealthBody("live")));
-        routes.MapGet("/health/ready", Ready);
-        routes.MapGet("/livez", context => WriteLine(context, "ok"));
-        routes.MapGet("/readyz", ReadyAsText);
-        routes.MapGet("/health", Health);
+        routes.MapMethods("/health/live", Methods, context => Write(context, new HealthBody("live")));
+        routes.MapMethods("/health/ready", Methods, Ready);
+        routes.MapMethods("/livez", Methods, context => WriteLine(context, "ok"));
+        routes.MapMethods("/readyz", Methods, ReadyAsText);
+        routes.MapMethods("/health", Methods, Health);
     }
 
     private async Task Ready(HttpContext context)

@@ -61,6 +61,8 @@ internal sealed class Authorization(StoreService service, BodyReader bodies)
             return reads
                 ? Demand.Of("read", Right.Read, KeyRange.Of(key))
                 : Demand.Of(HttpMethods.IsDelete(method) ? "delete" : "put", Right.Write, KeyRange.Of(key));
+        if (HttpMethods.IsOptions(method) && ProbePaths.Has(path))
+            return null;
         if (!reads)
             return path == "/v1/txn" ? Demand.AnyKeys
                 : path == "/v1/kv" || path == "/v1/sessions" ? Demand.WriteSome

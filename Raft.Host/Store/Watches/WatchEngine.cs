@@ -1,4 +1,6 @@
+using System.Net;
 using Raft.Actors.Store;
+using Raft.Host.Security;
 
 namespace Raft.Host.Store.Watches;
 
@@ -11,7 +13,7 @@ namespace Raft.Host.Store.Watches;
 /// watches of the oldest one are behind, like a watch that begins in the past, and read the history.
 /// </remarks>
 /// <param name="history">Returns about this many changes after a revision.</param>
-/// <param name="maxWatchers">The most watches, and the most streams.</param>
+/// <param name="maxWatchers">The most watches, and the most streams: see <see cref="WatchPlaces"/>.</param>
 /// <param name="maxHeldBytes">The most memory of the held revisions, besides one that is larger.</param>
 internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWatchers, long maxHeldBytes)
 {
@@ -33,9 +35,9 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
 
     // The history of a node that starts again has not reached these watches yet.
     private readonly HashSet<Watcher> _parked = [];
+    private readonly WatchPlaces _groups = new(maxWatchers), _watchers = new(maxWatchers);
     private HeldRevision? _large;
     private long _heldBytes;
-    private int _groups, _watchers;
 
     /// <summary>The revision of the store. It never goes back.</summary>
     public long Revision { get; private set; }
@@ -56,12 +58,13 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     public long Visits => _index.Visits;
 
     /// <summary>Adds a stream; null if there are too many.</summary>
-    public WatchGroup? Open(Action wake)
+    public WatchGroup? Open(Action wake, IPAddress? from = null)
     {
-        if (_groups >= maxWatchers)
+        var client = ClientAddress.Of(from);
+        if (!_groups.HaveRoom(client, 1))
             return null;
-        _groups++;
-        return new WatchGroup(wake);
+        _groups.Count(client, 1);
+        return new WatchGroup(wake, client);
     }
 
     /// <summary>Removes a stream with its watches.</summary>
@@ -69,7 +72,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     {
         foreach (var watch in group.Watchers.ToList())
             Remove(watch);
-        _groups--;
+        _groups.Count(group.Client, -1);
     }
 
     /// <summary>Adds a watch; null if there are too many.</summary>
@@ -79,16 +82,23 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     /// <param name="after">The last revision that its client does not want; null to begin now.</param>
     public Watcher? Add(WatchGroup group, long id, WatchFilter filter, long? after)
     {
-        if (_watchers + WeightOf(filter) > maxWatchers)
+        if (!_watchers.HaveRoom(group.Client, WeightOf(filter)))
             return null;
-        _watchers += WeightOf(filter);
-        var watch = new Watcher(group, id, filter) { After = after ?? Revision, Begun = Revision };
-        group.Watchers.Add(watch);
+        var watch = new Watcher(group, id, filter) { Begun = Revision };
+        Continue(watch, after ?? Revision);
+        return watch;
+    }
+
+    /// <summary>Continues a watch that has ended as compacted, after a later revision.</summary>
+    public void Continue(Watcher watch, long after)
+    {
+        _watchers.Count(watch.Group.Client, WeightOf(watch.Filter));
+        (watch.After, watch.IsBehind) = (after, false);
+        watch.Group.Watchers.Add(watch);
         Count++;
         _index.Add(watch);
-        if (watch.After < Revision)
-            FallBehind(watch, watch.After);
-        return watch;
+        if (after < Revision)
+            FallBehind(watch, after);
     }
 
     /// <summary>Removes a watch, if it has not ended.</summary>
@@ -97,7 +107,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         if (!watch.Group.Watchers.Remove(watch))
             return;
         Count--;
-        _watchers -= WeightOf(watch.Filter);
+        _watchers.Count(watch.Group.Client, -WeightOf(watch.Filter));
         _index.Remove(watch);
         _parked.Remove(watch);
         watch.Turn.List?.Remove(watch.Turn);

@@ -65,10 +65,14 @@ internal sealed class WatchHub : IDisposable
     /// <summary>The hash of all keys at a revision, or null if the store does not have that revision.</summary>
     public (ulong Hash, long Revision)? HashAt(long revision) => _machine.HashAt(revision);
 
+    /// <summary>See <see cref="VersionedStore.GapAfter"/>.</summary>
+    public HistoryGap? GapAfter(long revision) => _machine.GapAfter(revision);
+
     /// <summary>Waits until the store of this node has a revision, with a time limit.</summary>
     public async Task Reach(long revision, TimeSpan timeout, CancellationToken cancel)
     {
-        for (var begun = Stopwatch.GetTimestamp(); Revision < revision;)
+        // An empty store reports revision 1, which needs no change.
+        for (var begun = Stopwatch.GetTimestamp(); revision > Math.Max(1, Revision);)
         {
             Task advanced;
             lock (Engine)

@@ -1,3 +1,4 @@
+using System.Net;
 using Raft.Actors.Store;
 
 namespace Raft.Host.Store.Watches;
@@ -69,8 +70,11 @@ internal sealed class Watcher(WatchGroup group, long id, WatchFilter filter)
 
 /// <summary>The watches of one stream.</summary>
 /// <param name="wake">Is called when the stream gets something to send. It must be fast and must not throw.</param>
-internal sealed class WatchGroup(Action wake)
+/// <param name="client">The address of its client.</param>
+internal sealed class WatchGroup(Action wake, IPAddress client)
 {
+    public IPAddress Client => client;
+
     public Action Wake => wake;
 
     public HashSet<Watcher> Watchers { get; } = [];

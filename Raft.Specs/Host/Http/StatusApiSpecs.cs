@@ -13,7 +13,7 @@ public sealed class StatusApiSpecs : HttpFixture
             "commitIndex":8,"appliedIndex":7,
             "lastIndex":9,"snapshotIndex":0,
             "peers":[{"node":"node-1","address":"127.0.0.1:9001","role":"voter","matchIndex":null,"lastHeardMs":null}],
-            "version":"VERSION","featureLevel":4,"clusterFeatureLevel":0,"alarms":[]}
+            "version":"VERSION","featureLevel":5,"clusterFeatureLevel":0,"alarms":[]}
             """.ReplaceLineEndings("").Replace("VERSION", FakeStatus.Version, StringComparison.Ordinal),
             (await Get("/v1/status")).Text);
     }

@@ -126,6 +126,22 @@ public class TransactionApiSpecs
         Assert.Equal(2, (await Cli.Run("txn", "if a exists", "--nodes", nodes)).Code);
     }
 
+    [Fact]
+    public async Task A_prefix_that_is_too_large_for_a_transaction_is_deleted_in_pages()
+    {
+        await using var node = await FakeNode.Start();
+        var value = new byte[1 << 20];
+        foreach (var key in Enumerable.Range(0, 140).Select(number => $"old/{number}").Append("old0"))
+            await node.Store.Client.Put(key, value, null, null, TimeSpan.FromMinutes(1));
+
+        var run = await Cli.Run("delete", "old/", "--prefix", "--timeout", "60s", "--nodes", $"{node.Address}");
+
+        Assert.Equal((0, "140 keys deleted\n"), (run.Code, run.Output));
+        Assert.Contains("This is not atomic", run.Error);
+        Assert.Equal("""{"count":1}""", (await Send(node, HttpMethod.Get, "/v1/kv?prefix=&count")).Body);
+        Assert.Equal(HttpStatusCode.BadRequest, (await Send(node, HttpMethod.Delete, "/v1/kv?prefix=&limit=0")).Status);
+    }
+
     private static async Task<(HttpStatusCode Status, string Body)> Send(
         FakeNode node, HttpMethod method, string path, string? body = null, string? ifMatch = null)
     {

@@ -88,6 +88,29 @@ public sealed class AuditSpecs : IDisposable
             int.Parse(Lines("audit.1.jsonl")[^1].Path!, null) + 1, int.Parse(Lines("audit.jsonl")[0].Path!, null));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task After_logrotate_the_next_line_is_in_a_new_file(bool truncates)
+    {
+        if (OperatingSystem.IsWindows())
+            return;                     // there no other program can change the open file
+        var file = Path.Combine(_folder, AuditLog.FileName);
+        await using (var log = new AuditLog(new AuditSettings(_folder, true, 1000, 3), Assert.Fail))
+        {
+            await log.Add(new AuditLine(DateTime.UnixEpoch, Path: "1"));
+            await Wait.Until(
+                "the line is written", () => Task.FromResult(File.Exists(file) && new FileInfo(file).Length > 0));
+            if (truncates)
+                await new FileStream(file, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).DisposeAsync();
+            else
+                File.Delete(file);
+            await log.Add(new AuditLine(DateTime.UnixEpoch, Path: "2"));
+        }
+
+        Assert.Equal("2", Assert.Single(Lines(AuditLog.FileName)).Path);
+    }
+
     [Fact]
     public async Task Lines_that_cannot_be_written_are_counted_and_reported_once()
     {

@@ -26,6 +26,11 @@ public sealed class RouteTableSpecs : IDisposable
     {
         ["GET /"] = Right.None,
         ["GET /dashboard/{file}"] = Right.None,
+        ["OPTIONS /health"] = Right.None,
+        ["OPTIONS /health/live"] = Right.None,
+        ["OPTIONS /health/ready"] = Right.None,
+        ["OPTIONS /livez"] = Right.None,
+        ["OPTIONS /readyz"] = Right.None,
         ["GET /health"] = Right.None,
         ["GET /health/live"] = Right.None,
         ["GET /health/ready"] = Right.None,

@@ -14,19 +14,7 @@ public sealed class KubeadmSpecs : IDisposable
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_certificates_of_kubeadm_serve_clients_and_peers_and_an_added_member_is_listed_as_it_is()
     {
-        // With a version and an address kubeadm asks neither the network nor the routes.
-        await File.WriteAllTextAsync(Path.Combine(_folder, "kubeadm.yaml"), $$"""
-            apiVersion: kubeadm.k8s.io/v1beta4
-            kind: InitConfiguration
-            localAPIEndpoint: { advertiseAddress: 192.0.2.1 }
-            nodeRegistration: { name: control-1, criSocket: "unix://{{_folder}}/none.sock" }
-            ---
-            apiVersion: kubeadm.k8s.io/v1beta4
-            kind: ClusterConfiguration
-            kubernetesVersion: {{(await Tool.Run(_folder, "kubeadm", "version", "-o", "short")).Trim()}}
-            certificatesDir: {{_folder}}
-
-            """);
+        await Configure("");
         foreach (var part in (string[])
             ["etcd-ca", "etcd-server", "etcd-peer", "etcd-healthcheck-client", "apiserver-etcd-client"])
             await Tool.Run(_folder, "kubeadm", "init", "phase", "certs", part, "--config", "kubeadm.yaml");
@@ -47,6 +35,46 @@ public sealed class KubeadmSpecs : IDisposable
             "member", "list");
         await Until(check, $"127.0.0.1:{_clients[1]} is healthy", "endpoint", "health", "--cluster");
     }
+
+    [ProgramFact("kubeadm")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_preflight_check_of_kubeadm_accepts_the_version()
+    {
+        await File.WriteAllTextAsync(Path.Combine(_folder, "a.conf"), $$"""
+            raft { node = a, members.a = "127.0.0.1:{{_peers[0]}}", host.http.port = {{_clients[0]}} }
+            """);
+        await Configure($$"""etcd: { external: { endpoints: ["http://127.0.0.1:{{_clients[0]}}"] } }""");
+        await using var node = HostProcess.Start(
+            "node", "--config", Path.Combine(_folder, "a.conf"), "--data", Path.Combine(_folder, "data"));
+        await node.WaitForOutput("listens:");
+
+        // Without a PATH kubeadm starts no other program. So its checks of the kubelet and the runtime fail.
+        var (_, printed) = await Tool.Try(
+            _folder, "sh",
+            [
+                "-c", "exec env -i PATH=/none \"$(command -v kubeadm)\" init phase preflight -v 1 "
+                + "--config kubeadm.yaml --ignore-preflight-errors IsPrivilegedUser",
+            ]);
+
+        Assert.Contains("validating the external etcd version", printed);
+        Assert.DoesNotContain("ExternalEtcdVersion", printed);
+    }
+
+    // With a version and an address kubeadm asks neither the network nor the routes.
+    private async Task Configure(string more) =>
+        await File.WriteAllTextAsync(Path.Combine(_folder, "kubeadm.yaml"), $$"""
+            apiVersion: kubeadm.k8s.io/v1beta4
+            kind: InitConfiguration
+            localAPIEndpoint: { advertiseAddress: 192.0.2.1 }
+            nodeRegistration: { name: localhost, criSocket: "unix://{{_folder}}/none.sock" }
+            ---
+            apiVersion: kubeadm.k8s.io/v1beta4
+            kind: ClusterConfiguration
+            kubernetesVersion: {{(await Tool.Run(_folder, "kubeadm", "version", "-o", "short")).Trim()}}
+            certificatesDir: {{_folder}}
+            {{more}}
+
+            """);
 
     private async Task<HostProcess> Start(int node)
     {

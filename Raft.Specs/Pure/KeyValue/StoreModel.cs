@@ -43,12 +43,12 @@ internal sealed class StoreModel
     }
 
     /// <summary>A command ends: leases without their key end, and old revisions are dropped.</summary>
-    public void End(Moment at)
+    public void End(Moment at, int level = StoreLimits.SinceLevel)
     {
         var used = Now.Values.Select(item => item.Lease).ToHashSet();
         foreach (var (id, _) in _leases.Where(lease => lease.Value.IsOwn && !used.Contains(lease.Key)).ToList())
             _leases.Remove(id);
-        foreach (var (revision, (clockMs, _)) in _past)
+        foreach (var (revision, (clockMs, _)) in level < StoreLimits.LevelOfMarks ? _past : [])
         {
             if (revision >= Compacted && revision != Revision && clockMs < at.ClockMs - MaxAgeMs)
                 Compacted = revision + 1;

@@ -27,7 +27,7 @@ public sealed class StoreModelSpecs : IDisposable
     {
         _random = new Random(seed);
         _store = new DurableStore(new Random(seed), memoryBytes);
-        _level = seed % 3 == 0 ? 2 : StoreLimits.SinceLevel;
+        _level = (seed % 3) switch { 0 => 2, 1 => StoreLimits.SinceLevel, _ => StoreLimits.KnownLevel };
         _requests = new RandomRequests(_random, () => _model.Revision, isExtended: _level > 2);
     }
 
@@ -72,7 +72,7 @@ public sealed class StoreModelSpecs : IDisposable
         var command = _model.Revision == 0 ? new KeyValueCommand.EndLeases() : _requests.Command();
         _model.Begin(_at, _level);
         var expected = Expected(command);
-        _model.End(_at);
+        _model.End(_at, _level);
         var context = new CommandContext(_at.Index, _at.Term, _at.ClockMs) { Level = _level };
         var bytes = _store.Apply(context, KeyValueCodec.Encode(command));
         Assert.Equal(bytes, _other.Apply(context, KeyValueCodec.Encode(command)));

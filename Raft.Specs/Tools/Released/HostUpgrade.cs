@@ -76,7 +76,7 @@ internal sealed class HostUpgrade : IUpgradeCluster
     public async Task UseFeatures(int asked)
     {
         // When all nodes are upgraded, a transaction raises the level of the log. A release below it has no way back.
-        var level = Release.Level < StoreLimits.SinceLevel && MixedCluster.Members.All(_upgraded.Contains)
+        var level = Release.Level < StoreLimits.KnownLevel && MixedCluster.Members.All(_upgraded.Contains)
             ? Math.Min(Release.Level, LevelOfTransactions - 1)
             : Release.Level;
         foreach (var feature in HttpFeature.All.Where(feature => feature.Level <= level))

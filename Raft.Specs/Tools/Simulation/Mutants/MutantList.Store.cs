@@ -22,10 +22,15 @@ internal static partial class MutantList
             "first.At.Index < Compacted", "first.At.Index <= Compacted") { Spec = nameof(StoreModelSpecs) },
         new("the history is kept for ever", nameof(VersionedStore),
             "first.At.ClockMs < clockMs - MaxHistoryMs", "clockMs < 0") { Spec = nameof(StoreModelSpecs) },
+        new("a watch passes a delete that the history has dropped", nameof(VersionedStore),
+            "after is null && _marks?.LastDelete", "before is null && _marks?.LastDelete")
+        {
+            Spec = nameof(HistoryGapSpecs),
+        },
         new("a page of changes ends in the middle of a revision", nameof(VersionedStore),
             "_changes[end].At.Index == _changes[end - 1].At.Index", "end < 0") { Spec = nameof(TransactionSpecs) },
         new("watchers from before a recovery go on", nameof(VersionedStore),
-            "if (HasHistory && !isOtherEpoch)", "if (HasHistory)") { Spec = nameof(StoreModelSpecs) },
+            "if (isOtherEpoch)", "if (isOtherEpoch && isFirst)") { Spec = nameof(StoreModelSpecs) },
         new("a new leader ends leases before their full time", nameof(LeaseTable),
             "Math.Max(lease.RenewedMs, Term.SinceMs)", "lease.RenewedMs"),
         new("a new leader gives leases no grace period", nameof(LeaseTable),
@@ -73,7 +78,7 @@ internal static partial class MutantList
             "next.TryGetValue(key, out var later) ? later : items.Find(key.Key)", "items.Find(key.Key)")
         { Spec = nameof(StoreModelSpecs) },
         new("drops history otherwise than the last version in the same log", nameof(StoreLimits),
-            "level == LevelOfDisks ? AtLevel3", "level <= LevelOfDisks ? AtLevel3") { Spec = nameof(TransactionSpecs) },
+            "_ => AtLevel2", "_ => AtLevel3") { Spec = nameof(TransactionSpecs) },
         new("a list has keys that were deleted since the last commit", nameof(KeyGaps),
             "if (!item.IsDeleted)", "if (item.Version >= 0)") { Spec = nameof(StoreModelSpecs) },
         new("a commit that failed writes over later changes", nameof(PresentItems),
