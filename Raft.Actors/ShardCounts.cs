@@ -20,7 +20,8 @@ internal sealed class ShardCounts(ActorSystem system)
     public static RaftConfigException Refusal(ShardPlace shard, int right) => new(
         "count", $"{shard.Count}",
         $"{shard.Name} has {right} shards on this node, and with another number keys would be looked up in the wrong "
-        + $"groups. Start {right} shards. To change the number, copy the data to shards with another name");
+        + $"groups. Start {right} shards. To change the number, copy the data to shards with another name. "
+        + "After a restore of one shard, restore the others too");
 
     /// <summary>
     /// Returns the <see cref="NodeSetup.Permit"/> of a shard. The first call for a name waits for the disk, except in

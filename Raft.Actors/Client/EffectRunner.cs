@@ -78,7 +78,7 @@ internal sealed class EffectRunner(
             || (done.Outcome is CommandAnswer.Failed or null && !_agenda.Has(effect.Id));
         var problem = hasEnded ? null
             : $"Attempt {done.Attempt.Number} of the effect '{effect.Kind}' {IdOf(effect)} has failed: "
-                + (done.Cause?.Message ?? $"its result is not applied: {done.Outcome}");
+                + (done.Cause is { } cause ? TextOf(cause) : $"its result is not applied: {done.Outcome}");
         _effects.Ended(done.Attempt, problem, NowMs);
         if (problem is not null && _throttle.Allows(effect.Kind))
             _log.Warning(done.Cause, "{0}. It is tried again until it succeeds", problem.TrimEnd('.'));
@@ -87,6 +87,11 @@ internal sealed class EffectRunner(
                 "The command of the effect '{0}' {1} in group {2} has failed at entry {3}, and is not tried again: {4}",
                 effect.Kind, IdOf(effect), group, failed.Index, failed.Reason);
     }
+
+    // EF Core and HttpClient wrap the real cause.
+    private static string TextOf(Exception failure) => failure.GetBaseException() is var cause && cause != failure
+        ? $"{failure.Message} ({cause.GetType().Name}: {cause.Message})"
+        : failure.Message;
 
     private string IdOf(PendingEffect effect) => effect.Id.In(group);
 

@@ -12,7 +12,10 @@ internal sealed record ListPart(IReadOnlyList<JsonObject> Items, long? Next, lon
     /// <summary>The part of a list that begins at a position, from 0.</summary>
     public static ListPart Of<T>(IEnumerable<T> all, long total, long from, int count, Func<T, JsonObject> show) => new(
         [.. all.Skip((int)Math.Min(from, int.MaxValue)).Take(count).Select(show)],
-        from < total - count ? from + count : null, total);
+        NextOf(total, from, count), total);
+
+    /// <summary>The position of the part after one, or null at the end.</summary>
+    public static long? NextOf(long total, long from, int count) => from < total - count ? from + count : null;
 }
 
 /// <summary>

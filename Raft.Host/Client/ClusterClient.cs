@@ -229,7 +229,7 @@ public sealed class ClusterClient : IDisposable
         IReadOnlyList<NodeView> seen, TimeSpan left, CancellationToken cancel)
     {
         if (IsEmbedded)
-            return new ClusterView([.. seen.Select(view => view with { Name = view.Address.Segments[^1] })]);
+            return new ClusterView(seen);
         var limit = left < StatusTimeout ? left : StatusTimeout;
         var addresses = await MemberSearch.Addresses(seen, node => Describe(node, limit, cancel));
         var named = seen.Select(view => view with
@@ -272,6 +272,8 @@ public sealed class ClusterClient : IDisposable
         try
         {
             using var response = await _http.SendAsync(request, limit.Token);
+            if (write && ReadRetries.IsProxyFailure(response))
+                return HttpAnswer.Unknown($"a proxy at {request.RequestUri!.Authority} returned {response.StatusCode}");
             return HttpAnswer.Of(response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token));
         }
         catch (HttpRequestException broken) when (!write || broken.HttpRequestError == HttpRequestError.ConnectionError)
@@ -320,8 +322,16 @@ public sealed class ClusterClient : IDisposable
         return (best, seen.TrueForAll(view => view.Refused), denied);
     }
 
-    private Task<NodeView> GetStatus(Uri node, TimeSpan timeout, CancellationToken cancel) =>
-        StatusProbe.Ask(_http, node, new Uri(RootOf(node) + "/v1/status"), timeout, cancel);
+    private async Task<NodeView> GetStatus(Uri node, TimeSpan timeout, CancellationToken cancel)
+    {
+        var view = await StatusProbe.Ask(_http, node, new Uri(RootOf(node) + "/v1/status"), timeout, cancel);
+        return !IsEmbedded ? view : view with
+        {
+            Name = node.Segments[^1],
+            // The process has asked that member over Akka.Remote, and cannot tell why it is silent.
+            Error = view.Error == AspNetCore.StatusApi.NoStatus ? StatusProbe.NoAnswer : view.Error,
+        };
+    }
 
     // The store has no path of its own, and ignores one in its address.
     private string RootOf(Uri node) => IsEmbedded ? Short(node) + node.AbsolutePath.TrimEnd('/') : Short(node);

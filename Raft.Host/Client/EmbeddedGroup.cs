@@ -15,9 +15,6 @@ namespace Raft.Host.Client;
 /// <param name="Nodes">The path of each member.</param>
 internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
 {
-    // A process without a node, or one that has just stopped, can be behind the same address.
-    private const int Tries = 5;
-
     /// <summary>The path of the group in the process that serves the path of a member.</summary>
     public static Uri Above(Uri node) => new(node, "..");
 
@@ -54,17 +51,9 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
     private static Uri PathOf(Uri root, string group, string node) =>
         new($"{root.GetLeftPart(UriPartial.Path).TrimEnd('/')}/groups/{group}/nodes/{Uri.EscapeDataString(node)}");
 
-    private static async Task<HttpAnswer[]> AskAll(
-        ClusterClient client, IReadOnlyList<Uri> roots, string path, CancellationToken cancel)
-    {
-        for (var left = Tries; ; left--)
-        {
-            var answers = await Task.WhenAll(roots.Select(root => client.Ask(root, HttpMethod.Get, path, cancel)));
-            if (left == 1 || answers.Any(answer => answer.Ok)
-                || !answers.Any(answer => answer.Problem is { Status: >= 502, Title: not HttpAnswer.NoNode }))
-                return answers;
-        }
-    }
+    private static Task<HttpAnswer[]> AskAll(
+        ClusterClient client, IReadOnlyList<Uri> roots, string path, CancellationToken cancel) =>
+        Task.WhenAll(roots.Select(root => client.Ask(root, HttpMethod.Get, path, cancel)));
 
     private static HttpAnswer Explain(HttpAnswer[] answers, IReadOnlyList<Uri> roots)
     {

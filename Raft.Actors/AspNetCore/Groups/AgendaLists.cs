@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
@@ -32,13 +33,7 @@ internal static class AgendaLists
     {
         var all = MachineOf(site).Last.Agenda.Effects;
         var shown = all.Skip((int)Math.Min(asked.From, all.Count)).Take(asked.Count).ToList();
-        var progress = shown.Count > 0 && site.Group.Link.Role.Now?.Leader is { } leader
-            && MemberClients.Of(site.Group).Find(leader) is { } client
-            && await client.Read(
-                EffectAttempts.QueryFor(shown.Select(effect => effect.Id)), ReadConsistency.Stale, asked.Timeout,
-                cancel) is ReadAnswer.Value answer
-                ? EffectAttempts.Read(answer.Result)
-                : null;
+        var progress = await AskLeader(site.Group, [.. shown.Select(effect => effect.Id)], asked.Timeout, cancel);
         var items = shown.Select((effect, at) => new JsonObject
         {
             ["id"] = effect.Id.In(site.Group.Name),
@@ -49,8 +44,16 @@ internal static class AgendaLists
             ["lastError"] = progress?[at].Error,
         });
         return new ListPart(
-            [.. items], asked.From < all.Count - asked.Count ? asked.From + asked.Count : null, all.Count,
+            [.. items], ListPart.NextOf(all.Count, asked.From, asked.Count), all.Count,
             progress is null && shown.Count > 0 ? "No leader reports the attempts now." : null);
+    }
+
+    /// <summary>The error of one of the oldest effects, or null. So a follower's overview shows it too.</summary>
+    public static async Task<string?> FailureAtLeader(RaftGroup group, CancellationToken cancel)
+    {
+        var oldest = GroupSite.CoreOf(group)?.Last.Agenda.Effects.Take(100).Select(effect => effect.Id) ?? [];
+        return (await AskLeader(group, [.. oldest], TimeSpan.FromSeconds(1), cancel))?
+            .Select(progress => progress.Error).FirstOrDefault(error => error is not null);
     }
 
     /// <summary>Retries an effect now or gives it up, with an entry of the log that names the operator.</summary>
@@ -71,6 +74,14 @@ internal static class AgendaLists
             ? ContentsApi.Send(context, new JsonObject { ["id"] = name, ["index"] = done.Index })
             : Problems.Of(context, answer));
     }
+
+    private static async Task<List<EffectProgress>?> AskLeader(
+        RaftGroup group, List<EffectId> ids, TimeSpan timeout, CancellationToken cancel) =>
+        ids.Count > 0 && group.Link.Role.Now?.Leader is { } leader && MemberClients.Of(group).Find(leader) is { } client
+        && await client.Read(EffectAttempts.QueryFor(ids), ReadConsistency.Stale, timeout, cancel)
+            is ReadAnswer.Value answer
+            ? EffectAttempts.Read(answer.Result)
+            : null;
 
     private static EffectId? IdOf(string name) => name.Split('-') is [.., var index, var number]
         && long.TryParse(index, CultureInfo.InvariantCulture, out var one)

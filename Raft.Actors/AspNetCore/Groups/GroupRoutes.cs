@@ -51,11 +51,13 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         },
         AdminJson.Bodies.DashboardBody);
 
-    /// <summary>What a node shows without a message. The reason of a warning can quote the state.</summary>
-    private static JsonObject Summary(RaftGroup group, bool isAdmin)
+    /// <summary>The reason of a warning can quote the state.</summary>
+    private static async Task<JsonObject> Summary(RaftGroup group, bool isAdmin, CancellationToken cancel)
     {
         var (role, live) = (group.Link.Role.Now, HostedGroup.Live(group));
         var health = live.Status == HealthStatus.Healthy ? HostedGroup.Ready(group) : live;
+        if (health.Status == HealthStatus.Healthy && await AgendaLists.FailureAtLeader(group, cancel) is { } failure)
+            health = HealthCheckResult.Degraded(failure);
         return new JsonObject
         {
             ["name"] = group.Name,
@@ -77,8 +79,16 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         // Shards in the order of their numbers.
         var all = _groups.All().OrderBy(group => group.Link.Shard?.Name ?? group.Name, StringComparer.Ordinal)
             .ThenBy(group => group.Link.Shard?.Index).ToList();
+        if (all.Count == 0)
+        {
+            await NoNode(context);
+            return;
+        }
+
+        var shown = await Task.WhenAll(all.Skip((int)Math.Min(asked.From, all.Count)).Take(asked.Count)
+            .Select(group => Summary(group, isAdmin, context.RequestAborted)));
         await ContentsApi.Send(
-            context, ListPart.Of(all, all.Count, asked.From, asked.Count, group => Summary(group, isAdmin)));
+            context, new ListPart([.. shown], ListPart.NextOf(all.Count, asked.From, asked.Count), all.Count));
     }
 
     private static Task Page(HttpContext context, string file, string root) => Headers.Harden(context, async _ =>
@@ -104,10 +114,16 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
     });
 
     // Behind a load balancer, the next request may reach a process that has a node.
+    private static Task NoNode(HttpContext context)
+    {
+        context.Response.Headers.RetryAfter = "0";
+        return Problems.NoAnswer(context, "This process has no node of any group. Ask one that has a data folder.");
+    }
+
     private Task NoGroup(HttpContext context, string name) =>
         _groups.All().Select(group => group.Name).Order(StringComparer.Ordinal).ToList() is [_, ..] others
             ? Problems.NotFound(context, $"This process has no group '{name}'. It has {string.Join(", ", others)}.")
-            : Problems.NoAnswer(context, "This process has no node of any group. Ask one that has a data folder.");
+            : NoNode(context);
 
     /// <summary>Each route passes here, so none can lack a check.</summary>
     private void Add(

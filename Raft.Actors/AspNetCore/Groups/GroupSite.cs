@@ -35,7 +35,7 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
     public IEnumerable<NodeId> Members => MemberClients.Of(group).Members.Members.Keys.Union([Self]);
 
     /// <summary>The <c>RaftMachine</c> of this process's node; null for other kinds, and without a state.</summary>
-    public MachineCore? Machine => (MachineOf(group) as RaftMachine)?.Core;
+    public MachineCore? Machine => CoreOf(group);
 
     // Behind a load balancer, no earlier request can have made sure that this node is up to date.
     public override ReadConsistency BackupConsistency => ReadConsistency.Linearizable;
@@ -51,6 +51,9 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
                 });
         }
     }
+
+    /// <summary>See <see cref="Machine"/>.</summary>
+    public static MachineCore? CoreOf(RaftGroup group) => (MachineOf(group) as RaftMachine)?.Core;
 
     /// <summary>What the page can show of a group: see <see cref="DashboardBody.Kind"/>.</summary>
     public static string KindOf(RaftGroup group) =>
@@ -78,9 +81,8 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
         var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         context.Response.RegisterForDispose(ending);
         ending.CancelAfter(LongestStream);
-        // Compression and nginx would hold the events back.
+        // Compression would hold the events back.
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
-        context.Response.Headers["X-Accel-Buffering"] = "no";
         Func<ReadOnlyMemory<byte>, string>? summary = isAdmin ? command => NodeFeed.Shorten(TextOf(command)) : null;
         return Task.FromResult(new EventStream(summary, static () => { }, ending.Token)
         {

@@ -54,7 +54,7 @@ internal sealed class HashVerb : ClientVerb
         ClusterClient cluster, NodeView node, long index, CancellationToken cancel)
     {
         if (node.Status is null)
-            return new NodeHashBody(node.Address.Authority, null, null, node.Error);
+            return new NodeHashBody(node.Address.Authority, node.Name, null, node.Error);
         var answer = await cluster.Ask(node.Address, HttpMethod.Get, $"/v1/hash?index={index}", cancel);
         var hash = answer.Ok ? answer.Read(ApiJson.Bodies.HashBody) : null;
         var error = answer.Status == HttpStatusCode.NotFound ? "no hash at this index" : answer.Problem.Detail;

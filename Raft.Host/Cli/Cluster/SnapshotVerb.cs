@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.Host.Api;
+using Raft.Host.Client;
 
 namespace Raft.Host.Cli;
 
@@ -26,7 +27,7 @@ internal sealed class SnapshotVerb : ClientVerb
         {
             var answer = await cluster.Ask(node.Address, HttpMethod.Post, "/v1/snapshot", cancel);
             if (!answer.Ok)
-                code = Fail(line, answer);
+                code = Fail(line, IsEmbedded ? Named(answer, node.Name) : answer);
             else if (WantsJson(line))
                 WriteJson(line, answer);
             else if (answer.Read(ApiJson.Bodies.SnapshotBody) is var taken)
@@ -35,4 +36,8 @@ internal sealed class SnapshotVerb : ClientVerb
         await WriteOthers(line, cluster, nodes, cancel);
         return code;
     }
+
+    // All members have the same address.
+    private static HttpAnswer Named(HttpAnswer failure, string? node) =>
+        failure with { Problem = failure.Problem with { Detail = $"{node}: {failure.Problem.Detail}" } };
 }

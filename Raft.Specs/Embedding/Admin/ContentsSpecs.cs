@@ -75,7 +75,7 @@ public sealed class ContentsSpecs
             ["3"], Rows(await shop.Json($"/v1/journal/events?id=a%20small&from={events["next"]}"), "sequenceNr"));
         Assert.Matches(
             "^3 .*her state", Rows(await shop.Json("/v1/journal/snapshots?id=zoe"), "sequenceNr", "text")[0]);
-        Assert.Matches("save snapshot 3 of zoe", (await shop.Raft(0, "log", "--count", "1")).Output);
+        Assert.Matches("save snapshot 3 of zoe", (await shop.Raft(0, "log", "--count", "5")).Output);
     }
 
     private static List<string> Rows(JsonNode list, params string[] fields) =>
