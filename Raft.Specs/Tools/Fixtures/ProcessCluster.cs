@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Raft.Actors.Memory;
@@ -158,10 +157,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
         var leader = await CommonLeader();
         foreach (var node in Running.Where(node => _heapBytes > 0 && _withoutHeapCheck.Add(this[node])))
         {
-            var share = (await Metrics(node)).Split('\n').Single(line =>
-                line.StartsWith("raft_memory_limit_bytes", StringComparison.Ordinal) && line.Contains("\"clients\""));
-            Assert.Equal(
-                MemoryShare.Clients.Of(_heapBytes), double.Parse(share.Split(' ')[^1], CultureInfo.InvariantCulture));
+            var metrics = MetricsSample.Read(await Metrics(node));
+            Assert.Equal(MemoryShare.Clients.Of(_heapBytes), metrics.Sum("raft_memory_limit_bytes", "\"clients\""));
         }
 
         return leader;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using Raft.Host.Client;
 using Raft.Specs.Processes;
 
 namespace Raft.Specs.Measure;
@@ -87,11 +87,7 @@ internal sealed record CatchUp(int Entries, int ValueBytes)
     {
         var sum = 0L;
         foreach (var node in nodes.Where(n => cluster.Running.Contains(n)))
-        {
-            var line = (await cluster.Metrics(node)).Split('\n').FirstOrDefault(
-                l => l.StartsWith("raft_elections_total", StringComparison.Ordinal));
-            sum += line is null ? 0 : long.Parse(line[(line.LastIndexOf(' ') + 1)..], CultureInfo.InvariantCulture);
-        }
+            sum += (long)MetricsSample.Read(await cluster.Metrics(node)).Sum("raft_elections_total");
         return sum;
     }
 }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Raft.Actors.Memory;
+using Raft.Host.Client;
 using Raft.Specs.Host;
 using Raft.Specs.Processes;
 using static Raft.Specs.Measure.MeasureVerb;
@@ -64,7 +63,8 @@ internal sealed record Fill(long HeapBytes, IReadOnlyList<string> Kinds)
         await Step(cluster, "a repair", say, async () =>
         {
             var follower = (await cluster.Leader() % 3) + 1;
-            Assert.Equal(200, (await cluster.Send(follower, HttpMethod.Post, $"/v1/reset?node=node-{follower}")).Status);
+            Assert.Equal(
+                200, (await cluster.Send(follower, HttpMethod.Post, $"/v1/reset?node=node-{follower}")).Status);
         });
         await Step(cluster, "a new member", say, async () =>
         {
@@ -103,9 +103,10 @@ internal sealed record Fill(long HeapBytes, IReadOnlyList<string> Kinds)
             ? body.GetProperty("state").ToString()
             : null;
 
-    private static async Task<Dictionary<string, long>> Shares(ProcessCluster cluster, int node, string what) =>
-        Regex.Matches(await cluster.Metrics(node), $@"raft_memory_{what}_bytes\S*share=""(\w+)""\S* (\S+)")
-            .ToDictionary(
-                line => line.Groups[1].Value,
-                line => (long)double.Parse(line.Groups[2].Value, CultureInfo.InvariantCulture));
+    private static async Task<Dictionary<string, long>> Shares(ProcessCluster cluster, int node, string what)
+    {
+        var metrics = MetricsSample.Read(await cluster.Metrics(node));
+        return MemoryShares.All.Select(share => $"{share}".ToLowerInvariant()).ToDictionary(
+            name => name, name => (long)metrics.Sum($"raft_memory_{what}_bytes", $"share=\"{name}\""));
+    }
 }
