@@ -13,6 +13,8 @@ internal sealed partial class StoreService
     // A node that has just started answers no read until it has replayed its log.
     private static readonly TimeSpan MaxProofTime = TimeSpan.FromSeconds(10);
 
+    private readonly SemaphoreSlim _rangeProofs = new(1);
+
     /// <summary>Opens a stream for any number of watches. Dispose it.</summary>
     public WatchSession OpenWatches(Caller caller)
     {
@@ -69,22 +71,25 @@ internal sealed partial class StoreService
         }
     }
 
-    /// <summary>Continues a watch that has ended as compacted, if it has provably missed nothing.</summary>
-    public async Task<bool> TryContinue(WatchSession session, WatchNews ended)
+    /// <summary>
+    /// Continues a watch that has ended as compacted, if it has provably missed nothing. Returns what to send instead
+    /// of the end, which may have no change; or the end itself.
+    /// </summary>
+    /// <exception cref="RefusalException">The node cannot read now. The client may try another one.</exception>
+    public async Task<WatchNews> PassGap(WatchSession session, WatchNews ended)
     {
-        if (ended.EndedBy is not null || _watches.GapAfter(ended.UpTo) is not { } gap)
-            return false;
-        foreach (var read in gap.ReadsFor(ended.Watch.Filter.Keys))
+        if (ended.EndedBy is not null || ended.Watch.Filter.Keys.End is null)
+            return await Prove(session, ended);
+        // A proof for a range visits all its keys, and after a restart many watches need one.
+        await _rangeProofs.WaitAsync(session.Caller.Cancel);
+        try
         {
-            if (await _store.Read(read, new(ReadConsistency.Stale), MaxProofTime, session.Caller.Cancel)
-                is KeyValueReply.Ranged found && gap.IsClosedBy(found.Result.Items))
-            {
-                session.Continue(ended.Watch, read.Revision);
-                return true;
-            }
+            return await Prove(session, ended);
         }
-
-        return false;
+        finally
+        {
+            _rangeProofs.Release();
+        }
     }
 
     /// <summary>
@@ -99,5 +104,27 @@ internal sealed partial class StoreService
         return (
             all.Items.Where(item => Utf8.IsValid(item.Key.Span) && access.May(Right.Read, KeyRange.Of(item.Key))),
             revision);
+    }
+
+    private async Task<WatchNews> Prove(WatchSession session, WatchNews ended)
+    {
+        if (ended.EndedBy is not null || _watches.GapAfter(ended.UpTo) is not { } gap)
+            return ended;
+        var (watch, filter) = (ended.Watch, ended.Watch.Filter);
+        foreach (var read in gap.ReadsFor(filter.Keys))
+        {
+            switch (await _store.Read(read, new(ReadConsistency.Stale), MaxProofTime, session.Caller.Cancel))
+            {
+                case KeyValueReply.Ranged found when gap.IsClosedBy(found.Result.Items):
+                    return session.Continue(watch, read.Revision, missed: null);
+                case KeyValueReply.Ranged { Result.Items: [var item] }
+                    when filter.Keys.End is null && gap.OnlyChange(item, filter.WithPrevious) is { } put:
+                    return session.Continue(watch, read.Revision, put);
+                case KeyValueReply.Unavailable or KeyValueReply.Busy:
+                    throw new RefusalException(Refusal.Starting, "The node cannot read its keys now.");
+            }
+        }
+
+        return ended;
     }
 }

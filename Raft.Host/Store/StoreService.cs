@@ -93,6 +93,7 @@ internal sealed partial class StoreService : IDisposable
         OpenCalls.Dispose();
         Audit?.Dispose();
         _rangeWrites.Dispose();
+        _rangeProofs.Dispose();
     }
 
     /// <summary>The node, for a client that has a right.</summary>

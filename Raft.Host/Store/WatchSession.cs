@@ -82,11 +82,19 @@ internal sealed class WatchSession : IDisposable
         return Add(watch.Id, watch.Filter, after, demand);
     }
 
-    /// <summary>See <see cref="WatchEngine.Continue"/>.</summary>
-    public void Continue(Watcher watch, long after)
+    /// <summary>Continues a watch that has ended as compacted. Returns the news up to that revision.</summary>
+    /// <param name="watch">The watch.</param>
+    /// <param name="after">The revision after which it continues.</param>
+    /// <param name="missed">Its only change before that, or null.</param>
+    public WatchNews Continue(Watcher watch, long after, ItemChange? missed)
     {
         lock (_engine)
             _engine.Continue(watch, after);
+        if (missed is not { } change || !watch.Filter.Wants(change))
+            return new WatchNews(watch, [], after);
+        var news = new WatchNews(watch, [change], after) { Bytes = watch.Filter.SizeOf(change) };
+        Caller.Charge(news.Bytes);
+        return Checked(news);
     }
 
     /// <summary>One step of the next watch; null if it found nothing. Call <see cref="Wait"/> then.</summary>
@@ -104,9 +112,7 @@ internal sealed class WatchSession : IDisposable
             Caller.Charge(0);
         _hasWaitedForMemory = false;
         Caller.Log(news?.EndedBy);
-        return news is not null && _demands.TryGetValue(news.Watch, out var demand)
-            ? Readable(news, Caller.Check(demand))
-            : news;
+        return news is null ? null : Checked(news);
     }
 
     /// <summary>Waits for the next news.</summary>
@@ -173,6 +179,9 @@ internal sealed class WatchSession : IDisposable
             Changes = [.. news.Changes.Where(
                 change => access.May(Right.Read, KeyRange.Of(change.Either.ToVersion(withValue: false).Key)))],
         };
+
+    private WatchNews Checked(WatchNews news) =>
+        _demands.TryGetValue(news.Watch, out var demand) ? Readable(news, Caller.Check(demand)) : news;
 
     private bool Reserve(long bytes)
     {

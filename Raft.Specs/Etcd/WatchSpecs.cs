@@ -90,6 +90,48 @@ public class WatchSpecs
         Assert.Equal(continues, response.CompactRevision == 0);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_watch_from_the_last_put_of_its_key_gets_that_put_unless_it_wants_the_lost_value(bool previous)
+    {
+        await using var node = await Start();
+        await node.Put("conf", "0");
+        await node.Put("busy", "0");
+        var first = await node.Put("conf", "1");
+        await node.Put("busy", "1");
+        await node.Put("busy", "2");
+        node.Node.Store.ShortenHistory();
+
+        using var watch = await node.Watch(
+            new WatchCreateRequest { Key = Bytes("conf"), StartRevision = first, PrevKv = previous });
+
+        await Next(watch.ResponseStream);
+        var response = await Next(watch.ResponseStream);
+        Assert.Equal(previous, response.CompactRevision > 0);
+        Assert.Equal(
+            previous ? [] : [(first, "1", 2L)],
+            response.Events.Select(put => (put.Kv.ModRevision, put.Kv.Value.ToStringUtf8(), put.Kv.Version)));
+    }
+
+    [Fact]
+    public async Task A_node_that_cannot_read_ends_a_resumed_watch_as_unavailable_and_not_as_compacted()
+    {
+        await using var node = await Start();
+        await node.Put("busy", "0");
+        var seen = await node.Put("quiet", "0");
+        await node.Put("busy", "1");
+        await node.Put("busy", "2");
+        node.Node.Store.ShortenHistory();
+        node.Node.Store.Always = new Actors.Protocol.ReadAnswer.Unavailable("it replays its log");
+
+        using var watch = await node.Watch(new WatchCreateRequest { Key = Bytes("quiet"), StartRevision = seen + 1 });
+
+        await Next(watch.ResponseStream);
+        var ended = await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => Next(watch.ResponseStream));
+        Assert.Equal(Grpc.Core.StatusCode.Unavailable, ended.StatusCode);
+    }
+
     [Fact]
     public async Task A_header_has_the_revision_of_its_command_also_on_a_node_that_has_not_applied_it()
     {

@@ -36,7 +36,7 @@ internal sealed record HistoryGap(long After, long Oldest, long Present, bool Ha
         : new[] { Present, Oldest + ((Present - Oldest) / 8), Oldest }.Distinct().Select(revision => new RangeRead(keys)
         {
             Revision = revision,
-            KeysOnly = true,
+            KeysOnly = keys.End is not null,
             Limit = 1,
             MinModified = keys.End is null ? 0 : After + 1,
         });
@@ -44,4 +44,19 @@ internal sealed record HistoryGap(long After, long Oldest, long Present, bool Ha
     /// <summary>Whether the items of such a read prove that the watch may continue after the read's revision.</summary>
     public bool IsClosedBy(IReadOnlyList<KeyVersion> items) =>
         items is [var item] ? item.Modified <= After : !HasDeletes;
+
+    /// <summary>
+    /// The only change that a watch of one key has missed, if its item shows it: a put at the watch's first revision.
+    /// That is common, because etcd's client resumes a watch without events at the revision at which it began.
+    /// </summary>
+    /// <param name="item">The item from one of the reads.</param>
+    /// <param name="withPrevious">Whether the watch wants the item before the change, which is gone.</param>
+    public ItemChange? OnlyChange(KeyVersion item, bool withPrevious) =>
+        item.Modified == After + 1 && (!withPrevious || item.Version == 1)
+            ? new ItemChange(
+                null,
+                StoredItem.Copy(
+                    item.Key.Span, item.Value.Span, item.Modified, item.Term, item.Created, item.Version, item.Lease),
+                new Moment(item.Modified, item.Term, 0))
+            : null;
 }

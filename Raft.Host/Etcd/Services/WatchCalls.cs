@@ -145,9 +145,9 @@ internal sealed class WatchStream(
     {
         if (session.TryNext() is not { Watch: var watch } news)
             return false;
-        if (news.Compacted > 0)
+        if (news.Compacted > 0 && (news = await calls.Service.PassGap(session, news)).Changes is [])
         {
-            if (!await calls.Service.TryContinue(session, news))
+            if (news.Compacted > 0)
                 await End(watch.Id, news.Compacted);
             return true;
         }

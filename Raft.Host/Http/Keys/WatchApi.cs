@@ -139,8 +139,8 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
 
         private async Task PassGap(WatchNews ended)
         {
-            if (!await service.TryContinue(session, ended))
-                await SendAll();
+            var news = await service.PassGap(session, ended);
+            await (news.Compacted > 0 ? SendAll() : Send(news));
         }
 
         /// <summary>Sends all items in the place of changes that are gone.</summary>
