@@ -93,6 +93,9 @@ public sealed class LargeRequestSpecs : IDisposable
         for (var n = 0; n <= fitting; n++)
         {
             var put = await PutWithLease(n);
+            // The node may refuse a put while it still frees the memory of the deleted values.
+            if (n < fitting && put.Status != 200)
+                await Wait.Until($"put {n} is accepted", async () => (put = await PutWithLease(n)).Status == 200);
             Assert.True(put.Status == 200 == n < fitting, $"put {n}: {put}\n{cluster[1].Output}");
         }
 

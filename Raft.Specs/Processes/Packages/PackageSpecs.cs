@@ -63,17 +63,19 @@ public sealed class PackageSpecs : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Theory]
+    [InlineData("Persistence")]
+    [InlineData("AspNetCore")]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task The_journal_pins_the_library()
+    public async Task A_package_that_uses_internals_pins_the_library(string name)
     {
         var version = typeof(PackageSpecs).Assembly.GetName().Version!.ToString(3);
 
-        using var package = await Pack("Raft.Actors/Persistence", "RaftAkka.Persistence");
+        using var package = await Pack($"Raft.Actors/{name}", $"RaftAkka.{name}");
 
         Assert.Contains(
             $"<dependency id=\"RaftAkka.Actors\" version=\"[{version}]\"",
-            TextOf(package, "RaftAkka.Persistence.nuspec"), StringComparison.Ordinal);
+            TextOf(package, $"RaftAkka.{name}.nuspec"), StringComparison.Ordinal);
     }
 
     private async Task<ZipArchive> Pack(string project, string id, params string[] options)
