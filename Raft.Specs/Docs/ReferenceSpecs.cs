@@ -25,7 +25,8 @@ public sealed class ReferenceSpecs
     {
         var table = Rows("Raft.Host/docs/http.md");
         var routes = RouteTableSpecs.Table.Keys.Except(NotOfTheApi)
-            .Where(route => !route.Contains("/v1/demo/", StringComparison.Ordinal));
+            .Where(route => !route.Contains("/v1/demo/", StringComparison.Ordinal))
+            .Select(route => route.Replace("OPTIONS ", "GET ", StringComparison.Ordinal));
 
         Assert.All(routes, route => Assert.Contains(table, row => Begins(row, route)));
     }

@@ -216,6 +216,8 @@ public sealed class AkkaHostingSpecs : IDisposable
         await Task.WhenAll(hosts.Select(host => host.StartAsync()));
         var groups = await Task.WhenAll(hosts.Select(
             host => host.Services.GetRequiredService<IRequiredActor<ContainerMachine>>().GetRaftGroup()));
+        // A leader hands over only to a follower that has answered.
+        await Task.WhenAll(groups.Select(group => group.Client.Barrier(MaxWait)));
         var first = await groups[0].Leadership.GetLeader(MaxWait);
         var leader = Array.FindIndex(groups, group => group.Settings.Node == first);
         await groups[leader].Leadership.WaitUntilLeader(MaxWait);

@@ -30,7 +30,13 @@ internal sealed class ReleasedMachine
     public static Assembly Load(string program)
     {
         var context = new AssemblyLoadContext(program);
-        context.LoadFromAssemblyPath(Path.Combine(Path.GetDirectoryName(program)!, "Raft.Actors.dll"));
+        // Otherwise these would come from the specs' own build.
+        foreach (var name in (string[])["Raft.Actors.dll", "Raft.AspNetCore.dll"])
+        {
+            if (Path.Combine(Path.GetDirectoryName(program)!, name) is var library && File.Exists(library))
+                context.LoadFromAssemblyPath(library);
+        }
+
         context.Resolving += (_, name) =>
             Path.Combine(Path.GetDirectoryName(program)!, $"{name.Name}.dll") is var file && File.Exists(file)
                 ? context.LoadFromAssemblyPath(file)
