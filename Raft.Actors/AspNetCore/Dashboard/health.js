@@ -48,12 +48,12 @@ export class Health {
 /** A node of 0.1.0 reports no version. */
 export const versionOf = (status) => status.version ?? "0.1.0 or earlier";
 
-// A state machine need not report its size.
-const hasSize = (status) => status.quotaBytes > 0 && status.sizeBytes !== undefined;
+// A state machine need not report its size. The store, which has a number of keys, omits it when it is empty.
+const hasSize = (status) => status.quotaBytes > 0 && (status.sizeBytes ?? status.keys) !== undefined;
 
-const share = (status) => status.sizeBytes / status.quotaBytes;
+const share = (status) => (status.sizeBytes ?? 0) / status.quotaBytes;
 
-const used = (status) => `${size(status.sizeBytes)} of ${size(status.quotaBytes)}`;
+const used = (status) => `${size(status.sizeBytes ?? 0)} of ${size(status.quotaBytes)}`;
 
 export function size(bytes) {
   const unit = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
