@@ -65,6 +65,28 @@ public sealed class StaleReadSpecs
     }
 
     [Fact]
+    public void Reaching_the_low_commit_index_of_a_new_leader_later_does_not_make_the_data_recent()
+    {
+        Receive(Append(2, 2, 1, commit: 3), 0);
+        Receive(Append(2, 2, 1, Entries(3, 1), commit: 3), 10);
+
+        Assert.False(IsAnswered(Within(200), 10));
+    }
+
+    [Fact]
+    public void An_empty_node_is_joining_until_it_has_the_commit_of_its_leaders_own_term()
+    {
+        var empty = Follower(term: 1, log: []);
+        empty.Replica.Ledger.Apply(new EntriesAppended(0, []) { History = new JoinedHistory(7, Awaited: 0) });
+
+        Done(empty.Receive(Other, Append(2, 0, 0, Entries(1, 1, 1), commit: 2), Start));
+        Assert.Equal((2, true), (empty.Replica.CommitIndex, empty.Replica.IsJoining));
+
+        Done(empty.Receive(Other, Append(2, 2, 1, Entries(3, 2), commit: 3), Start));
+        Assert.False(empty.Replica.IsJoining);
+    }
+
+    [Fact]
     public void A_read_with_a_minimum_index_waits_until_that_entry_is_applied()
     {
         Receive(Append(1, 2, 1, commit: 2), 0);

@@ -2,6 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Consensus;
 using Raft.Specs.Pure.Operations;
 
 namespace Raft.Specs.Simulation.Mutants;
@@ -12,7 +13,11 @@ internal static class LifeMutants
     public static IEnumerable<Mutant> All =>
     [
         .. ForTheOperator.Select(mutant => mutant with { IsForOperator = true }),
-        .. ForSpecs.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(MemberLifeSpecs) }),
+        .. ForSpecs.Select(mutant => mutant with
+        {
+            IsForSpecs = true,
+            Spec = string.IsNullOrEmpty(mutant.Spec) ? nameof(MemberLifeSpecs) : mutant.Spec,
+        }),
     ];
 
     private static IEnumerable<Mutant> ForTheOperator =>
@@ -45,9 +50,9 @@ internal static class LifeMutants
             "!_serving.Latest.Has(Hindrances.NotReplayed) && ", ""),
         new("a part of the log counts as replayed", nameof(Replica), " or { History.Awaited: > 0 }", ""),
         new("a new leader's commit index ends the replay", nameof(DataAge),
-            "IsComplete(index, term) ? at : CurrentAt", "at"),
+            "IsComplete(index, term) ? at : CurrentAt", "at") { Spec = nameof(StaleReadSpecs) },
         new("a new leader's commit index ends the joining", nameof(Replica),
-            "_heldAtStart == long.MaxValue && !HasReplayed", "_heldAtStart < 0"),
+            "_heldAtStart == long.MaxValue && !HasReplayed", "_heldAtStart < 0") { Spec = nameof(StaleReadSpecs) },
         new("the log shows what unapplied rights protect", nameof(NodeReport), "protects(entry.Payload)", "index < 0"),
         new("the dashboard shows what unapplied rights protect", nameof(NodePicture),
             "NodeReport.LastShown(node) < log.LastIndex", "log.LastIndex < 0"),
