@@ -93,9 +93,6 @@ public sealed class LargeRequestSpecs : IDisposable
         for (var n = 0; n <= fitting; n++)
         {
             var put = await PutWithLease(n);
-            // The node may refuse a put while it still frees the memory of the deleted values.
-            if (n < fitting && put.Status != 200)
-                await Wait.Until($"put {n} is accepted", async () => (put = await PutWithLease(n)).Status == 200);
             Assert.True(put.Status == 200 == n < fitting, $"put {n}: {put}\n{cluster[1].Output}");
         }
 
@@ -103,10 +100,17 @@ public sealed class LargeRequestSpecs : IDisposable
         Assert.NotEqual(200, (await PutWithLease(0, "\"ignore_lease\":true", 1_570_000)).Status);
         Assert.Equal(200, (await cluster.Send(1, HttpMethod.Post, "/v3/lease/revoke", """{"ID":7}""")).Status);
 
-        Task<(int Status, JsonElement Body)> PutWithLease(int n, string lease = "\"lease\":7", int bytes = 1_000_000) =>
-            cluster.Send(
-                1, HttpMethod.Post, "/v3/kv/put",
-                $$"""{"key":"{{Base64(KeyOf(n).Memory)}}","value":"{{Base64(new byte[bytes])}}",{{lease}} }""");
+        // Until the deleted values are collected, this small heap may have no room. The node then says "try again".
+        async Task<(int Status, JsonElement Body)> PutWithLease(
+            int n, string lease = "\"lease\":7", int bytes = 1_000_000)
+        {
+            var body = $$"""{"key":"{{Base64(KeyOf(n).Memory)}}","value":"{{Base64(new byte[bytes])}}",{{lease}} }""";
+            (int Status, JsonElement Body) put = default;
+            await Wait.Until(
+                $"the node has memory for put {n}",
+                async () => (put = await cluster.Send(1, HttpMethod.Post, "/v3/kv/put", body)).Status != 503);
+            return put;
+        }
 
         static string Base64(ReadOnlyMemory<byte> bytes) => Convert.ToBase64String(bytes.Span);
     }

@@ -39,7 +39,7 @@ public sealed class ServiceUnitSpecs : IDisposable
 
         Assert.Contains(message, node.Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Unavailable, code);
-        Assert.Equal("on-failure", Unit.Of("Restart"));
+        Assert.Equal("always", Unit.Of("Restart"));
         Assert.Equal("0", Unit.Of("StartLimitIntervalSec"));
     }
 
