@@ -68,7 +68,7 @@ internal sealed partial class Leader
         _reads.Release(turn);
         if (_reads.RoundAt > turn.Now && !(turn.IsWritingBatch && _reads.NeedsRound))
             return;
-        _reads.BeginsRound(turn.Now);
-        BeginRound(turn);
+        var isForMajority = _reads.BeginsRound(turn.Now);
+        BeginRound(turn, isForMajority);
     }
 }

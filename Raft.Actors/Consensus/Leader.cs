@@ -229,6 +229,8 @@ internal sealed partial class Leader : Role
                 Append(ready, turn);
             turn.IsWritingBatch = needed == 0;
             _replication.SendEntries(turn);
+            if (!_replication.OwesCommitIndex)
+                _commitIndexDueAt = TimeSpan.MaxValue;
             foreach (var again in _proposals.TakeBack(batch, ready.Count, needed))
                 OnPropose(again, turn);
         }
@@ -290,14 +292,14 @@ internal sealed partial class Leader : Role
     }
 
     /// <summary>
-    /// Starts a new round, and sends each follower a message with its number. A single voter confirms the round itself.
+    /// Starts a new round, and sends the followers a message with its number. A single voter confirms the round itself.
     /// </summary>
-    private void BeginRound(Turn turn)
+    private void BeginRound(Turn turn, bool isForMajority = false)
     {
         _rounds.Begin(turn.Now, Ledger.Configuration);
         if (Settings.LeaseMs > 0)
             _leases.Begin(turn.Now, Ledger.Configuration);
-        _replication.SendRound(turn);
+        _replication.SendRound(turn, isForMajority);
         _reads.Release(turn);
     }
 

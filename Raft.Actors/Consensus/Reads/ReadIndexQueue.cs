@@ -17,6 +17,7 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
     private readonly Queue<WaitingRead> _waiting = new();
     private readonly List<(Read Read, TimeSpan Until)> _early = [];     // for entries that the log does not have yet
     private readonly BatchPace _pace = new();
+    private readonly BusyRounds _busy = new(rounds);
     private readonly Overlap _overlap = new(distance);
     private long _measured;                     // the last round whose time is known
     private long _newest;                       // the round that the latest read waits for
@@ -25,7 +26,8 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
     /// The time at which the waiting reads need a new round. Zero means at once. During a round new reads wait, and the
     /// next round confirms them all, unless the majority is far away.
     /// </summary>
-    public TimeSpan RoundAt => NeedsRound ? (_overlap.IsUseful ? TimeSpan.Zero : _pace.BeginAt(_waiting.Count))
+    public TimeSpan RoundAt => _busy.RepeatAt is { } late ? late
+        : NeedsRound ? (_overlap.IsUseful ? TimeSpan.Zero : GatheredAt)
         : _newest > rounds.Latest ? _overlap.NextAt((int)(rounds.Latest - rounds.Confirmed))
         : TimeSpan.MaxValue;
 
@@ -35,6 +37,8 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
     /// <summary>Whether reads wait for a round that has not begun, and no round for others is in progress.</summary>
     public bool NeedsRound => _newest > rounds.Latest && _waiting.TryPeek(out var next)
         && (next.Round > rounds.Latest || rounds.Confirmed == rounds.Latest);
+
+    private TimeSpan GatheredAt => new(Math.Max(_pace.BeginAt(Count).Ticks, _busy.BeginAt(Count).Ticks));
 
     private bool IsFull => _waiting.Count + _early.Count >= replica.Settings.MaxPendingReads;
 
@@ -65,11 +69,12 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
             Enqueue(request.Read, from);
     }
 
-    /// <summary>A round begins for the waiting reads.</summary>
-    public void BeginsRound(TimeSpan now)
+    /// <summary>A round begins for the waiting reads. Returns whether only the fastest majority needs it.</summary>
+    public bool BeginsRound(TimeSpan now)
     {
         _pace.Began(_waiting.Count);
         _overlap.Began(now);
+        return !_overlap.IsFar && _busy.Begins(_waiting.Count, now);
     }
 
     /// <summary>Answers the reads whose round a majority has answered.</summary>
@@ -94,8 +99,10 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
                 turn.Grant(read.Ticket, read.Index);
         }
 
-        if (_waiting.Count < before && rounds.Confirmed == rounds.Latest)
-            _pace.Answered(before - _waiting.Count, _waiting.Count, turn.Now);
+        if (_waiting.Count == before || rounds.Confirmed < rounds.Latest)
+            return;
+        _pace.Answered(before - _waiting.Count, _waiting.Count, turn.Now);
+        _busy.Answered(before - _waiting.Count, _waiting.Count, turn.Now);
     }
 
     /// <summary>This node is not the leader any more: refuses all waiting reads.</summary>

@@ -14,6 +14,7 @@ internal sealed class Rounds(NodeId self, TimeSpan electedAt)
     private const int MaxOpen = 4096;
 
     private readonly Dictionary<NodeId, long> _answered = [];
+    private readonly HashSet<NodeId> _fastest = [];
     private readonly Queue<(long Round, TimeSpan SentAt)> _open = new();
     private TimeSpan _majorityAt = electedAt;
     private Func<NodeId, long>? _answeredBy;    // created once, because every answer needs it
@@ -32,6 +33,9 @@ internal sealed class Rounds(NodeId self, TimeSpan electedAt)
 
     /// <summary>The time of the first round that no majority has answered, or null if there is none.</summary>
     public TimeSpan? UnansweredSince => _open.TryPeek(out var open) ? open.SentAt : null;
+
+    /// <summary>The voters that answered the last confirmed round first. With the leader they are a majority.</summary>
+    public IReadOnlySet<NodeId> Fastest => _fastest;
 
     /// <summary>Starts a round. All later messages have its number.</summary>
     public long Begin(TimeSpan now, ClusterConfiguration configuration)
@@ -59,9 +63,21 @@ internal sealed class Rounds(NodeId self, TimeSpan electedAt)
     private void Count(ClusterConfiguration configuration)
     {
         var confirmed = Quorum.Reached(configuration, _answeredBy ??= AnsweredBy);
-        Confirmed = Math.Max(Confirmed, confirmed);
+        if (confirmed > Confirmed)
+            Confirm(confirmed, configuration);
         while (_open.TryPeek(out var open) && open.Round <= Confirmed)
             _majorityAt = _open.Dequeue().SentAt;
+    }
+
+    private void Confirm(long round, ClusterConfiguration configuration)
+    {
+        Confirmed = round;
+        _fastest.Clear();
+        foreach (var (node, answered) in _answered)
+        {
+            if (answered >= round && configuration.IsVoter(node))
+                _fastest.Add(node);
+        }
     }
 
     private long AnsweredBy(NodeId voter) => voter == self ? Latest : _answered.GetValueOrDefault(voter);

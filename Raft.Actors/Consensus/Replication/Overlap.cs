@@ -20,15 +20,18 @@ internal sealed class Overlap(Distance distance)
     private TimeSpan _work;                     // the mean time beyond the round trip
     private TimeSpan _beganAt;
 
+    /// <summary>Whether a majority is in another zone or region.</summary>
+    public bool IsFar => distance.RoundTrip >= Near;
+
     /// <summary>Whether the network takes at least a third of the time.</summary>
-    public bool IsUseful => distance.RoundTrip >= Near && FitsAfter(1);
+    public bool IsUseful => IsFar && FitsAfter(1);
 
     /// <summary>The time of the next one, or <see cref="TimeSpan.MaxValue"/> if it waits for an answer.</summary>
     /// <param name="inFlight">How many are on their way.</param>
     /// <param name="isFull">Whether it cannot grow by waiting. Then the leader works while the followers do.</param>
     public TimeSpan NextAt(int inFlight, bool isFull = false)
     {
-        if (inFlight >= MostInFlight || !(isFull ? distance.RoundTrip >= Near : IsUseful))
+        if (inFlight >= MostInFlight || !(isFull ? IsFar : IsUseful))
             return TimeSpan.MaxValue;
         var load = inFlight / PerRoundTrip;
         var share = distance.RoundTrip * (load * load / PerRoundTrip);

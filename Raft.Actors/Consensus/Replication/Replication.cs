@@ -38,6 +38,21 @@ internal sealed class Replication
     public IReadOnlyCollection<SnapshotHeader> SentSnapshots =>
         [.. _peers.Values.Select(p => p.Transfer?.Snapshot).OfType<SnapshotHeader>()];
 
+    /// <summary>Whether <see cref="SendCommitIndex"/> has a follower to send it to.</summary>
+    public bool OwesCommitIndex
+    {
+        get
+        {
+            for (var i = 0; i < _peers.Count; i++)
+            {
+                if (LacksCommitIndex(_peers.GetValueAtIndex(i)))
+                    return true;
+            }
+
+            return false;
+        }
+    }
+
     private EntryLog Log => _replica.Ledger.Log;
 
     private ArchivedLog Archived => _replica.Archived;
@@ -184,8 +199,12 @@ internal sealed class Replication
             turn.Note(new Decision.MemberTooOld(peer, Configuration.Levels));
     }
 
-    /// <summary>Sends each follower a message with the number of the new round.</summary>
-    public void SendRound(Turn turn)
+    /// <summary>Sends each follower its missing entries, or else a heartbeat, with the new round's number.</summary>
+    /// <param name="turn">Gets the messages.</param>
+    /// <param name="isForMajority">
+    /// Whether heartbeats go only to the fastest voters, and to followers whose reads may wait for the commit index.
+    /// </param>
+    public void SendRound(Turn turn, bool isForMajority)
     {
         foreach (var (peer, progress) in _peers)
         {
@@ -195,7 +214,13 @@ internal sealed class Replication
                 _snapshots.Begin(peer, progress, turn);
         }
 
-        SendHeartbeats(turn);
+        for (var i = 0; i < _peers.Count; i++)
+        {
+            var (peer, progress) = (_peers.GetKeyAtIndex(i), _peers.GetValueAtIndex(i));
+            if (!SendEntries(peer, progress, turn)
+                && (!isForMajority || _rounds.Fastest.Contains(peer) || LacksCommitIndex(progress)))
+                SendHeartbeat(peer, progress, turn);
+        }
     }
 
     /// <summary>Sends each follower its missing entries.</summary>
@@ -243,17 +268,6 @@ internal sealed class Replication
 
     private static bool Has(EntryLog entries, long index) => index > entries.BaseIndex && index <= entries.LastIndex;
 
-    /// <summary>Sends each follower its missing entries, or a heartbeat if there are none.</summary>
-    private void SendHeartbeats(Turn turn)
-    {
-        for (var i = 0; i < _peers.Count; i++)
-        {
-            var (peer, progress) = (_peers.GetKeyAtIndex(i), _peers.GetValueAtIndex(i));
-            if (!SendEntries(peer, progress, turn))
-                SendHeartbeat(peer, progress, turn);
-        }
-    }
-
     /// <summary>
     /// Sends the commit index to the followers in state Replicate that do not have it from another message. Only this
     /// message tells a removed member that its removal is committed.
@@ -263,11 +277,13 @@ internal sealed class Replication
         for (var i = 0; i < _peers.Count; i++)
         {
             var (peer, progress) = (_peers.GetKeyAtIndex(i), _peers.GetValueAtIndex(i));
-            if (progress.State == ProgressState.Replicate && progress.SentCommitIndex < _replica.CommitIndex
-                && !SendEntries(peer, progress, turn))
+            if (LacksCommitIndex(progress) && !SendEntries(peer, progress, turn))
                 SendHeartbeat(peer, progress, turn);
         }
     }
+
+    private bool LacksCommitIndex(Progress progress) =>
+        progress.State == ProgressState.Replicate && progress.SentCommitIndex < _replica.CommitIndex;
 
     /// <summary>The next index to send after a refusal. It skips a whole term at a time (§5.3).</summary>
     public long NextAfter(AppendReply refusal)

@@ -146,6 +146,21 @@ public class LeadingSpecs
     }
 
     [Fact]
+    public void A_client_that_writes_without_a_pause_causes_no_message_for_the_commit_index()
+    {
+        var leader = Leader(term: 0, log: []);
+        Done(leader.Receive(Other, Holds(1, 1)));
+        var at = Start + Ms(5010);
+
+        for (var index = 2; index < 10; index++, at += Ms(3))
+        {
+            Commit(leader, index, at);
+
+            Assert.Equal((CommitIndexDue.Instance, at + Ms(10)), leader.Wake);
+        }
+    }
+
+    [Fact]
     public void The_matching_index_of_a_follower_is_found_one_term_at_a_time()
     {
         var leader = Leader(term: 5, log: [1, 1, 2, 2, 5, 5]);

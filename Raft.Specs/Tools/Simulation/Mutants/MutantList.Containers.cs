@@ -115,6 +115,11 @@ internal static partial class MutantList
     [
         new("followers wait for a heartbeat to get the commit index", nameof(Leader),
             "_commitIndexDueAt = turn.Now + CommitIndexDelay;", ";"),
+        new("a busy leader sends the commit index between its batches", nameof(Leader),
+            "if (!_replication.OwesCommitIndex)", "if (_flushedAt < TimeSpan.Zero)"),
+        new("reads wait for a follower that has failed", nameof(BusyRounds), "now + Patience", "TimeSpan.MaxValue"),
+        new("a follower's reads wait for the commit index", nameof(Replication),
+            " || LacksCommitIndex(progress)))", "))"),
         new("each commit index is sent twice", nameof(Replication),
             "progress.SentCommitIndex < _replica.CommitIndex", "progress.SentCommitIndex >= 0"),
         new("an idle leader does not announce its pause", nameof(Replication),

@@ -170,7 +170,7 @@ internal sealed class SimulatedStore : IMachineOnFiles, IDisposable
     private static StoreLimits SmallLimits(int level) => StoreLimits.Of(level) with
     {
         HistoryBytes = 4000,
-        VisitedKeys = Budget.KeysOfACount * 3,
+        VisitedKeys = Budget.KeysOfACount * 2,
         LoadedBytes = 500,
         ChangedBytes = 700,
         ResultBytes = 400,
