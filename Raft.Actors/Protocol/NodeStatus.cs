@@ -113,7 +113,7 @@ public sealed record NodeStatus : ClientAnswer
         : $"{HistoryAlarm(OtherHistories)} {StateAlarm()}".TrimEnd();
 
     /// <summary>Why the node is not ready, apart from its lag; or null.</summary>
-    internal string? Problem() => Serving.WithAnyLag.Problem(Divergence, OtherHistories);
+    internal string? Problem() => Serving.WithAnyLag().Problem(Divergence, OtherHistories);
 
     /// <summary>The alarm about nodes of other histories.</summary>
     internal static string HistoryAlarm(IReadOnlyList<NodeId> others) =>

@@ -91,7 +91,7 @@ internal readonly record struct Serving(Hindrances Hindrances)
     public bool Has(Hindrances any) => (Hindrances & any) != 0;
 
     /// <summary>The same node without its lag, for the store: that has a setting for the lag of a ready node.</summary>
-    public Serving WithAnyLag => new(Hindrances & ~Hindrances.Behind);
+    public Serving WithAnyLag() => new(Hindrances & ~Hindrances.Behind);
 
     /// <summary>Why the node is not ready and what to do, in sentences; null if it is ready.</summary>
     /// <param name="divergence">The members whose states differ, or null.</param>

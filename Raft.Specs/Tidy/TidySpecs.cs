@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Protocol;
@@ -20,6 +22,23 @@ public sealed class TidySpecs
 
         Nothing(types.GroupBy(type => type.Name).Where(same => same.Count() > 1)
             .Select(same => string.Join(" and ", same)));
+    }
+
+    /// <summary>A record prints its public properties, and a stack overflow ends the process.</summary>
+    [Fact]
+    public void No_record_prints_itself_without_end()
+    {
+        const BindingFlags own = BindingFlags.Instance | BindingFlags.DeclaredOnly;
+        var records = new[] { typeof(RaftEvent).Assembly, typeof(NodePlan).Assembly }
+            .SelectMany(part => part.GetTypes()).Where(type => ((string[])["PrintMembers", "ToString"]).All(name =>
+                type.GetMethods(own | BindingFlags.Public | BindingFlags.NonPublic)
+                    .Any(method => method.Name == name && method.IsDefined(typeof(CompilerGeneratedAttribute)))))
+            .ToList();
+
+        Assert.Contains(typeof(Serving), records);
+        Nothing(records.SelectMany(type => type.GetProperties(own | BindingFlags.Public))
+            .Where(property => property.PropertyType == property.DeclaringType && !property.CanWrite)
+            .Select(property => $"{property.DeclaringType}.{property.Name} should be a method"));
     }
 
     [Fact]

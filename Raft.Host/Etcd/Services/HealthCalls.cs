@@ -15,7 +15,7 @@ internal sealed class HealthCalls(NodeMonitor monitor, StoreService service) : H
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private Serving Now =>
-        service.Serving.WithAnyLag.IsReady && service.NotServing() is null
+        service.Serving.WithAnyLag().IsReady && service.NotServing() is null
         && service.Identities.Problem is null ? Serving.Serving : Serving.NotServing;
 
     public override Task<HealthCheckResponse> Check(HealthCheckRequest request, ServerCallContext context) =>

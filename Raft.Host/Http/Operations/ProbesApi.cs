@@ -75,7 +75,7 @@ internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Ident
             return "RAFT NO LEADER";
         // The alarms above are left, if the probe excludes them.
         var others = ~(Hindrances.Diverged | Hindrances.Repairing);
-        return !now.Serving.WithAnyLag.Has(others) && identities.Problem is null ? null : "NOT CAUGHT UP";
+        return !now.Serving.WithAnyLag().Has(others) && identities.Problem is null ? null : "NOT CAUGHT UP";
     }
 
     private static Task Write(HttpContext context, HealthBody body) =>
