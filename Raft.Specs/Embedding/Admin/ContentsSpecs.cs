@@ -5,6 +5,8 @@ namespace Raft.Specs.Embedding.Admin;
 /// <summary>The lists that show what a group holds, and the orders for an effect.</summary>
 public sealed class ContentsSpecs
 {
+    private const string Failure = "It was not sent (IOException: the carrier <b>is closed</b>)";
+
     [Fact]
     public async Task The_state_is_a_tree_whose_collections_come_in_parts()
     {
@@ -37,7 +39,9 @@ public sealed class ContentsSpecs
 
         var stuck = await Wait.For(
             "both have failed", () => shop.Json("/v1/effects", node),
-            list => Rows(list, "lastError").Count(error => error.EndsWith("<b>is closed</b>")) == 2);
+            list => Rows(list, "lastError").Count(error => error.EndsWith(Failure)) == 2);
+        var overview = await Wait.For(
+            "the overview has it", () => shop.Overview(node), groups => Rows(groups, "health") is ["degraded"]);
         var (ids, timers) = (Rows(stuck, "id"), await shop.Json("/v1/timers", node));
         await shop.Json($"/v1/effects/{ids[1]}", node, "DELETE");
         await shop.Json($"/v1/effects/{ids[0]}/retry", node, "POST");
@@ -46,6 +50,8 @@ public sealed class ContentsSpecs
         await Wait.For("none is left", () => shop.Json("/v1/effects", node), list => (int?)list["total"] == 0);
 
         Assert.Equal(["ship {\"Id\":\"ana\"}", "ship {\"Id\":\"bob\"}"], Rows(stuck, "type", "json"));
+        Assert.Equal(["follower"], Rows(overview, "role"));
+        Assert.EndsWith(Failure, Rows(overview, "problem")[0], StringComparison.Ordinal);
         Assert.Equal(["remind ana", "remind bob"], Rows(timers, "name"));
         Assert.InRange((long)timers["items"]![0]!["dueInMs"]! / 60_000, 290, 300);
         Assert.Contains($"the admin gives up the effect {ids[1]}", log, StringComparison.Ordinal);
@@ -76,6 +82,20 @@ public sealed class ContentsSpecs
         Assert.Matches(
             "^3 .*her state", Rows(await shop.Json("/v1/journal/snapshots?id=zoe"), "sequenceNr", "text")[0]);
         Assert.Matches("save snapshot 3 of zoe", (await shop.Raft(0, "log", "--count", "5")).Output);
+    }
+
+    [Theory]
+    [InlineData("/v1/groups")]
+    [InlineData("/groups/orders/v1/status")]
+    public async Task A_process_without_a_node_tells_a_client_to_try_another_one(string path)
+    {
+        await using var shop = new ShopCluster { HasNodes = false };
+        await shop.Start(0);
+
+        using var answer = await shop.Send("GET", path);
+
+        Assert.Equal((503, TimeSpan.FromSeconds(1)), ((int)answer.StatusCode, answer.Headers.RetryAfter?.Delta));
+        Assert.Contains("has no node", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     private static List<string> Rows(JsonNode list, params string[] fields) =>

@@ -49,7 +49,9 @@ public sealed class Shipping : RaftMachine<Orders>
         Query((CountOrders _) => State.ById.Count);
         Effect((ShipOrder ship, RaftEffectRun _) =>
         {
-            carrier.Shipped.Enqueue(carrier.IsOpen ? ship.Id : throw new IOException("the carrier <b>is closed</b>"));
+            if (!carrier.IsOpen)
+                throw new HttpRequestException("It was not sent", new IOException("the carrier <b>is closed</b>"));
+            carrier.Shipped.Enqueue(ship.Id);
             return Task.FromResult<IAnyRaftCommand?>(null);
         });
     }

@@ -48,6 +48,8 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     public bool IsJournal { get; init; }
 
+    public bool HasNodes { get; init; } = true;
+
     public Action<WebApplication> Map { get; init; } =
         app => app.MapGroup("/ops").MapRaft("/raft", adminPolicy: "admins").RequireAuthorization("viewers");
 
@@ -89,7 +91,7 @@ internal sealed class ShopCluster : IAsyncDisposable
             .AddPolicy("admins", policy => policy.RequireRole("admin"));
         if (IsJournal)
             services.AddAkka("shop", akka => akka.WithRaftPersistence(section));
-        else
+        else if (HasNodes)
             services.AddRaftGroup<Shipping>(Name, section);
         Map(_apps[node] = builder.Build());
         return _apps[node]!.StartAsync();
@@ -123,6 +125,13 @@ internal sealed class ShopCluster : IAsyncDisposable
     {
         var timeout = $"{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}timeout=60s";
         using var answer = await Send(method, $"/groups/{Name}{path}{timeout}", node: node);
+        return JsonNode.Parse(await answer.Content.ReadAsStringAsync())!;
+    }
+
+    /// <summary>The list of an application's groups.</summary>
+    public async Task<JsonNode> Overview(int node)
+    {
+        using var answer = await Send("GET", "/v1/groups", node: node);
         return JsonNode.Parse(await answer.Content.ReadAsStringAsync())!;
     }
 
