@@ -1,4 +1,5 @@
 using System.Globalization;
+using Raft.Actors.Storage;
 
 namespace Raft.Specs.Library.Storage;
 
@@ -40,6 +41,21 @@ public sealed class ImageSpecs : IAsyncLifetime
         Assert.Equal(Large, await _node.Get("x"));
     }
 
+    /// <summary>One fsync of the whole file would stop all journals on its disk.</summary>
+    [Fact]
+    public void An_image_is_synced_every_two_megabytes()
+    {
+        using var folder = TempFolder.Create("image");
+        using var file = new CountedFile(Path.Combine(folder, "image"));
+        var images = new ImageFolder(Path.Combine(folder, "snapshots.db"), null!, null!, "n1", TimeSpan.Zero);
+
+        var steps = images.InSteps(file);
+        for (var part = 0; part < 80; part++)
+            steps.Write(new byte[64 << 10]);
+
+        Assert.Equal([2 << 20, 4 << 20], file.SyncedAt.Distinct());
+    }
+
     /// <summary>Older versions do not know the files, and must say so.</summary>
     [Fact]
     public async Task A_snapshot_with_a_file_has_a_newer_version_and_a_small_one_has_not()
@@ -78,5 +94,16 @@ public sealed class ImageSpecs : IAsyncLifetime
         var files = new DirectoryInfo(folder).GetFiles("*", SearchOption.AllDirectories);
         Assert.InRange(files.Sum(file => file.Length), 6_000_000, 11_000_000);
         folder.Dispose();
+    }
+
+    private sealed class CountedFile(string path) : FileStream(path, FileMode.CreateNew)
+    {
+        public List<long> SyncedAt { get; } = [];
+
+        public override void Flush(bool flushToDisk)
+        {
+            SyncedAt.Add(Position);
+            base.Flush(flushToDisk);
+        }
     }
 }

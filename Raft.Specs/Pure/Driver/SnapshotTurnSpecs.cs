@@ -1,5 +1,6 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
+using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Driver;
 
@@ -26,6 +27,18 @@ public sealed class SnapshotTurnSpecs
         all.Sort();
         Assert.All(all.Zip(all.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, 25_000 / voters, 50_000));
         Assert.Distinct(Turns(voters, 50_000).Select(turn => turn.Bytes));
+    }
+
+    [Fact]
+    public void A_node_takes_its_snapshot_when_it_is_its_turn()
+    {
+        var cluster = new SimulatedCluster(3) { SnapshotEvery = 12_000 };
+        cluster.Run(TimeSpan.FromSeconds(5));
+
+        var due = cluster.All.Select(node => new SnapshotPace(node.State!)).Select(pace =>
+            Enumerable.Range(1, 12_000).First(index => pace.IsDueAfter(Consensus.Given.Entry(index, 1), null)));
+
+        Assert.Equal([12_000, 4000, 8000], due);
     }
 
     [Fact]

@@ -31,6 +31,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>The role, or null while the node is down.</summary>
     public Role? Role => _driver?.Role;
 
+    public INodeState? State => _driver;
+
     public bool IsUp => _driver is not null;
 
     /// <summary>Whether the node is paused, for example by a debugger or a long garbage collection.</summary>
