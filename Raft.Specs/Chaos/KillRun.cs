@@ -42,18 +42,16 @@ internal sealed class KillRun(int kills, int seed, Action<string> say) : IDispos
         await using var cluster = ProcessCluster.Prepare(1);
         File.AppendAllText(cluster.ConfigOf(1), OnDisk);
         var clients = Enumerable.Range(0, Clients)
-            .Select(number => new Writer(this, cluster.AddressOf(1), number, _random.Next())).ToList();
+            .Select(number => new Owner(this, cluster.AddressOf(1), number, _random.Next())).ToList();
         for (var kill = 1; kill <= kills; kill++)
         {
             await Start(cluster);
             foreach (var client in clients)
                 await client.Check(stop);
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            var load = Task.WhenAll(clients.Select(client => client.Write(end.Token)));
+            await using var writer = new Writer((client, _) => clients[client].Write(), Clients, until: stop);
             await Task.Delay(_random.Next(50, 1500), stop);
             await cluster[1].Kill();
-            await end.CancelAsync();
-            await load;
+            await writer.Stop();
             if (kill % 10 == 0)
                 say($"{kill} kills, {_writes:N0} writes");
         }
@@ -73,43 +71,47 @@ internal sealed class KillRun(int kills, int seed, Action<string> say) : IDispos
         await cluster.Leader();
     }
 
-    /// <summary>Writes its own keys, one write at a time.</summary>
-    private sealed class Writer(KillRun run, Uri node, int number, int seed)
+    /// <summary>The keys of one client, and its last write of each.</summary>
+    private sealed class Owner(KillRun run, Uri node, int number, int seed)
     {
         private readonly Random _random = new(seed);
         private readonly (long Index, string Value)[] _last = new (long, string)[KeysOfClient];
         private (int Key, string Value)? _inDoubt;
 
-        /// <summary>Writes until the node does not answer any more.</summary>
-        public async Task Write(CancellationToken stop)
+        /// <summary>Writes a key over its last write. After a write without an answer it waits for the check.</summary>
+        public async Task<Attempt> Write()
         {
-            while (!stop.IsCancellationRequested)
+            if (_inDoubt is not null)
             {
-                var key = _random.Next(KeysOfClient);
-                var value = $"{_random.Next()} {new string((char)('a' + number), _random.Next(3000))}";
-                Interlocked.Increment(ref run._writes);
-                try
-                {
-                    using var request = new HttpRequestMessage(
-                        HttpMethod.Put, new Uri(node, $"{PathOf(key)}?ifIndex={_last[key].Index}"))
-                    {
-                        Content = new StringContent(value, new MediaTypeHeaderValue("text/plain")),
-                    };
-                    using var answer = await run._http.SendAsync(request, CancellationToken.None);
-                    var body = await answer.Content.ReadAsByteArrayAsync(CancellationToken.None);
-                    if (!answer.IsSuccessStatusCode)
-                        throw new KillException(
-                            $"{PathOf(key)} was refused: {System.Text.Encoding.UTF8.GetString(body)}");
-                    var index = JsonDocument.Parse(body).RootElement.GetProperty("index").GetInt64();
-                    _last[key] = (index, value);
-                }
-                catch (Exception killed) when (killed is HttpRequestException or IOException or SocketException)
-                {
-                    _inDoubt = (key, value);
-                    Interlocked.Increment(ref run._unknown);
-                    return;
-                }
+                await Task.Delay(10);
+                return Attempt.Other;
             }
+
+            var key = _random.Next(KeysOfClient);
+            var value = $"{_random.Next()} {new string((char)('a' + number), _random.Next(3000))}";
+            Interlocked.Increment(ref run._writes);
+            try
+            {
+                using var request = new HttpRequestMessage(
+                    HttpMethod.Put, new Uri(node, $"{PathOf(key)}?ifIndex={_last[key].Index}"))
+                {
+                    Content = new StringContent(value, new MediaTypeHeaderValue("text/plain")),
+                };
+                using var answer = await run._http.SendAsync(request, CancellationToken.None);
+                var body = await answer.Content.ReadAsByteArrayAsync(CancellationToken.None);
+                if (!answer.IsSuccessStatusCode)
+                    throw new KillException(
+                        $"{PathOf(key)} was refused: {System.Text.Encoding.UTF8.GetString(body)}");
+                var index = JsonDocument.Parse(body).RootElement.GetProperty("index").GetInt64();
+                _last[key] = (index, value);
+            }
+            catch (Exception killed) when (killed is HttpRequestException or IOException or SocketException)
+            {
+                _inDoubt = (key, value);
+                Interlocked.Increment(ref run._unknown);
+            }
+
+            return Attempt.Other;
         }
 
         /// <summary>Checks that the node has exactly the last write of each key.</summary>

@@ -1,4 +1,5 @@
 using Raft.Host.Api;
+using Raft.Specs.Chaos;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Processes;
@@ -19,18 +20,18 @@ public sealed class AutopilotSpecs
         foreach (var founder in new[] { 1, 2, 3 })
             cluster.Start(founder);
         await Vote(cluster, 1, 2, 3);
-        await using var writer = new Writer(cluster, patience: TimeSpan.FromMinutes(1));
+        await using var writer = Writer.Of(cluster, patience: TimeSpan.FromMinutes(1));
 
         cluster.Start(4);
         cluster.Start(5);
         await Vote(cluster, 1, 2, 3, 4, 5);
-        await writer.Continues();
+        await writer.Continues(cluster.Logs);
 
         // One of them is the seed node. The remaining nodes know each other.
         await Task.WhenAll(cluster[1].Kill(), cluster[2].Kill());
-        await writer.Continues();
+        await writer.Continues(cluster.Logs);
         await Vote(cluster, 3, 4, 5);
-        await writer.Continues();
+        await writer.Continues(cluster.Logs);
 
         await cluster[5].Kill();
         var address = $"127.0.0.1:{FreePort.Next()}";
@@ -38,10 +39,10 @@ public sealed class AutopilotSpecs
         await cluster.Until($"node-5 is a member at {address}", async () =>
             (await Members(cluster)).Any(member => member.Node == "node-5" && member.Address == address));
         await Vote(cluster, 3, 4, 5);
-        await writer.Continues();
+        await writer.Continues(cluster.Logs);
         await writer.Stop();
 
-        Assert.Empty(writer.Failures);
+        Assert.All(writer.Failed, failed => Assert.Equal("unknown", failed.Outcome));
         await cluster.Until("autopilot has nothing to do", async () =>
             (await cluster.Status(await cluster.Leader()))?.Autopilot == "Nothing to do: 3 voters");
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Raft.Host.Api;
+using Raft.Specs.Chaos;
 
 namespace Raft.Specs.Processes;
 
@@ -13,11 +14,11 @@ public sealed class ClusterSpecs
     {
         await using var cluster = await ProcessCluster.Start(3);
         var leader = await cluster.Leader();
-        await using var writer = new Writer(cluster, patience: TimeSpan.FromSeconds(5));
-        await writer.Continues(20);
+        await using var writer = Writer.Of(cluster, patience: TimeSpan.FromSeconds(5));
+        await writer.Continues(cluster.Logs, 20);
 
         await cluster[leader].Kill();
-        await writer.Continues(20);
+        await writer.Continues(cluster.Logs, 20);
         Assert.NotEqual(leader, await cluster.Leader());
 
         cluster.Start(leader);
@@ -25,12 +26,9 @@ public sealed class ClusterSpecs
         await writer.Stop();
         await CaughtUp(cluster, leader);
 
-        Assert.Empty(writer.WithoutOutcome);
+        Assert.DoesNotContain(writer.Failed, failed => failed.Outcome is not ("unknown" or "notCommitted"));
         foreach (var node in cluster.Running)
-        {
-            var there = await KeysOn(cluster, node);
-            Assert.Equal([], writer.Acknowledged.Except(there));
-        }
+            Assert.Empty(writer.Owed.ExceptBy((await cluster.Items(node, isLocal: true)).Keys, write => write.Key));
     }
 
     [Fact]
@@ -93,23 +91,6 @@ public sealed class ClusterSpecs
                 view => view?.CommitIndex ?? long.MaxValue);
             return (await cluster.Status(node))?.AppliedIndex >= goal;
         });
-
-    /// <summary>The keys in the local state of a node.</summary>
-    internal static async Task<HashSet<string>> KeysOn(ProcessCluster cluster, int node)
-    {
-        using var client = new HttpClient();
-        var keys = new HashSet<string>();
-        for (var more = true; more;)
-        {
-            var after = keys.Count == 0 ? "" : "&after=" + keys.Max(StringComparer.Ordinal);
-            var body = await client.GetByteArrayAsync(
-                new Uri(cluster.AddressOf(node), "/v1/kv?consistency=stale" + after));
-            var page = JsonSerializer.Deserialize(body, ApiJson.Bodies.ListBody)!;
-            keys.UnionWith(page.Items.Select(item => item.Key));
-            more = page.More is true;
-        }
-        return keys;
-    }
 
     private static async Task<string> ReadyOr(string otherwise, ProcessCluster cluster, int node)
     {

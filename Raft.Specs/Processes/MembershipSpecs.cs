@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Raft.Host.Api;
+using Raft.Specs.Chaos;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Processes;
@@ -24,24 +25,21 @@ public sealed class MembershipSpecs
         await cluster.Until("the newcomers wait to be added", async () =>
             (await Task.WhenAll(cluster.Status(6), cluster.Status(7), cluster.Status(8))).All(
                 status => status is not null));
-        await using var writer = new Writer(cluster);
-        await writer.Continues();
+        await using var writer = Writer.Of(cluster);
+        await writer.Continues(cluster.Logs);
 
         var changed = await cluster.Send(1, HttpMethod.Put, "/v1/members?timeout=15s", List(cluster, 6, 7, 8));
         var logs = string.Concat(cluster.Running.Select(node => $"\nnode-{node}:\n{cluster[node].Output}"));
         Assert.True(changed.Status == 200, $"{changed.Body}{logs}");
         foreach (var gone in new[] { 1, 2, 3, 4, 5 })
             await cluster[gone].Kill();
-        await writer.Continues();
+        await writer.Continues(cluster.Logs);
         await writer.Stop();
 
-        Assert.Empty(writer.Failures);
+        Assert.All(writer.Failed, failed => Assert.Equal("unknown", failed.Outcome));
         Assert.InRange(await cluster.Leader(), 6, 8);
         foreach (var node in new[] { 6, 7, 8 })
-        {
-            var keys = await Keys(cluster, node);
-            Assert.Equal([], writer.Acknowledged.Except(keys));
-        }
+            Assert.Empty(writer.Owed.ExceptBy((await cluster.Items(node)).Keys, write => write.Key));
     }
 
     [Fact]
@@ -125,19 +123,4 @@ public sealed class MembershipSpecs
         new MembersBody(
             [.. nodes.Select(node => new MemberBody($"node-{node}", cluster.PeerAddressOf(node), "voter"))]),
         ApiJson.Bodies.MembersBody);
-
-    private static async Task<HashSet<string>> Keys(ProcessCluster cluster, int node)
-    {
-        var keys = new HashSet<string>();
-        for (var more = true; more;)
-        {
-            var after = keys.Count == 0 ? "" : "&after=" + keys.Max(StringComparer.Ordinal);
-            var page = await cluster.Send(node, HttpMethod.Get, $"/v1/kv?limit=1000{after}");
-            Assert.Equal(200, page.Status);
-            keys.UnionWith(
-                page.Body.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("key").GetString()!));
-            more = page.Body.TryGetProperty("more", out _);
-        }
-        return keys;
-    }
 }

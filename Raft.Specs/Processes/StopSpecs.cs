@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Raft.Specs.Chaos;
 
 namespace Raft.Specs.Processes;
 
@@ -23,8 +24,8 @@ public sealed class StopSpecs
     {
         await using var cluster = await ProcessCluster.Start(3, 0, LongTimeouts);
         var leader = await cluster.Leader();
-        await using var writer = new Writer(cluster);
-        await writer.Continues();
+        await using var writer = Writer.Of(cluster);
+        await writer.Continues(cluster.Logs);
 
         cluster[leader].Signal("TERM");
 
@@ -32,10 +33,9 @@ public sealed class StopSpecs
         var output = cluster[leader].Output;
         var transfer = $"R004  node-{leader} transferred leadership to node-";
         Assert.True(output.Contains(transfer, StringComparison.Ordinal), output);
-        await writer.Continues();
+        await writer.Continues(cluster.Logs);
         await writer.Stop();
-        Assert.Empty(writer.Failures);
-        Assert.Empty(writer.Unknown);
+        Assert.Empty(writer.Failed);
     }
 
     [UnixFact]

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Machines;
 using Raft.Host.Api;
+using Raft.Specs.Chaos;
 using Raft.Specs.Library.Storage;
 
 namespace Raft.Specs.Processes;
@@ -93,8 +94,7 @@ public sealed class WriteSpecs(WriteSpecs.ThreeNodes nodes) : IClassFixture<Writ
             });
 
         Assert.Equal(writes, indexes.Distinct().Count());
-        var keys = await ClusterSpecs.KeysOn(_cluster, leader);
-        Assert.Equal(writes, keys.Count(key => key.StartsWith("row-", StringComparison.Ordinal)));
+        Assert.Equal(writes, (await _cluster.Items(leader, "row-")).Count);
         Assert.InRange(RowsOf(_cluster.JournalOf(leader)) - before, 1, writes / 4);
     }
 

@@ -1,14 +1,18 @@
+using System.Globalization;
+using Raft.Specs.Chaos;
+
 namespace Raft.Specs.Processes.Life;
 
 /// <summary>What happens to a cluster over the years, and what the manual tells its operator to do.</summary>
-internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
+internal sealed class ClusterLife(LivingCluster cluster, Writer writer)
 {
     private int[] _members = [1, 2, 3];
 
     public static async Task Run(LivingCluster cluster, int[] order)
     {
         await using var machines = cluster;
-        await using var writer = new RecordingWriter(cluster);
+        await using var writer = new Writer(
+            (_, number) => Write(cluster, number), pause: TimeSpan.FromMilliseconds(300));
         var life = new ClusterLife(cluster, writer);
         await life.Found(order);
         await life.LoseADisk(order[0]);
@@ -18,13 +22,22 @@ internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
         await life.LoseAMajority();
     }
 
+    /// <summary>Writes a new text, through each running node in turn.</summary>
+    private static async Task<Attempt> Write(LivingCluster cluster, int number) =>
+        cluster.Running is [_, ..] nodes && $"text-{number}" is var text
+        && await cluster.Write(nodes[number % nodes.Length], text) is { IsDone: true } done
+            ? Attempt.Wrote(text, position: long.Parse(done.Text, CultureInfo.InvariantCulture))
+            : Attempt.Failed("it is not acknowledged");
+
+    private Task WritesContinue() => writer.Continues(cluster.Logs, 4);
+
     private async Task Found(int[] order)
     {
         Array.ForEach(_members, node => cluster.Configure(node, _members));
         cluster.Start(order[..2]);
         await IsUnready(order[0], "raft.founders");
         await IsUnready(order[1], "raft.founders");
-        Assert.Empty(writer.Positions);
+        Assert.Empty(writer.Acknowledged);
 
         cluster.Start(order[2]);
         await IsWhole();
@@ -36,7 +49,7 @@ internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
         cluster.Wipe(node);
         cluster.Start(node);
         await IsUnready(node, "lost its disk");
-        await writer.Continues();
+        await WritesContinue();
 
         await Succeeds("the disk is replaced", () => cluster.Add(_members.First(other => other != node), node));
         await IsWhole();
@@ -45,7 +58,7 @@ internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
     private async Task ReplaceAMachine()
     {
         await cluster.Kill(3);
-        await writer.Continues();
+        await WritesContinue();
         await Succeeds("node-3 is removed", () => cluster.Remove(1, 3));
         _members = [1, 2, 4];
         cluster.Configure(4, _members, joins: true);
@@ -60,7 +73,7 @@ internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
         await cluster.Kill(4);
         // A leader takes a voter for silent after an election timeout, which these writes outlast.
         for (var round = 0; round < 4; round++)
-            await writer.Continues();
+            await WritesContinue();
 
         await cluster.Until(
             "the removal is refused",
@@ -69,7 +82,7 @@ internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
                 ? throw new InvalidOperationException("node-2 was removed")
                 : removal.Text.Contains("Start or remove node-4 first", StringComparison.Ordinal));
 
-        await writer.Continues();
+        await WritesContinue();
         cluster.Start(4);
         await IsWhole();
     }
@@ -92,7 +105,7 @@ internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
 
         async Task LoseAll()
         {
-            await writer.Continues();
+            await WritesContinue();
             await cluster.Kill(_members);
             cluster.Wipe(_members);
             writer.ReturnTo(saved);
@@ -130,17 +143,17 @@ internal sealed class ClusterLife(LivingCluster cluster, RecordingWriter writer)
     /// <summary>Each member is ready and has every acknowledged write once, and no position has repeated.</summary>
     private async Task IsWhole()
     {
-        await writer.Continues();
+        await WritesContinue();
         foreach (var node in _members)
         {
             await Succeeds($"node-{node} is ready", () => cluster.Ready(node));
             var owed = writer.Owed;
             var content = (await Succeeds($"node-{node} is read", () => cluster.Content(node))).Text.Split(',');
-            Assert.Empty(owed.Except(content));
+            Assert.Empty(owed.ExceptBy(content, write => write.Key));
             Assert.Distinct(content);
         }
 
-        var positions = writer.Positions;
+        var positions = writer.Acknowledged.Select(write => write.Position).ToList();
         Assert.Equal(positions.Distinct().Order(), positions);
     }
 

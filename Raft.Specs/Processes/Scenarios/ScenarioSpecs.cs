@@ -91,6 +91,7 @@ public abstract class ScenarioSpecs : NodeSpecs
         cluster.Run(3 * Second);
 
         Assert.NotEqual(Written.Yes, cluster.Set("x", "2", via: 3));
+        Assert.Throws<UnansweredException>(() => cluster.Get("x", via: 3));
         cluster.Restart(1);
         cluster.Elect();
 

@@ -57,20 +57,9 @@ internal sealed class ChaosClient(string name, ChaosClientState desk, IReadOnlyL
 
     private int _asked;
 
-    public async Task Work(CancellationToken stop)
-    {
-        try
-        {
-            while (!stop.IsCancellationRequested)
-            {
-                await Ask(nodes[random.Next(nodes.Count)], Draw());
-                await Task.Delay(random.Next((int)LongestPause.TotalMilliseconds), stop);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-        }
-    }
+    /// <summary>Lets clients send random requests until the writer is stopped.</summary>
+    public static Writer Start(IReadOnlyList<ChaosClient> clients, CancellationToken until = default) =>
+        new((client, _) => clients[client].AskAny(), clients.Count, until: until);
 
     /// <summary>Sends a request to a node and records the result.</summary>
     public async Task<Outcome> Ask(Uri node, KeyValueOperation operation)
@@ -79,6 +68,13 @@ internal sealed class ChaosClient(string name, ChaosClientState desk, IReadOnlyL
         var (answered, outcome) = await Send(node, operation);
         desk.History.Add(name, answered, call, outcome);
         return outcome;
+    }
+
+    private async Task<Attempt> AskAny()
+    {
+        await Ask(nodes[random.Next(nodes.Count)], Draw());
+        await Task.Delay(random.Next((int)LongestPause.TotalMilliseconds));
+        return Attempt.Other;
     }
 
     private KeyValueOperation Draw()

@@ -163,18 +163,11 @@ internal sealed class ChaosCluster : IAsyncDisposable
     /// <param name="prefix">The prefix.</param>
     public async Task<Dictionary<string, (string? Value, long? Index)>> Items(Uri node, string prefix)
     {
-        var items = new Dictionary<string, (string?, long?)>();
-        for (var after = ""; ;)
-        {
-            var path = $"/v1/kv?consistency=stale&prefix={prefix}&after={after}";
-            var page = await Get(new Uri(node, path), ApiJson.Bodies.ListBody, ProcessCluster.MaxWait)
-                ?? throw new InvalidOperationException($"{node} does not list its keys.");
-            foreach (var item in page.Items)
-                items[item.Key] = (item.Value, item.Index);
-            if (page.More is not true)
-                return items;
-            after = page.Items[^1].Key;
-        }
+        var items = await StoredKeys.Read(
+            async path => await Get(new Uri(node, path), ApiJson.Bodies.ListBody, ProcessCluster.MaxWait)
+                ?? throw new InvalidOperationException($"{node} does not list its keys."),
+            prefix, isLocal: true);
+        return items.Values.ToDictionary(item => item.Key, item => (item.Value, (long?)item.Index));
     }
 
     /// <summary>The size of a node's files.</summary>

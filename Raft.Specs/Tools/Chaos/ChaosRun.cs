@@ -121,8 +121,10 @@ internal sealed class ChaosRun(ChaosPlan plan, Action<string> say) : IDisposable
         over.CancelAfter(plan.Length);
         var clients = Enumerable.Range(1, ChaosPlan.Clients)
             .Select(n => new ChaosClient($"client-{n}", _desk, cluster.Addresses, new Random(HashOf(plan.Seed, n))))
-            .Select(client => client.Work(over.Token));
-        await Task.WhenAll([_faultInjector.Run(over.Token), holders.Work(over.Token), .. clients]);
+            .ToList();
+        await using var writer = ChaosClient.Start(clients, over.Token);
+        await Task.WhenAll(_faultInjector.Run(over.Token), holders.Work(over.Token));
+        await writer.Stop();
         _clock.Stop();
         return _desk.History.LongestSilence(
             from, Math.Min(_desk.History.NowNs, from + (long)plan.Length.TotalNanoseconds));

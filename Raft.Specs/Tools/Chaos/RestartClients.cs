@@ -26,9 +26,7 @@ internal sealed class RestartClients : IAsyncDisposable
     private readonly IReadOnlyList<Uri> _nodes;
     private readonly TimeSpan _patience;
     private readonly ConcurrentDictionary<Uri, bool> _stopping = new();
-    private readonly ConcurrentDictionary<string, string> _acknowledged = new();
-    private readonly CancellationTokenSource _end = new();
-    private readonly List<Task> _work;
+    private readonly Writer _writer;
 
     /// <param name="nodes">The addresses of the nodes.</param>
     /// <param name="token">The token for the requests, if the nodes need one.</param>
@@ -40,17 +38,18 @@ internal sealed class RestartClients : IAsyncDisposable
         (_nodes, _patience) = (nodes, patience);
         if (token is not null)
             _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        _work = [.. Enumerable.Range(1, Count).Select(Work)];
+        _writer = new Writer(Ask, Count, Think);
     }
 
     /// <summary>What the clients saw.</summary>
-    public RequestTally Seen { get; } = new();
+    public RequestTally Seen => _writer.Seen;
 
     /// <summary>How much longer each client pauses between two requests now.</summary>
-    public TimeSpan Rest { get; set; }
+    public TimeSpan Rest { get => _writer.Pause - Think; set => _writer.Pause = Think + value; }
 
     /// <summary>The last acknowledged value of each key.</summary>
-    public IReadOnlyDictionary<string, string> Acknowledged => _acknowledged;
+    public IReadOnlyDictionary<string, string> Acknowledged =>
+        _writer.Owed.GroupBy(write => write.Key).ToDictionary(same => same.Key, same => same.Last().Value);
 
     /// <summary>Waits until a node that restarts is ready, and uses it again.</summary>
     public async Task<bool> IsReady(Uri node)
@@ -69,33 +68,19 @@ internal sealed class RestartClients : IAsyncDisposable
     }
 
     /// <summary>Ends the clients.</summary>
-    public async Task Stop()
-    {
-        await _end.CancelAsync();
-        await Task.WhenAll(_work);
-    }
+    public Task Stop() => _writer.Stop();
 
     public async ValueTask DisposeAsync()
     {
-        await Stop();
+        await _writer.DisposeAsync();
         _http.Dispose();
-        _end.Dispose();
     }
 
-    private async Task Work(int number)
+    /// <summary>Sends a write or a read, by turns.</summary>
+    private async Task<Attempt> Ask(int client, int number)
     {
-        var random = new Random(number);
-        for (var i = 0; !_end.IsCancellationRequested; i++)
-        {
-            await Ask($"client-{number}-{i % KeysOfEach}", i % 2 == 0 ? $"{i}" : null, random.Next(_nodes.Count));
-            await Task.Delay(Think + Rest, CancellationToken.None);
-        }
-    }
-
-    /// <summary>Sends a write, or a read if there is no value.</summary>
-    private async Task Ask(string key, string? value, int first)
-    {
-        var clock = Stopwatch.StartNew();
+        var (key, value) = ($"client-{client + 1}-{number % KeysOfEach}", number % 2 == 0 ? $"{number}" : null);
+        var (first, clock) = (Random.Shared.Next(_nodes.Count), Stopwatch.StartNew());
         var problem = await Try(key, value, first);
         for (var tries = 1; problem is not null && clock.Elapsed < _patience; tries++)
         {
@@ -103,9 +88,8 @@ internal sealed class RestartClients : IAsyncDisposable
             problem = await Try(key, value, first + tries);
         }
 
-        if (problem is null && value is not null)
-            _acknowledged[key] = value;
-        Seen.Add(clock.Elapsed, problem);
+        return problem is not null ? Attempt.Failed(problem)
+            : value is null ? Attempt.Other : Attempt.Wrote(key, value);
     }
 
     /// <summary>Sends one request, to the next node too if a node accepts no connection.</summary>

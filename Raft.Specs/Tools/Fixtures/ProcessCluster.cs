@@ -242,10 +242,11 @@ internal sealed class ProcessCluster : IAsyncDisposable
             CheckNoNodeEnded();
             return look();
         }, Logs, Patience);
-
-        string Logs() => string.Join('\n', Enumerable.Range(1, Size).Where(n => _processes[n - 1] is not null).Select(
-            n => $"node-{n}, {(IsRunning(this[n]) ? "running" : "ended")}:\n{this[n].Output}{this[n].Error}"));
     }
+
+    /// <summary>The output of all nodes.</summary>
+    public string Logs() => string.Join('\n', Enumerable.Range(1, Size).Where(n => _processes[n - 1] is not null)
+        .Select(n => $"node-{n}, {(IsRunning(this[n]) ? "running" : "ended")}:\n{this[n].Output}{this[n].Error}"));
 
     /// <summary>Waits up to a limit until a condition holds.</summary>
     public Task Until(string what, Func<Task<bool>> holds) =>

@@ -30,27 +30,27 @@ internal sealed class FuzzRun(FuzzPlan plan) : IDisposable
         await cluster.Start();
         using var keeper = new ValidClient(cluster);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var writing = keeper.Write(over.Token);
+        await using var writer = keeper.Start();
         var before = cluster.Memory();
         var watching = Watch(over.Token);
         var clock = Stopwatch.StartNew();
         await Throw(stop);
         var took = clock.Elapsed;
         await over.CancelAsync();
-        await writing;
+        await writer.Stop();
         var peak = await watching;
-        return await Report(keeper, before, peak, took);
+        return await Report(keeper, writer, before, peak, took);
     }
 
     private async Task<FuzzReport> Report(
-        ValidClient keeper, IReadOnlyList<long> before, IReadOnlyList<long> peak, TimeSpan took)
+        ValidClient keeper, Writer writer, IReadOnlyList<long> before, IReadOnlyList<long> peak, TimeSpan took)
     {
         var report = new FuzzReport(plan, took, _answers.ToDictionary(), [.. _wrong])
         {
             MemoryBefore = before,
             MemoryPeak = peak,
-            Acknowledged = keeper.Acknowledged,
-            NotAcknowledged = keeper.Refused,
+            Acknowledged = writer.Acknowledged.Length,
+            NotAcknowledged = writer.Failed.Length,
             Alive = _cluster.Processes.Running.Count(),
             Lines = _cluster.Lines(),
             Open = await _cluster.OpenProblem(),
@@ -68,7 +68,7 @@ internal sealed class FuzzRun(FuzzPlan plan) : IDisposable
         {
             NewClientWait = another,
             Leader = $"node-{leader}",
-            Missing = await keeper.Missing(),
+            Missing = await keeper.Missing(writer),
             MemoryAfter = _cluster.Memory(),
         };
     }

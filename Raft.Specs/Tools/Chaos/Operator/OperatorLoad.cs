@@ -16,8 +16,7 @@ internal sealed class OperatorLoad(OperatedCluster cluster, int seed) : IAsyncDi
 
     private ChaosClientState _desk = new();
     private Dictionary<string, string> _inherited = [];
-    private CancellationTokenSource _pause = new();
-    private Task _work = Task.CompletedTask;
+    private Writer? _writer;
     private int _clients;
 
     public HistoryLog History => _desk.History;
@@ -50,9 +49,8 @@ internal sealed class OperatorLoad(OperatedCluster cluster, int seed) : IAsyncDi
     {
         await Pause();
         var addresses = nodes.Select(cluster.Processes.AddressOf).ToList();
-        _work = Task.WhenAll(Enumerable.Range(0, Clients).Select(_ =>
-            new ChaosClient($"client-{++_clients}", _desk, addresses, new Random(seed ^ (_clients << 20)))
-                .Work(_pause.Token)));
+        _writer = ChaosClient.Start([.. Enumerable.Range(0, Clients).Select(_ =>
+            new ChaosClient($"client-{++_clients}", _desk, addresses, new Random(seed ^ (_clients << 20))))]);
     }
 
     /// <summary>Waits until the cluster has served some more requests.</summary>
@@ -65,17 +63,11 @@ internal sealed class OperatorLoad(OperatedCluster cluster, int seed) : IAsyncDi
     /// <summary>Fails unless a node has all writes that were acknowledged until now. Returns them.</summary>
     public async Task<Dictionary<string, string>> AssertOwedOn(int node)
     {
-        var (owed, stored) = (Owed(), new Dictionary<string, string?>());
-        for (var after = ""; after is not null;)
-        {
-            var path = $"/v1/kv?prefix={ChaosClientState.OwnPrefix}&after={after}";
-            var page = (await cluster.Request(node, HttpMethod.Get, path)).Deserialize(ApiJson.Bodies.ListBody)!;
-            foreach (var item in page.Items)
-                stored[item.Key] = item.Value;
-            after = page.More == true ? page.Items[^1].Key : null;
-        }
-
-        var lost = owed.Keys.Where(key => stored.GetValueOrDefault(key) != owed[key]).ToList();
+        var owed = Owed();
+        var stored = await StoredKeys.Read(
+            async path => (await cluster.Request(node, HttpMethod.Get, path)).Deserialize(ApiJson.Bodies.ListBody)!,
+            ChaosClientState.OwnPrefix);
+        var lost = owed.Keys.Where(key => stored.GetValueOrDefault(key)?.Value != owed[key]).ToList();
         Assert.True(
             lost.Count == 0,
             $"node-{node} lacks {lost.Count} of {owed.Count} acknowledged writes, such as {lost.FirstOrDefault()}");
@@ -106,15 +98,12 @@ internal sealed class OperatorLoad(OperatedCluster cluster, int seed) : IAsyncDi
     public async ValueTask DisposeAsync()
     {
         await Pause();
-        _pause.Dispose();
         _desk.Dispose();
     }
 
     private async Task Pause()
     {
-        await _pause.CancelAsync();
-        await _work;
-        _pause.Dispose();
-        _pause = new CancellationTokenSource();
+        await using var ended = _writer;
+        _writer = null;
     }
 }
