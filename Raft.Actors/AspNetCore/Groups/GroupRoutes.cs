@@ -114,8 +114,11 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
     });
 
     // Behind a load balancer, the next request may reach a process that has a node.
-    private static Task NoNode(HttpContext context) =>
-        Problems.NoAnswer(context, "This process has no node of any group. Ask one that has a data folder.");
+    private static Task NoNode(HttpContext context)
+    {
+        context.Response.Headers.RetryAfter = "0";
+        return Problems.NoAnswer(context, "This process has no node of any group. Ask one that has a data folder.");
+    }
 
     private Task NoGroup(HttpContext context, string name) =>
         _groups.All().Select(group => group.Name).Order(StringComparer.Ordinal).ToList() is [_, ..] others

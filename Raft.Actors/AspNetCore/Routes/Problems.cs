@@ -97,6 +97,6 @@ internal static class Problems
     {
         context.Response.StatusCode = problem.Status;
         if (IsTemporary(problem))
-            context.Response.Headers.RetryAfter = "1";
+            context.Response.Headers.TryAdd("Retry-After", "1");
     }
 }

@@ -94,7 +94,7 @@ public sealed class ContentsSpecs
 
         using var answer = await shop.Send("GET", path);
 
-        Assert.Equal((503, TimeSpan.FromSeconds(1)), ((int)answer.StatusCode, answer.Headers.RetryAfter?.Delta));
+        Assert.Equal((503, TimeSpan.Zero), ((int)answer.StatusCode, answer.Headers.RetryAfter?.Delta));
         Assert.Contains("has no node", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
