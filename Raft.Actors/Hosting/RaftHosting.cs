@@ -13,7 +13,7 @@ using Raft.Actors.Machines;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// Raft groups as services of a .NET host: <c>services.AddRaftGroup&lt;Bank&gt;("bank", options =&gt; …)</c>.
+/// Raft groups as services of a .NET host: <c>services.AddRaftGroup&lt;Bank&gt;("bank", section)</c>.
 /// </summary>
 public static class RaftHosting
 {

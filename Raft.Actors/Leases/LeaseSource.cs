@@ -38,7 +38,7 @@ internal sealed record LeaseSource(string Group, IReadOnlyList<Address> Nodes, d
             return Clients.Get(system).Connect(this);
         return RaftGroups.For(system).Find(Group)?.Client
             ?? throw new LeaseException(
-                $"the group {Group} does not run in this actor system: start it with RaftGroups.For(system).Start, or "
+                $"the group {Group} does not run in this actor system: start it with RaftGroups.Get(system).Start, or "
                 + $"set the addresses of its nodes in {NodesKey}");
     }
 

@@ -28,8 +28,7 @@ public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? D
 }
 
 /// <summary>
-/// Reads and changes the journal of a stopped node. Use it only if no process runs the node: the caller must have the
-/// lock of the data folder.
+/// Reads and changes the journal of a stopped node. Use it only if no process runs the node.
 /// </summary>
 /// <param name="system">An actor system that has the settings of the node's journal and snapshot plug-ins.</param>
 /// <param name="group">The group.</param>
@@ -135,7 +134,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
 
     /// <summary>
     /// Restores a backup into this node's empty data folder. Start the other members with empty folders: the group
-    /// serves when a majority of them has joined. Positions continue from the clock, so they never repeat.
+    /// serves when a majority of them has joined. Indexes continue from the clock, so they never repeat.
     /// </summary>
     /// <param name="backup">The backup.</param>
     /// <param name="alone">Whether the node becomes a group of one, which serves at once.</param>

@@ -41,7 +41,7 @@ public sealed record LogEntry
 
     /// <summary>
     /// The cluster's time in milliseconds at which the leader created the entry. It never decreases from entry to
-    /// entry. It is the only time that a state machine may use. Sessions and leases expire by it.
+    /// entry. It is the same on all nodes. Sessions and leases expire by it.
     /// </summary>
     public long ClockMs { get; init; }
 
