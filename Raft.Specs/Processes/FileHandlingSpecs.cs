@@ -7,6 +7,7 @@ namespace Raft.Specs.Processes;
 /// The steps in which real nodes replace, move and delete their files. Windows refuses each of them for a file that is
 /// still open, so <c>.ci/wine</c> runs these specs too.
 /// </summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class FileHandlingSpecs
 {
     private const string Needle = "a-text-that-stands-in-the-file-as-it-is";

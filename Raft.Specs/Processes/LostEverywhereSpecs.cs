@@ -5,6 +5,7 @@ using Raft.Testing.Simulation;
 namespace Raft.Specs.Processes;
 
 /// <summary>The journals lost their last events, and no other node has them. Nobody can send them again.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class LostEverywhereSpecs : IAsyncLifetime
 {
     private readonly DiskNode _node = new();

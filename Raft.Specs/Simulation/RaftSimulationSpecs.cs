@@ -44,6 +44,7 @@ public sealed class RaftSimulationSpecs : TestKit
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_machine_without_mistakes_passes() => Run(Mistake.None, seeds: Seeds);
 
     [Fact]

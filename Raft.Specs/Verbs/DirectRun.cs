@@ -20,7 +20,8 @@ internal sealed class DirectRun : LongLivedMarshalByRefObject, IMessageSink
 
     /// <summary>The exit code is 0 if at least one spec passed and none failed.</summary>
     /// <param name="names">
-    /// Parts of the names of specs, with a minus for those to leave out. Without any, all quick specs run.
+    /// Parts of the names of specs, with a minus for those to leave out. Without any, all quick specs run. A long
+    /// spec needs the whole name of its class.
     /// </param>
     public static int Run(string[] names)
     {
@@ -74,6 +75,9 @@ internal sealed class DirectRun : LongLivedMarshalByRefObject, IMessageSink
     private static bool IsQuick(ITestCase spec) => !spec.Traits.ContainsKey(SpecRun.Trait)
         && !spec.DisplayName.Contains("Shop.BankSpecs", StringComparison.Ordinal);
 
+    private static bool IsOfNamedClass(ITestCase spec, string[] names) =>
+        names.Any(name => name.Split('.').Contains(spec.TestMethod.TestClass.Class.Name.Split('.')[^1]));
+
     private static bool IsNamed(string spec, string[] names)
     {
         var found = Array.FindAll(names, name => spec.Contains(name.TrimStart('-'), StringComparison.Ordinal));
@@ -90,7 +94,8 @@ internal sealed class DirectRun : LongLivedMarshalByRefObject, IMessageSink
         using var xunit = new XunitTestFramework(this);
         _found.Clear();
         Await(() => xunit.GetDiscoverer(Reflector.Wrap(assembly)).Find(false, this, options));
-        var specs = _found.Where(spec => IsQuick(spec) && IsNamed(spec.DisplayName, names));
+        var specs = _found.Where(spec => (IsQuick(spec) || IsOfNamedClass(spec, names))
+            && IsNamed(spec.DisplayName, names));
         Await(() => xunit.GetExecutor(assembly.GetName()).RunTests([.. specs], this, options));
     }
 

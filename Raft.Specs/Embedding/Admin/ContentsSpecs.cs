@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Raft.Specs.Embedding.Admin;
 
 /// <summary>The lists that show what a group holds, and the orders for an effect.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class ContentsSpecs
 {
     private const string Failure = "It was not sent (IOException: the carrier <b>is closed</b>)";

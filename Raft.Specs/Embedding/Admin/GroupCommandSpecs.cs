@@ -3,10 +3,10 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Embedding.Admin;
 
 /// <summary>The raft command operates the groups of an application, without its code.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class GroupCommandSpecs
 {
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task One_address_is_enough_to_look_at_all_members_and_to_replace_a_disk()
     {
         await using var shop = await new ShopCluster(3).Start();

@@ -79,6 +79,7 @@ public sealed class OperatorAccessSpecs
     [InlineData("POST", null, "null", 403)]
     [InlineData("GET", "cross-site", null, 403)]
     [InlineData("POST", "same-origin", "https://proxy.example", 200)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Another_site_cannot_use_the_login(string method, string? site, string? origin, int status)
     {
         await using var shop = await new ShopCluster().Start();

@@ -8,6 +8,7 @@ using Raft.Specs.Verbs;
 namespace Raft.Specs.Embedding.Machines;
 
 /// <summary>The compiler's warnings for a RaftMachine. Each line of a sample names the warnings that it gets.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class AnalyzerSpecs
 {
     private const string Types = """

@@ -11,6 +11,7 @@ public sealed class RandomTypeSpecs
     private const int LargeSize = 3000;         // more than the buffer of the reader holds
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_random_type_is_refused_at_startup_or_its_values_survive_a_restart()
     {
         var sources = Enumerable.Range(0, SpecRun.NightlySize(30, 600))

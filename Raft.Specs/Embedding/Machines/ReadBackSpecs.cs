@@ -26,6 +26,7 @@ public sealed class ReadBackSpecs
     [Theory]
     [InlineData(0)]
     [InlineData(Many - 1)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void One_changed_item_is_found_in_each_kind_of_large_collection(int at)
     {
         var all = Enumerable.Range(0, Many).Select(one => new Money(one == at ? one + 0.25m : one)).ToList();

@@ -45,6 +45,7 @@ public sealed class CheckpointSpecs() : TestKit(ConfigurationFactory.ParseString
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_commit_reports_each_failed_write() => WithEachFailingWrite((journal, fail) =>
     {
         journal.Store(100);
@@ -56,6 +57,7 @@ public sealed class CheckpointSpecs() : TestKit(ConfigurationFactory.ParseString
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_checkpoint_is_repeated_after_a_failed_write(bool hasReader) => WithEachFailingWrite((journal, fail) =>
     {
         journal.Store(60_000);

@@ -16,6 +16,7 @@ public sealed class AutopilotSimulationSpecs
     };
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_live_voters_keep_their_majority_when_nodes_join_leave_crash_and_return()
     {
         var seeds = SpecRun.NightlySize(usual: 150, all: 3_000);

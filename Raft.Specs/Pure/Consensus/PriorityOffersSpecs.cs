@@ -38,6 +38,7 @@ public sealed class PriorityOffersSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_voter_of_higher_priority_that_only_the_leader_reaches_does_not_cause_repeated_elections()
     {
         var cluster = new SimulatedCluster(5);

@@ -6,6 +6,7 @@ using static Raft.Specs.Pure.Consensus.Given;
 namespace Raft.Specs.Pure.Driver;
 
 /// <summary>A leader gets 200 writes and 100 reads a second at random times. The figures are medians.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class DistanceSpecs
 {
     [Theory]

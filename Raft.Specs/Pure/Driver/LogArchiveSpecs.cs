@@ -120,6 +120,7 @@ public sealed class LogArchiveSpecs
     [Theory]
     [InlineData(StateEntries, true)]
     [InlineData(StateEntries * 5 / 2, false)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void One_snapshot_is_enough_if_less_than_twice_the_state_is_written_during_it(int written, bool isEnough)
     {
         Write(StateEntries / 2);

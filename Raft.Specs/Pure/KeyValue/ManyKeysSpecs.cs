@@ -12,6 +12,7 @@ public sealed class ManyKeysSpecs
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Pages_of_the_present_and_the_past_equal_the_model(int seed, bool isOnDisk)
     {
         var (random, model) = (new Random(seed), new StoreModel());

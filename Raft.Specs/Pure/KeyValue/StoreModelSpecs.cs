@@ -8,6 +8,7 @@ namespace Raft.Specs.Pure.KeyValue;
 /// Random commands give the answers, the revisions and the changes of a simple model, in memory and on the disk. From
 /// time to time there is a snapshot, the process crashes, or the state machine gets its whole state from an image.
 /// </summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class StoreModelSpecs : IDisposable
 {
     private readonly StoreModel _model = new();

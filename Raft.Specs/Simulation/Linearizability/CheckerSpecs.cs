@@ -4,7 +4,7 @@ namespace Raft.Specs.Simulation.Linearizability;
 
 public class CheckerSpecs
 {
-    private static readonly int Operations = SpecRun.Size(quick: 20_000, all: 100_000);
+    private static readonly int Operations = SpecRun.Size(quick: 5_000, all: 100_000);
 
     [Fact]
     public void A_read_that_overlaps_a_write_may_see_either_value()
@@ -115,7 +115,7 @@ public class CheckerSpecs
             Describe = KeyValueModel.Model.Describe,
             DescribeState = KeyValueModel.Model.DescribeState,
         };
-        var histories = SpecRun.Size(quick: 4_000, all: 20_000);
+        var histories = SpecRun.Size(quick: 1_000, all: 20_000);
         var found = new Dictionary<Verdict, int>();
         for (var seed = 0; seed < histories; seed++)
         {

@@ -9,7 +9,9 @@ public class MutantSpecs(ITestOutputHelper output)
     /// <summary>More would take CI above its half hour.</summary>
     private const int MostInCi = 80;
 
-    private static readonly MutantRunner Lab = new();
+    private static readonly Lazy<MutantRunner> Loaded = new();
+
+    private static MutantRunner Lab => Loaded.Value;
 
     /// <summary>Without <c>--all</c>, only the mutants of changed files run, and new or changed mutants.</summary>
     [Fact]
@@ -17,6 +19,8 @@ public class MutantSpecs(ITestOutputHelper output)
     {
         var changes = ChangedFiles.OfThisRun;
         var (files, lists) = (changes?.Paths, changes?.ChangedTextIn("Raft.Specs/Tools/Simulation/Mutants") ?? "");
+        if (files is [])
+            return;                             // without loading the compiler, which takes seconds
         var mutants = MutantList.All.Where(m => files is null || files.Contains(Lab.PlaceOf(m).File)
             || lists.Contains($"\"{m.Name}\"", StringComparison.Ordinal)).ToList();
         if (SpecRun.IsCi && changes?.NewestFirst.ToList() is { } order)
@@ -29,6 +33,7 @@ public class MutantSpecs(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Every_mutant_has_its_place_in_the_source() =>
         Assert.All(MutantList.All, mutant => Lab.PlaceOf(mutant));
 
