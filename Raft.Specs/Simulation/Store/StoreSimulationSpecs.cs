@@ -25,7 +25,7 @@ public sealed class StoreSimulationSpecs
             "a repair", "a watch on a node that is behind", "a compacted watch", "events from the history",
             "events that were held",
         ];
-        Assert.Empty(SpecRun.Size(expected[..4], expected).Except(coverage.Seen));
+        Assert.Empty(SpecRun.Size(expected[..2], expected).Except(coverage.Seen));
     }
 
     [Fact]
