@@ -121,6 +121,7 @@ public sealed class ClusterClient : IDisposable
     {
         using var request = Request(method, Target(node, pathAndQuery, _timeout), null, null);
         return await Attempt(request, _timeout, cancel)
+            ?? (await GetStatus(node, FirstAnswerTimeout, cancel)).Denied       // such as an untrusted certificate
             ?? HttpAnswer.Unavailable($"no node is running at {Short(node)}");
     }
 
@@ -272,7 +273,7 @@ public sealed class ClusterClient : IDisposable
         try
         {
             using var response = await _http.SendAsync(request, limit.Token);
-            if (write && ReadRetries.IsProxyFailure(response))
+            if (write && BalancerRetries.IsProxyFailure(response))
                 return HttpAnswer.Unknown($"a proxy at {request.RequestUri!.Authority} returned {response.StatusCode}");
             return HttpAnswer.Of(response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token));
         }

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Raft.Host.Client;
 
 /// <summary>
@@ -26,7 +28,8 @@ internal static class SchemeProbe
         try
         {
             using var answer = await http.GetAsync(other.Uri, cancel);
-            return answer.IsSuccessStatusCode ? Sentence(node, other) : null;
+            // An application may lack the path. Proxies answer plain HTTP on their TLS port with 400.
+            return answer.StatusCode != HttpStatusCode.BadRequest ? Sentence(node, other) : null;
         }
         catch (HttpRequestException)
         {

@@ -87,19 +87,21 @@ internal sealed class AddVerb : MembershipVerb
     {
         var leader = (await cluster.GetMemberStatus(cancel)).Nodes
             .FirstOrDefault(view => view.Status?.Role == "leader")?.Status;
+        var join = cluster.IsEmbedded ? "raft:join=true" : "--join";
         return leader?.Peers.FirstOrDefault(peer => peer.Node == node) switch
         {
             null => null,
             _ when leader.OtherHistories?.Contains(node) == true =>
                 $"{node} has the data of another history, so {leader.Node} ignores it. Stop it, move its data folder "
-                + $"aside, and start it with --join. To undo the change: {CommandLine.ProgramName} remove {node}",
-            { LastHeardMs: null } peer when before is not null =>
+                + $"aside, and start it with {join}. To undo the change: {CommandLine.ProgramName} remove {node}",
+            { LastHeardMs: null } peer when before is not null
+                && (before.Role != "learner" || HostNames.PlaceOf(before.Address) != HostNames.PlaceOf(peer.Address)) =>
                 $"{node} has the address {peer.Address} now, but {leader.Node} cannot reach it there. "
                 + $"Start it there with its data. To undo the change: {CommandLine.ProgramName} add {node} "
                 + before.Address + (before.Role == "learner" ? " --learner" : ""),
             { LastHeardMs: null } peer =>
                 $"{node} is a {peer.Role} now, but {leader.Node} cannot reach it at {peer.Address}. "
-                + "Start it there with --join, and it becomes a voter. "
+                + $"Start it there with {join}, and it becomes a voter. "
                 + $"To undo the change: {CommandLine.ProgramName} remove {node}",
             var peer =>
                 $"{node} is a {peer.Role} now and has {peer.MatchIndex ?? 0} of {leader.LastIndex} entries. "

@@ -100,6 +100,34 @@ public sealed class GroupCommandSpecs
         }
     }
 
+    [Fact]
+    public async Task A_command_names_the_wrong_scheme_of_an_address()
+    {
+        await using var shop = await new ShopCluster().Start();
+
+        var result = await Cli.Run(
+            "status", "--group", "orders", "--timeout", "60s", "--nodes", shop.Root().Replace("http:", "https:"));
+
+        Assert.Contains("http://", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_member_that_does_not_run_gets_the_same_advice_each_time()
+    {
+        await using var shop = await new ShopCluster().Start();
+        string[] add =
+        [
+            "add", "n9", $"127.0.0.1:{FreePort.Next()}", "--nodes", shop.Root(), "--group", "orders",
+            "--token", "admin", "--timeout", "3s",
+        ];
+
+        for (var round = 0; round < 2; round++)
+        {
+            var result = await Wait.For("the add times out", () => Cli.Run(add), one => one.Error.Contains("To undo"));
+            Assert.Matches("with raft:join=true, .* remove n9", result.Error);
+        }
+    }
+
     private static IEnumerable<string> Column(Cli result, int column) =>
         result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('\t')[column]);
 }

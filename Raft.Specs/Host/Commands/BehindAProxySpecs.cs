@@ -1,7 +1,10 @@
+using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Raft.AspNetCore;
+using Raft.Host.Client;
 
 namespace Raft.Specs.Host;
 
@@ -34,5 +37,34 @@ public sealed class BehindAProxySpecs
 
         Assert.Equal(new Cli(0, "4\n", ""), read);
         Assert.Equal((4, 1), (written.Code, writes));
+    }
+
+    [Theory]
+    [InlineData(Problems.ContentType, 2)]
+    [InlineData("text/html", 1)]
+    public async Task A_write_is_repeated_only_for_a_process_that_says_it_has_no_node(string type, int tries)
+    {
+        var backend = new Backend(type);
+        using var http = new HttpClient(new BalancerRetries(backend));
+
+        using var answer = await http.PostAsync(new Uri("http://shop/raft"), new StringContent("change"));
+
+        Assert.Equal(Enumerable.Repeat("change", tries), backend.Bodies);
+    }
+
+    private sealed class Backend(string type) : HttpMessageHandler
+    {
+        public List<string> Bodies { get; } = [];
+
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            Bodies.Add(await request.Content!.ReadAsStringAsync(cancellationToken));
+            return Bodies.Count > 1 ? new() : new(HttpStatusCode.ServiceUnavailable)
+            {
+                Headers = { RetryAfter = new(TimeSpan.Zero) },
+                Content = new StringContent("", null, type),
+            };
+        }
     }
 }

@@ -4,9 +4,10 @@ using Raft.AspNetCore;
 namespace Raft.Host.Client;
 
 /// <summary>
-/// Repeats a read that a load balancer has given to a process that cannot serve it. The next try reaches another one.
+/// Repeats a request that a load balancer has given to a process that cannot serve it. The next try reaches another
+/// one. A write is repeated only if that process has said itself that it has no node.
 /// </summary>
-internal sealed class ReadRetries(HttpMessageHandler inner) : DelegatingHandler(inner)
+internal sealed class BalancerRetries(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
     private const int Tries = 6;
 
@@ -21,8 +22,9 @@ internal sealed class ReadRetries(HttpMessageHandler inner) : DelegatingHandler(
         for (var left = Tries; ; left--)
         {
             var response = await base.SendAsync(request, cancellationToken);
-            if (left == 1 || request.Method != HttpMethod.Get
-                || !(IsProxyFailure(response) || response.Headers.RetryAfter?.Delta == TimeSpan.Zero))
+            var mayRepeat = IsProxyFailure(response) ? request.Method == HttpMethod.Get
+                : response is { StatusCode: HttpStatusCode.ServiceUnavailable, Headers.RetryAfter.Delta.Ticks: 0 };
+            if (left == 1 || !mayRepeat)
                 return response;
             response.Dispose();
         }
