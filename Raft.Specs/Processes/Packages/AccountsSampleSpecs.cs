@@ -16,6 +16,9 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     private static readonly int[] Members = [0, 1, 2, 3, 4];
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
+    /// <summary>The sample sends a deposit again after 5 s without an answer. A timer can be a little early.</summary>
+    private static readonly TimeSpan RepeatsAfter = TimeSpan.FromSeconds(4.9);
+
     private readonly UserFolder _folder = new();
     private readonly HttpClient _http = new()
     {
@@ -26,7 +29,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     private readonly CancellationTokenSource _stop = new();
     private readonly (int Http, int Akka)[] _ports = [.. Members.Select(_ => (FreePort.Next(), FreePort.Next()))];
     private readonly Dictionary<int, HostProcess> _processes = [];
-    private readonly ConcurrentQueue<(string Account, long Number, string Reference)> _acknowledged = [];
+    private readonly ConcurrentQueue<Receipt> _acknowledged = [];
     private readonly List<Line[]> _projections = [];
     private readonly Stopwatch _clock = Stopwatch.StartNew();
 
@@ -71,8 +74,17 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
 
     private void Check(Line[] stored)
     {
-        Assert.Empty(_acknowledged.Except(stored.Select(line => (line.Account, line.Number, line.Reference))));
         Assert.Distinct(stored.Select(line => line.Reference));
+        var numberOf = stored.ToDictionary(line => (line.Account, line.Reference), line => line.Number);
+        foreach (var one in _acknowledged)
+        {
+            Assert.True(numberOf.TryGetValue((one.Account, one.Reference), out var number), $"{one} is lost");
+            // The answer to a repetition has the present number, which an earlier, abandoned request may have raised.
+            Assert.True(number == one.Number || (one.IsRepeated && number < one.Number), $"{one} is event {number}");
+            if (number != one.Number)
+                output.WriteLine($"{one} is event {number}");
+        }
+
         Assert.All(stored.GroupBy(line => line.Account, line => (int)line.Number), numbers =>
             Assert.Equal(Enumerable.Range(1, numbers.Count()), numbers));
         Assert.All(_projections, seen => Assert.True(seen.SequenceEqual(stored.Take(seen.Length))));
@@ -133,10 +145,11 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     {
         for (var i = 0; !_stop.IsCancellationRequested; i++)
         {
-            var deposit = new { Reference = $"{account}-{i}", Amount = 1 };
+            var (deposit, begun) = (new { Reference = $"{account}-{i}", Amount = 1 }, _clock.Elapsed);
             if (await Get<Balance>((account + i) % Members.Length, $"accounts/{account}", deposit) is { } balance)
             {
-                _acknowledged.Enqueue(($"account-{account}", balance.Number, deposit.Reference));
+                _acknowledged.Enqueue(new(
+                    $"account-{account}", balance.Number, deposit.Reference, _clock.Elapsed - begun >= RepeatsAfter));
                 Assert.Equal(balance.Number, balance.Sum);      // so each recovery had each event once
             }
 
@@ -184,6 +197,8 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         ]);
 
     private sealed record Balance(long Number, long Sum);
+
+    private sealed record Receipt(string Account, long Number, string Reference, bool IsRepeated);
 
     private sealed record Line(long Offset, string Account, long Number, string Reference);
 
