@@ -133,7 +133,7 @@ internal static partial class MutantList
             "SnapshotStage.Idle : SnapshotStage.Idle") { Seed = 106 },
         new("sends the state before the last snapshot", nameof(WholeImages),
             "if (_writing is not null || changes.IsBusy || latestSnapshot",
-            "if (_writing is not null || latestSnapshot") { Seed = 1195 },
+            "if (_writing is not null || latestSnapshot") { Seed = 2249 },
 
         new("a restart deletes the leader's image that is in force", nameof(KeptSnapshots),
             "numbers.Found(snapshot.ImageNumber, snapshot.PreviousImage);",
