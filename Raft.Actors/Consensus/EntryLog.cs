@@ -10,13 +10,12 @@ namespace Raft.Actors.Consensus;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EntryLog
 {
-    /// <summary>The memory of an entry's objects, beyond its <see cref="LogEntry.SizeBytes"/>.</summary>
+    /// <summary>The memory of an entry's row and array, beyond its <see cref="LogEntry.SizeBytes"/>.</summary>
     private const int ObjectBytes = 96;
 
-    private readonly List<LogEntry> _entries = [];
-    private readonly List<long> _sums = [0];    // the memory of all entries before each one, and after the last
+    private readonly EntryRows _rows = new();
     private readonly List<(long Term, long First)> _terms = [];
-    private int _dropped;                       // entries at the start of the list that are compacted
+    private long _baseSum;                      // the memory of all entries that were ever up to BaseIndex
 
     /// <summary>The last index that is not in memory, or 0 if the log is complete.</summary>
     public long BaseIndex { get; private set; }
@@ -25,7 +24,7 @@ public sealed class EntryLog
     public long BaseTerm { get; private set; }
 
     /// <summary>The last index. It is <see cref="BaseIndex"/> if no entry is in memory.</summary>
-    public long LastIndex => BaseIndex + _entries.Count - _dropped;
+    public long LastIndex => BaseIndex + _rows.Count;
 
     /// <summary>The term of the entry at <see cref="LastIndex"/>.</summary>
     public long LastTerm => _terms.Count > 0 ? _terms[^1].Term : BaseTerm;
@@ -34,7 +33,7 @@ public sealed class EntryLog
     /// The entry at <paramref name="index"/>, which must be after <see cref="BaseIndex"/> and not after
     /// <see cref="LastIndex"/>.
     /// </summary>
-    public LogEntry this[long index] => _entries[checked((int)(index - BaseIndex - 1)) + _dropped];
+    public LogEntry this[long index] => RowOf(index).ToEntry(index);
 
     /// <summary>
     /// The term of the entry at <paramref name="index"/>, or null if the log does not have the entry.
@@ -43,7 +42,7 @@ public sealed class EntryLog
     {
         if (index == BaseIndex)
             return BaseTerm;
-        return index > BaseIndex && index <= LastIndex ? this[index].Term : null;
+        return index > BaseIndex && index <= LastIndex ? RowOf(index).Term : null;
     }
 
     /// <summary>
@@ -91,8 +90,7 @@ public sealed class EntryLog
     }
 
     /// <summary>Replaces the entry that has the same index and term.</summary>
-    internal void Replace(LogEntry entry) =>
-        _entries[checked((int)(entry.Index - BaseIndex - 1)) + _dropped] = entry;
+    internal void Replace(LogEntry entry) => RowOf(entry.Index) = new(entry, RowOf(entry.Index).Sum);
 
     /// <summary>
     /// The entries from <paramref name="from"/> on: at most <paramref name="maxEntries"/> entries, and at most
@@ -103,12 +101,15 @@ public sealed class EntryLog
         var count = 0;
         for (long bytes = 0; count < maxEntries && from + count <= LastIndex; count++)
         {
-            bytes += this[from + count].SizeBytes;
+            bytes += RowOf(from + count).SizeBytes;
             if (bytes > maxBytes && count > 0)
                 break;
         }
 
-        return count == 0 ? [] : _entries.GetRange(checked((int)(from - BaseIndex - 1)) + _dropped, count);
+        LogEntry[] entries = count == 0 ? [] : new LogEntry[count];
+        for (var at = 0; at < count; at++)
+            entries[at] = this[from + at];
+        return entries;
     }
 
     /// <summary>The index before the first of the entries up to <paramref name="upTo"/> that fit both limits.</summary>
@@ -117,7 +118,7 @@ public sealed class EntryLog
         var start = upTo;
         for (long bytes = 0; start > BaseIndex && start <= LastIndex && upTo - start < maxEntries; start--)
         {
-            bytes += this[start].SizeBytes;
+            bytes += RowOf(start).SizeBytes;
             if (bytes > maxBytes)
                 break;
         }
@@ -126,14 +127,19 @@ public sealed class EntryLog
     }
 
     /// <summary>The memory of the entries up to an index, in bytes.</summary>
-    internal long MemoryUpTo(long index) =>
-        _sums[(int)(Math.Clamp(index, BaseIndex, LastIndex) - BaseIndex) + _dropped] - _sums[_dropped];
+    internal long MemoryUpTo(long index) => SumUpTo(Math.Clamp(index, BaseIndex, LastIndex)) - _baseSum;
 
     /// <summary>The index after which the entries up to <paramref name="upTo"/> fit into some memory.</summary>
     internal long StartWithin(long upTo, long bytes)
     {
-        var at = _sums.BinarySearch(_sums[_dropped] + Math.Max(0, MemoryUpTo(upTo) - bytes));
-        return BaseIndex + (at < 0 ? ~at : at) - _dropped;
+        var (low, high, excess) = (BaseIndex, LastIndex, MemoryUpTo(upTo) - bytes);
+        while (low < high && excess > 0)
+        {
+            var middle = low + ((high - low) / 2);
+            (low, high) = MemoryUpTo(middle) < excess ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
     }
 
     /// <summary>Deletes all entries after <paramref name="after"/>, and appends the given entries there.</summary>
@@ -154,30 +160,23 @@ public sealed class EntryLog
         InvariantViolation.Unless(index <= LastIndex, $"a log that ends at {LastIndex} cannot be compacted to {index}");
         if (index <= BaseIndex)
             return;
-        BaseTerm = this[index].Term;
-        _dropped += checked((int)(index - BaseIndex));
-        for (var i = _dropped - 1; i >= 0 && _entries[i] is not null; i--)
-            _entries[i] = null!;                // frees the memory now; the list is moved later
+        (BaseTerm, _baseSum) = (RowOf(index).Term, RowOf(index).Sum);
+        _rows.RemoveFirst((int)(index - BaseIndex));
         BaseIndex = index;
-        if (_dropped * 2 > _entries.Count)
-        {
-            _entries.RemoveRange(0, _dropped);
-            _sums.RemoveRange(0, _dropped);
-            _dropped = 0;
-        }
-
         DropTermsBefore(index + 1);
     }
 
     /// <summary>Deletes all entries. The log then begins after a leader's snapshot.</summary>
     internal void Reset(long index, long term)
     {
-        _entries.Clear();
-        _sums.RemoveRange(1, _sums.Count - 1);
+        _rows.KeepFirst(0);
         _terms.Clear();
-        _dropped = 0;
         (BaseIndex, BaseTerm) = (index, term);
     }
+
+    private ref EntryRows.Row RowOf(long index) => ref _rows[index - BaseIndex - 1];
+
+    private long SumUpTo(long index) => index == BaseIndex ? _baseSum : RowOf(index).Sum;
 
     private void Append(LogEntry entry)
     {
@@ -186,15 +185,12 @@ public sealed class EntryLog
             entry.Term >= LastTerm, $"entry {entry} has an older term than the entry before it, {LastTerm}");
         if (_terms.Count == 0 || _terms[^1].Term != entry.Term)
             _terms.Add((entry.Term, entry.Index));
-        _entries.Add(entry);
-        _sums.Add(_sums[^1] + entry.SizeBytes + ObjectBytes);
+        _rows.Add(new(entry, SumUpTo(LastIndex) + entry.SizeBytes + ObjectBytes));
     }
 
     private void Truncate(long after)
     {
-        var keep = checked((int)(after - BaseIndex)) + _dropped;
-        _sums.RemoveRange(keep + 1, _entries.Count - keep);
-        _entries.RemoveRange(keep, _entries.Count - keep);
+        _rows.KeepFirst((int)(after - BaseIndex));
         while (_terms.Count > 0 && _terms[^1].First > after)
             _terms.RemoveAt(_terms.Count - 1);
     }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
@@ -25,7 +26,7 @@ public sealed class EntryLogSpecs
     public void The_log_gives_the_same_answers_as_a_plain_list(int seed)
     {
         var random = new Random(seed);
-        for (var step = 0; step < 2000; step++)
+        for (var step = 0; step < 1000; step++)
         {
             switch (random.Next(20))
             {
@@ -50,12 +51,54 @@ public sealed class EntryLogSpecs
         Assert.Throws<InvariantViolation>(() => _log.CompactTo(3));
     }
 
+    [Fact]
+    public void An_index_outside_the_log_is_an_error()
+    {
+        _log.Replace(0, Given.Entries(1, 1, 1, 1));
+        _log.CompactTo(1);
+
+        Assert.All([1, 4], index => Assert.Throws<ArgumentOutOfRangeException>(() => _log[index]));
+    }
+
+    [Fact]
+    public void The_log_keeps_no_command_that_it_has_dropped()
+    {
+        var commands = Enumerable.Range(1, 3).Select(AppendCommand).ToList();
+
+        _log.CompactTo(1);
+        _log.Replace(2, []);
+        GC.Collect();
+
+        Assert.Equal([false, true, false], commands.Select(command => command.IsAlive));
+    }
+
+    private static LogEntry Any(long index, long term, Random random) => new()
+    {
+        Index = index,
+        Term = term,
+        Kind = (EntryKind)random.Next(6),
+        ClockMs = random.NextInt64(),
+        Session = random.NextInt64(),
+        Sequence = random.NextInt64(),
+        Acknowledged = random.NextInt64(),
+        Payload = new byte[random.Next(20)],
+        Configuration = random.Next(2) == 0 ? ClusterConfiguration.Empty : null,
+    };
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference AppendCommand(int index)
+    {
+        var command = new byte[1];
+        _log.Replace(index - 1, [Given.Entry(index, 1) with { Payload = command }]);
+        return new WeakReference(command);
+    }
+
     private void Append(long after, Random random)
     {
         var term = after == LastIndex ? LastTerm : TermAt(after)!.Value;
         var fresh = new List<LogEntry>();
-        for (var i = 1 + random.Next(6); i > 0; i--)
-            fresh.Add(Given.Entry(after + fresh.Count + 1, term += random.Next(4) == 0 ? 1 + random.Next(2) : 0));
+        for (var i = 1 + random.Next(random.Next(8) == 0 ? 150 : 6); i > 0; i--)
+            fresh.Add(Any(after + fresh.Count + 1, term += random.Next(4) == 0 ? 1 + random.Next(2) : 0, random));
         _log.Replace(after, fresh);
         _entries.RemoveRange((int)(after - _baseIndex), (int)(LastIndex - after));
         _entries.AddRange(fresh);
@@ -90,12 +133,25 @@ public sealed class EntryLogSpecs
             term > LastTerm || (term == LastTerm && index >= LastIndex), EntryLog.Covers((term, index), _log.End));
         Assert.Equal(
             Indexes().Where(i => i > 0 && TermAt(i) == term).Cast<long?>().LastOrDefault(), _log.LastOfTerm(term));
+        CompareMemory(index, random.Next(2) == 0 ? random.Next(3000) : MemoryOf(_entries.TakeLast(most)));
         if (index > _baseIndex && index <= LastIndex)
         {
-            Assert.Same(_entries[(int)(index - _baseIndex - 1)], _log[index]);
+            Assert.Equal(_entries[(int)(index - _baseIndex - 1)], _log[index]);
             Assert.Equal(Indexes().Skip(1).First(i => TermAt(i) == TermAt(index)), _log.FirstOfTermAt(index));
         }
     }
+
+    private void CompareMemory(long upTo, long bytes)
+    {
+        var counted = _entries.FindAll(entry => entry.Index <= upTo);
+        Assert.Equal(MemoryOf(counted), _log.MemoryUpTo(upTo));
+        var (start, rest) = (0, MemoryOf(counted));
+        for (; rest > bytes; start++)
+            rest -= MemoryOf([counted[start]]);
+        Assert.Equal(_baseIndex + start, _log.StartWithin(upTo, bytes));
+    }
+
+    private static long MemoryOf(IEnumerable<LogEntry> entries) => entries.Sum(entry => entry.SizeBytes + 96);
 
     private IEnumerable<long> Indexes()
     {

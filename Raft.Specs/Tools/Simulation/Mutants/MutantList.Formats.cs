@@ -6,6 +6,7 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Store;
+using Raft.Specs.Pure.Consensus;
 using Raft.Specs.Pure.Driver;
 using Raft.Specs.Pure.KeyValue;
 
@@ -65,6 +66,10 @@ internal static partial class MutantList
 
     private static readonly IReadOnlyList<Mutant> OfTheMachines =
     [
+        new("a compacted log counts the memory of dropped entries", nameof(EntryLog), " - _baseSum;", ";")
+        { Spec = nameof(EntryLogSpecs) },
+        new("a log keeps the commands that it has dropped", nameof(EntryRows), "this[number] = default;", ";")
+        { Spec = nameof(EntryLogSpecs) },
         new("a captured state changes with later writes", nameof(ItemPages),
             "if (_pages[number].Owner != _owner)", "if (_pages[number].Owner is null)"),
         new("joins pages that do not fit into one", nameof(ItemPages),

@@ -1,0 +1,94 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Consensus;
+
+/// <summary>
+/// A queue of entries, stored as rows of a few arrays and not as objects. An entry stays until a snapshot, and its
+/// command often stays longer, as part of the state. So each object would be copied by the collector, and would then
+/// leave a hole between two commands that is too small to use.
+/// </summary>
+internal sealed class EntryRows
+{
+    private const int ChunkRows = 64;
+
+    private readonly List<Row[]> _chunks = [];
+    private int _first;                         // the place of row 0 in the first chunk
+
+    /// <summary>The number of rows.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>A row. The oldest one has the number 0.</summary>
+    public ref Row this[long number]
+    {
+        get
+        {
+            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((ulong)number, (ulong)Count, nameof(number));
+            var (chunk, at) = Math.DivRem(_first + (int)number, ChunkRows);
+            return ref _chunks[chunk][at];
+        }
+    }
+
+    /// <summary>Adds a row at the end.</summary>
+    public void Add(Row row)
+    {
+        if (_first + Count == _chunks.Count * ChunkRows)
+            _chunks.Add(new Row[ChunkRows]);
+        this[Count++] = row;
+    }
+
+    /// <summary>Removes the oldest rows.</summary>
+    public void RemoveFirst(int count)
+    {
+        Clear(0, count);
+        _chunks.RemoveRange(0, (_first + count) / ChunkRows);
+        (_first, Count) = ((_first + count) % ChunkRows, Count - count);
+    }
+
+    /// <summary>Removes all rows but the oldest ones.</summary>
+    public void KeepFirst(int count)
+    {
+        Clear(count, Count);
+        var used = (_first + count + ChunkRows - 1) / ChunkRows;
+        _chunks.RemoveRange(used, _chunks.Count - used);
+        Count = count;
+    }
+
+    // The chunk of a removed row may stay, but its command must not.
+    private void Clear(int from, int to)
+    {
+        for (var number = from; number < to; number++)
+            this[number] = default;
+    }
+
+    /// <summary>An entry without its index.</summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="sum">Its <see cref="Sum"/>.</param>
+    public readonly struct Row(LogEntry entry, long sum)
+    {
+        private readonly EntryKind _kind = entry.Kind;
+        private readonly long _clockMs = entry.ClockMs;
+        private readonly long _session = entry.Session, _sequence = entry.Sequence, _acknowledged = entry.Acknowledged;
+        private readonly ReadOnlyMemory<byte> _payload = entry.Payload;
+        private readonly ClusterConfiguration? _configuration = entry.Configuration;
+
+        public long Term { get; } = entry.Term;
+
+        /// <summary>The memory of this entry and of all that were ever before it.</summary>
+        public long Sum { get; } = sum;
+
+        public int SizeBytes => _payload.Length + LogEntry.OverheadBytes;
+
+        public LogEntry ToEntry(long index) => new()
+        {
+            Index = index,
+            Term = Term,
+            Kind = _kind,
+            ClockMs = _clockMs,
+            Session = _session,
+            Sequence = _sequence,
+            Acknowledged = _acknowledged,
+            Payload = _payload,
+            Configuration = _configuration,
+        };
+    }
+}
