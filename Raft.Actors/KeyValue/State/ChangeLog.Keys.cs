@@ -26,7 +26,7 @@ internal sealed partial class ChangeLog
             for (var step = 0; step < end - first; step++)
             {
                 var id = page.Ids[isBackwards ? end - 1 - step : first + step];
-                if (SlotOf(id).Change is var last && last.At.Index > revision)
+                if (ChangeOf(id) is var last && last.At.Index > revision)
                     yield return new KeyState(last.Either, ItemAt(revision, id));
             }
         }
@@ -55,7 +55,7 @@ internal sealed partial class ChangeLog
         var more = 0;
         for (var at = first; at < end; at++)
         {
-            var last = SlotOf(page.Ids[at]).Change;
+            var last = ChangeOf(page.Ids[at]);
             if (last.At.Index > revision && !(last.After?.Created <= revision))
                 more += (ItemAt(revision, page.Ids[at]) is null ? 0 : 1) - (last.After is null ? 0 : 1);
         }
@@ -66,9 +66,9 @@ internal sealed partial class ChangeLog
     /// <summary>The item before the first change of a key after a revision.</summary>
     private StoredItem? ItemAt(long revision, long id)
     {
-        while (SlotOf(id).Earlier is var earlier && earlier >= _oldest && SlotOf(earlier).Change.At.Index > revision)
+        while (LinkOf(id).Earlier is var earlier && earlier >= _oldest && ChangeOf(earlier).At.Index > revision)
             id = earlier;
-        return SlotOf(id).Change.Before;
+        return ChangeOf(id).Before;
     }
 
     /// <summary>The pages that may have changes after a revision, each with its part of a range.</summary>
@@ -107,7 +107,7 @@ internal sealed partial class ChangeLog
     private void BeginIndex(long first)
     {
         for (var id = Math.Max(_indexed.First, _oldest); id < Math.Min(_indexed.End, _oldest + Count); id++)
-            SlotOf(id).Page = null;
+            LinkOf(id).Page = null;
         _pages.Clear();
         _starts.Clear();
         _indexed = (first, first);
@@ -115,18 +115,18 @@ internal sealed partial class ChangeLog
 
     private void AddKey(long id)
     {
-        ref var slot = ref SlotOf(id);
-        slot.Earlier = -1;
-        var key = slot.Change.Either.Key;
+        ref var link = ref LinkOf(id);
+        link.Earlier = -1;
+        var key = KeyOf(id);
         if (_pages.Count == 0)
             AddPage(0, []);
         var (number, hash) = (PageOf(key), Crc32C.Of(key));
         var page = _pages[number];
         if (Find(page, key, hash) is >= 0 and var at)
-            (slot.Earlier, SlotOf(page.Ids[at]).Page, page.Ids[at]) = (page.Ids[at], null, id);
+            (link.Earlier, LinkOf(page.Ids[at]).Page, page.Ids[at]) = (page.Ids[at], null, id);
         else
             page.Insert(page.Ids.Count, id, hash);
-        (slot.Page, page.LastIndex, page.Counted) = (page, slot.Change.At.Index, null);
+        (link.Page, page.LastIndex, page.Counted) = (page, ChangeOf(id).At.Index, null);
         if (page.Ids.Count == PageKeys)
             Split(number);
     }
@@ -139,9 +139,9 @@ internal sealed partial class ChangeLog
         var next = AddPage(number + 1, KeyOf(page.Ids[half]));
         for (var at = half; at < PageKeys; at++)
         {
-            ref var moved = ref SlotOf(page.Ids[at]);
-            next.Insert(at - half, page.Ids[at], page.Hashes[at]);
-            (moved.Page, next.LastIndex) = (next, Math.Max(next.LastIndex, moved.Change.At.Index));
+            var id = page.Ids[at];
+            next.Insert(at - half, id, page.Hashes[at]);
+            (LinkOf(id).Page, next.LastIndex) = (next, Math.Max(next.LastIndex, ChangeOf(id).At.Index));
         }
 
         page.Remove(half, half);
@@ -158,7 +158,7 @@ internal sealed partial class ChangeLog
     // No read is older than a dropped change, so the counts of its page stay right.
     private void RemoveKey(long id)
     {
-        if (SlotOf(id).Page is not { } page)
+        if (ChunkOf(id).Links is null || LinkOf(id).Page is not { } page)
             return;
         page.Remove(page.Ids.IndexOf(id), 1);
         if (page.Ids.Count > 0)
@@ -168,7 +168,9 @@ internal sealed partial class ChangeLog
         _starts.RemoveAt(number);
     }
 
-    private ReadOnlySpan<byte> KeyOf(long id) => SlotOf(id).Change.Either.Key;
+    private ref Link LinkOf(long id) => ref (ChunkOf(id).Links ??= new Link[ChunkSlots])[id & (ChunkSlots - 1)];
+
+    private ReadOnlySpan<byte> KeyOf(long id) => ChangeOf(id).Either.Key;
 
     private int PageOf(ReadOnlySpan<byte> key) => PageStart.Find(CollectionsMarshal.AsSpan(_starts), key);
 
@@ -208,6 +210,15 @@ internal sealed partial class ChangeLog
         }
 
         return low;
+    }
+
+    private struct Link
+    {
+        /// <summary>The id of the change of the same key before it. That one may be dropped.</summary>
+        public long Earlier;
+
+        /// <summary>The page of its key if this is the last change of the key; otherwise null.</summary>
+        public KeyPage? Page;
     }
 
     private sealed class KeyPage

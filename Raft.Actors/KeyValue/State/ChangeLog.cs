@@ -8,7 +8,7 @@ internal sealed partial class ChangeLog
 {
     private const int ChunkBits = 7, ChunkSlots = 1 << ChunkBits;
 
-    private Slot[]?[] _chunks = new Slot[]?[2];     // a ring whose length is a power of 2
+    private Chunk[] _chunks = new Chunk[2];         // a ring whose length is a power of 2
     private long _oldest;                           // the id of the oldest change: ids count all changes ever added
     private (long First, long End) _captured;       // the ids whose chunks a capture may still read
 
@@ -19,27 +19,31 @@ internal sealed partial class ChangeLog
     public long Bytes { get; private set; }
 
     /// <summary>A change. The oldest one has the number 0.</summary>
-    public ItemChange this[int number] => SlotOf(_oldest + number).Change;
+    public ItemChange this[int number] => ChangeOf(_oldest + number);
 
     public void Add(ItemChange change)
     {
         if (Count == (_chunks.Length - 1) * ChunkSlots)
             Grow();
         var id = _oldest + Count++;
-        ChunkOf(id) ??= new Slot[ChunkSlots];
-        SlotOf(id) = new Slot { Change = change };
+        ChunkOf(id).Changes ??= new ItemChange[ChunkSlots];
+        ChangeOf(id) = change;
         Bytes += change.SizeBytes;
     }
 
     public ItemChange RemoveOldest()
     {
         RemoveKey(_oldest);
-        var change = SlotOf(_oldest).Change;
+        var change = ChangeOf(_oldest);
         if (_oldest >= _captured.First && _oldest < _captured.End)
-            (ChunkOf(_oldest), _captured.First) = ([.. ChunkOf(_oldest)!], (_oldest | (ChunkSlots - 1)) + 1);
-        SlotOf(_oldest++) = default;
+        {
+            ChunkOf(_oldest).Changes = [.. ChunkOf(_oldest).Changes!];
+            _captured.First = (_oldest | (ChunkSlots - 1)) + 1;
+        }
+
+        ChangeOf(_oldest++) = default;
         if (_oldest % ChunkSlots == 0)
-            ChunkOf(_oldest - 1) = null;
+            ChunkOf(_oldest - 1) = default;
         Count--;
         Bytes -= change.SizeBytes;
         return change;
@@ -47,7 +51,7 @@ internal sealed partial class ChangeLog
 
     public void Clear()
     {
-        _chunks = new Slot[]?[2];
+        _chunks = new Chunk[2];
         (Count, Bytes) = (0, 0);
         BeginIndex(_oldest);
     }
@@ -82,33 +86,51 @@ internal sealed partial class ChangeLog
     {
         _captured = (_oldest, _oldest + Count);
         var first = _captured.End - count;
-        var chunks = new List<Slot[]>();
+        var chunks = new List<ItemChange[]>();
         for (var id = first & -ChunkSlots; id < _captured.End; id += ChunkSlots)
-            chunks.Add(ChunkOf(id)!);
-        return Enumerable.Range((int)(first % ChunkSlots), count)
-            .Select(at => chunks[at / ChunkSlots][at % ChunkSlots].Change);
+            chunks.Add(ChunkOf(id).Changes!);
+        return Read(chunks, (int)(first % ChunkSlots), count);
+    }
+
+    private static IEnumerable<ItemChange> Read(List<ItemChange[]> chunks, int first, int count)
+    {
+        var items = new StoredItem[StoredItem.PrefetchItems];
+        for (var (at, end) = (first, first + count); at < end;)
+        {
+            var next = Math.Min(items.Length, end - at);
+            Prefetch(at, items.AsSpan(0, next));
+            for (; next > 0; next--)
+                yield return Change(at++);
+        }
+
+        ItemChange Change(int at) => chunks[at / ChunkSlots][at % ChunkSlots];
+
+        // An image has the old item of a change, or else the key of the new one.
+        void Prefetch(int from, Span<StoredItem> ahead)
+        {
+            for (var at = 0; at < ahead.Length; at++)
+                ahead[at] = Change(from + at).Before ?? Change(from + at).Either;
+            _ = StoredItem.Prefetch(ahead);
+        }
     }
 
     private void Grow()
     {
-        var chunks = new Slot[]?[_chunks.Length * 2];
+        var chunks = new Chunk[_chunks.Length * 2];
         for (var id = _oldest & -ChunkSlots; id < _oldest + Count; id += ChunkSlots)
             chunks[(id >> ChunkBits) & (chunks.Length - 1)] = ChunkOf(id);
         _chunks = chunks;
     }
 
-    private ref Slot[]? ChunkOf(long id) => ref _chunks[(id >> ChunkBits) & (_chunks.Length - 1)];
+    private ref Chunk ChunkOf(long id) => ref _chunks[(id >> ChunkBits) & (_chunks.Length - 1)];
 
-    private ref Slot SlotOf(long id) => ref _chunks[(id >> ChunkBits) & (_chunks.Length - 1)]![id & (ChunkSlots - 1)];
+    private ref ItemChange ChangeOf(long id) => ref ChunkOf(id).Changes![id & (ChunkSlots - 1)];
 
-    private struct Slot
+    private struct Chunk
     {
-        public ItemChange Change;
+        public ItemChange[]? Changes;
 
-        /// <summary>The id of the change of the same key before it. That one may be dropped.</summary>
-        public long Earlier;
-
-        /// <summary>The page of its key if this is the last change of the key; otherwise null.</summary>
-        public KeyPage? Page;
+        /// <summary>Their places in the index of keys. Null until a read in the past needs them.</summary>
+        public Link[]? Links;
     }
 }

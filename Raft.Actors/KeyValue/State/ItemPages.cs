@@ -131,14 +131,20 @@ internal sealed class ItemPages : IItems
         return (keys, bytes);
     }
 
-    private static uint HashOf(ReadOnlySpan<byte> key) => Crc32C.Of(key);
+    private static ushort HashOf(ReadOnlySpan<byte> key) => (ushort)Crc32C.Of(key);
 
     private IEnumerable<StoredItem> From(int number, int at)
     {
-        for (; number < _used; number++, at = 0)
+        const int step = StoredItem.PrefetchItems;
+        for (var read = 0; number < _used; number++, at = 0)
         {
             for (var page = _pages[number]; at < page.Count; at++)
+            {
+                // Most scans want only a few items.
+                if (read++ >= step && at % step == 0)
+                    _ = StoredItem.Prefetch(page.Items[at..Math.Min(at + step, page.Count)]);
                 yield return page.Items[at];
+            }
         }
     }
 
@@ -236,7 +242,7 @@ internal sealed class ItemPages : IItems
     private sealed class Page(object owner)
     {
         // The hashes of the keys. A search reads them, and not the keys, which are all over the memory.
-        private Slots<uint> _hashes;
+        private Slots<ushort> _hashes;
         private Slots<StoredItem> _items;
 
         public Page(object owner, Page other)
@@ -252,7 +258,7 @@ internal sealed class ItemPages : IItems
         public long DataBytes { get; private set; }
 
         /// <summary>Returns the index of a key, or -1.</summary>
-        public int Find(ReadOnlySpan<byte> key, uint hash)
+        public int Find(ReadOnlySpan<byte> key, ushort hash)
         {
             for (var at = 0; ; at++)
             {
@@ -265,7 +271,7 @@ internal sealed class ItemPages : IItems
             }
         }
 
-        public void Insert(int at, StoredItem item, uint hash)
+        public void Insert(int at, StoredItem item, ushort hash)
         {
             CopyTo(this, from: at, to: at + 1);
             (_items[at], _hashes[at]) = (item, hash);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
@@ -12,6 +13,9 @@ namespace Raft.Actors.Store;
 /// </summary>
 internal class StoredItem
 {
+    /// <summary>The number of items for one <see cref="Prefetch"/>.</summary>
+    public const int PrefetchItems = 32;
+
     // An item keeps its whole array in memory. So it may use an array only if at most this part of it is not the item.
     private const int UnusedShare = 8;
 
@@ -20,12 +24,11 @@ internal class StoredItem
 
     private readonly ArraySegment<byte> _bytes;     // the key and the value, each after its length
     private readonly int _keyLength, _valueLength;  // so that a size does not read the array
+    private readonly int _term, _version;           // of most items: see Wide
 
-    private StoredItem(
-        ArraySegment<byte> bytes, long index, long term, long created, long version, long lease)
+    private StoredItem(ArraySegment<byte> bytes, long index, int term, long created, int version)
     {
-        (_bytes, Index, Term) = (bytes, index, term);
-        (Created, Version, Lease) = (created, version, lease);
+        (_bytes, Index, _term, Created, _version) = (bytes, index, term, created, version);
         var at = 0;
         _keyLength = Read(bytes, ref at);
         at += _keyLength;
@@ -33,19 +36,19 @@ internal class StoredItem
     }
 
     private StoredItem(ReadOnlySpan<byte> key, int valueLength)
-        : this(Pack(key, []), 0, 0, 0, 1, 0) => _valueLength = valueLength;
+        : this(Pack(key, []), 0, 0, 0, 1) => _valueLength = valueLength;
 
     /// <summary>The position of the item's last write.</summary>
     public long Index { get; }
 
     /// <summary>The term of that write.</summary>
-    public long Term { get; }
+    public virtual long Term => _term;
 
     /// <summary>The position of the write that created the key.</summary>
     public long Created { get; }
 
     /// <summary>The number of writes since then, from 1. It is 0 for a deleted item.</summary>
-    public long Version { get; }
+    public virtual long Version => _version;
 
     /// <summary>Whether the item only says that its key was deleted.</summary>
     public bool IsDeleted => Version == 0;
@@ -57,7 +60,7 @@ internal class StoredItem
     public bool KeepsValue => this is Kept;
 
     /// <summary>The lease with which the key ends, or 0.</summary>
-    public long Lease { get; }
+    public virtual long Lease => 0;
 
     /// <summary>The item's size in images and answers.</summary>
     public int SizeBytes => _bytes.Count + SizeOf(Index) + SizeOf(Term);
@@ -85,7 +88,7 @@ internal class StoredItem
     /// <param name="lease">The lease, or 0.</param>
     public static StoredItem After(
         StoredItem? before, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte>? value, long index, long term, long lease) =>
-        new(value is { } changed ? BytesOf(key, changed) : before!._bytes, index, term,
+        Of(value is { } changed ? BytesOf(key, changed) : before!._bytes, index, term,
             before?.Created ?? index, (before?.Version ?? 0) + 1, lease);
 
     /// <summary>Creates an item that says that a key was deleted.</summary>
@@ -98,7 +101,7 @@ internal class StoredItem
     /// <summary>Creates an item with all fields and copies its key and its value.</summary>
     public static StoredItem Copy(
         ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long index, long term, long created, long version,
-        long lease) => new(Pack(key, value), index, term, created, version, lease);
+        long lease) => Of(Pack(key, value), index, term, created, version, lease);
 
     /// <summary>
     /// Creates an item that is still on the disk. It has only its key and its <see cref="DataBytes"/>, which is all
@@ -106,6 +109,27 @@ internal class StoredItem
     /// </summary>
     public static StoredItem Unloaded(ReadOnlySpan<byte> key, int valueLength, IItems disk) =>
         new OnDisk(key, valueLength, disk, above: null);
+
+    /// <summary>
+    /// Brings the next items of a scan into the processor's cache. They are all over the memory, and a processor can
+    /// wait for many of them at once, but only if few instructions lie between the reads.
+    /// </summary>
+    /// <returns>A number without meaning, so that the compiler keeps the reads.</returns>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static int Prefetch(ReadOnlySpan<StoredItem> items)
+    {
+        const int lineBytes = 64;
+        var sum = 0;
+        foreach (var item in items)
+            sum ^= item._keyLength;
+        foreach (var item in items)
+        {
+            var (bytes, last) = (item._bytes.Array!, item._bytes.Offset + item._bytes.Count - 1);
+            sum ^= bytes[Math.Min(last, lineBytes)] ^ bytes[Math.Min(last, 2 * lineBytes)] ^ bytes[last];
+        }
+
+        return sum;
+    }
 
     /// <summary>The whole item, if this one is <see cref="Unloaded"/>; otherwise this item.</summary>
     public virtual StoredItem Load() => this;
@@ -117,7 +141,7 @@ internal class StoredItem
     public StoredItem Over(StoredItem? below) => !KeepsValue || below is { KeepsValue: true }
         ? this
         : below is OnDisk unloaded ? unloaded.Under(this)
-        : new StoredItem(below?._bytes ?? throw LostValue(), Index, Term, Created, Version, Lease);
+        : Of(below?._bytes ?? throw LostValue(), Index, Term, Created, Version, Lease);
 
     /// <summary>Whether two items have their key and their value in the same memory.</summary>
     public bool SharesBytesWith(StoredItem? other) => _bytes == other?._bytes;
@@ -179,6 +203,12 @@ internal class StoredItem
         return new ArraySegment<byte>(first.Array, start, size);
     }
 
+    private static StoredItem Of(
+        ArraySegment<byte> bytes, long index, long term, long created, long version, long lease) =>
+        lease == 0 && term == (int)term && version == (int)version
+            ? new StoredItem(bytes, index, (int)term, created, (int)version)
+            : new Wide(bytes, index, term, created, version, lease);
+
     private static ArraySegment<byte> BytesOf(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) =>
         Find(key, value) ?? Pack(key.Span, value.Span);
 
@@ -225,6 +255,17 @@ internal class StoredItem
         }
     }
 
+    /// <summary>An item with a lease or with large numbers. All others need a fifth less memory without them.</summary>
+    private class Wide(ArraySegment<byte> bytes, long index, long term, long created, long version, long lease)
+        : StoredItem(bytes, index, 0, created, 0)
+    {
+        public override long Term => term;
+
+        public override long Version => version;
+
+        public override long Lease => lease;
+    }
+
     private sealed class Kept(StoredItem item)
-        : StoredItem(Pack(item.Key, []), item.Index, item.Term, item.Created, item.Version, item.Lease);
+        : Wide(Pack(item.Key, []), item.Index, item.Term, item.Created, item.Version, item.Lease);
 }

@@ -61,6 +61,23 @@ public sealed class StoredItemSpecs
         Assert.Equal(Image(usual), Image(longer));
     }
 
+    [Theory]
+    [InlineData(int.MaxValue, int.MaxValue - 1, 0)]
+    [InlineData(1L << 31, 1, 0)]
+    [InlineData(1, int.MaxValue, 0)]
+    [InlineData(1L << 32, 1L << 32, 0)]
+    [InlineData(1, 1, -7)]
+    public void An_item_keeps_numbers_of_any_size(long term, long version, long lease)
+    {
+        var before = StoredItem.Copy("k"u8, "v"u8, index: 5, term, created: 3, version, lease);
+        var after = StoredItem.After(before, default, value: null, index: 6, term, lease);
+
+        Assert.All(
+            [after, after.WithoutValue(), after.AsKept(), after.AsKept().Over(before)],
+            item => Assert.Equal(
+                (6, term, 3, version + 1, lease), (item.Index, item.Term, item.Created, item.Version, item.Lease)));
+    }
+
     private static ReadOnlyMemory<byte> Stored(ReadOnlyMemory<byte> command)
     {
         var machine = new KeyValueMachine();

@@ -12,6 +12,8 @@ internal static partial class MutantList
     [
         new("a read in the past sees a later write", nameof(ChangeLog), "id = earlier;", "break;")
         { Spec = nameof(StoreModelSpecs) },
+        new("an item loses the high bits of its version", nameof(StoredItem), " && version == (int)version", "")
+        { Spec = nameof(StoredItemSpecs) },
         new("a restore raises the revision of a store without a history", nameof(VersionedStore),
             "lastChange > 0 && lastChange", "lastChange < 0 && lastChange"),
         new("a count in the past has the present keys", nameof(VersionedStore),
