@@ -15,6 +15,9 @@ internal static class SqliteFile
 
     private const int UsualPageBytes = 4096, UsualLogBytes = 4_000 << 10;
 
+    // These files are written at their end, and read only at a start. SQLite's default would hold 2 MB of old pages.
+    private const int CacheKiB = 512;
+
     private const int NotOpened = 14;           // SQLITE_CANTOPEN
     private const int NoSuchColumn = 1, ReadOnly = 8, Damaged = 11, NoDatabase = 26;
     private const int LeastUnusedBytes = 2 << 20, BytesPerStep = 8 << 20;
@@ -122,6 +125,7 @@ internal static class SqliteFile
             connection.Open();
             SetUp(connection.DataSource, pageBytes, connection.Run);
             connection.LimitLog(logBytes);
+            connection.Run($"PRAGMA cache_size = -{CacheKiB}");
             connection.Verify();
             connection.Run(tables);
             connection.Rebuild();
