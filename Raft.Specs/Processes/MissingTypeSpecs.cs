@@ -30,6 +30,23 @@ public sealed class MissingTypeSpecs
         NamesTheJitBuildIfItIsNative(cluster[1].Output);
     }
 
+    /// <summary>The native program has only what <c>Reflected.xml</c> keeps.</summary>
+    [Theory]
+    [InlineData("akka.remote.dot-netty.tcp.log-transport=on")]
+    [InlineData("akka.actor.serializers.json=\"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"")]
+    [InlineData("akka.remote.watch-failure-detector.implementation-class="
+        + "\"Akka.Remote.DeadlineFailureDetector, Akka.Remote\"")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_setting_can_select_another_type_of_Akka(string setting)
+    {
+        await using var cluster = await ProcessCluster.Start(2, 0, "--set", setting);
+        await using var writer = Chaos.Writer.Of(cluster);
+
+        await writer.Continues(() => cluster[1].Output + cluster[2].Output);
+
+        Assert.DoesNotContain("error:", cluster[1].Output + cluster[2].Output, StringComparison.Ordinal);
+    }
+
     private static void NamesTheJitBuildIfItIsNative(string text) =>
         Assert.Equal(TestedProgram.Native is not null, text.Contains("run the JIT build", StringComparison.Ordinal));
 }
