@@ -1,4 +1,6 @@
 using System.Globalization;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
 namespace Raft.Specs.Library.Storage;
@@ -47,13 +49,16 @@ public sealed class ImageSpecs : IAsyncLifetime
     {
         using var folder = TempFolder.Create("image");
         using var file = new CountedFile(Path.Combine(folder, "image"));
-        var images = new ImageFolder(Path.Combine(folder, "snapshots.db"), null!, null!, "n1", TimeSpan.Zero);
+        IImageStore images = new OneFile(
+            file, new ImageFolder(Path.Combine(folder, "snapshots.db"), null!, null!, "n1", TimeSpan.Zero));
 
-        var steps = images.InSteps(file);
-        for (var part = 0; part < 80; part++)
-            steps.Write(new byte[64 << 10]);
+        images.Write(IImageStore.FirstFile, image =>
+        {
+            for (var part = 0; part < 80; part++)
+                image.Write(new byte[64 << 10]);
+        });
 
-        Assert.Equal([2 << 20, 4 << 20], file.SyncedAt.Distinct());
+        Assert.Equal([2 << 20, 4 << 20, 5 << 20], file.SyncedAt.Distinct());
     }
 
     /// <summary>Older versions do not know the files, and must say so.</summary>
@@ -94,6 +99,18 @@ public sealed class ImageSpecs : IAsyncLifetime
         var files = new DirectoryInfo(folder).GetFiles("*", SearchOption.AllDirectories);
         Assert.InRange(files.Sum(file => file.Length), 6_000_000, 11_000_000);
         folder.Dispose();
+    }
+
+    private sealed class OneFile(Stream file, ImageFolder folder)
+        : PluginImages(null!, null!, "n1", TimeSpan.Zero)
+    {
+        public override Stream Create(long image, SnapshotHeader? header) => file;
+
+        public override Stream InSteps(Stream created) => folder.InSteps(created);
+
+        public override void Complete(long image, Stream written)
+        {
+        }
     }
 
     private sealed class CountedFile(string path) : FileStream(path, FileMode.CreateNew)

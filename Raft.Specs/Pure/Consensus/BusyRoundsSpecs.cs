@@ -7,16 +7,11 @@ namespace Raft.Specs.Pure.Consensus;
 /// <summary>A leader with many reads sends fewer and narrower rounds, and a failed follower delays them once.</summary>
 public sealed class BusyRoundsSpecs
 {
-    private readonly Leader _leader = Leader(term: 0, log: []);
-    private TimeSpan _now = Start + Ms(5000);
+    private Leader _leader = null!;
+    private TimeSpan _now;
     private long _tickets;
 
-    public BusyRoundsSpecs()
-    {
-        Echo(Other, 1);
-        Echo(Third, 1);
-        _leader.On(CommitIndexDue.Instance, _now += Ms(10));
-    }
+    public BusyRoundsSpecs() => Lead(roundTripMs: 0);
 
     [Theory]
     [InlineData(7, "n2 n3")]
@@ -71,9 +66,40 @@ public sealed class BusyRoundsSpecs
         Assert.Equal(ms == 0 ? TimeSpan.Zero : Start + Ms(ms), busy.BeginAt(waiting));
     }
 
+    [Fact]
+    public void The_leader_waits_for_that_millisecond()
+    {
+        var round = RoundFor(8, first: Third);
+        Read(8);
+
+        Echo(Third, NumberOf(round));
+
+        Assert.Equal((Flush.Instance, _now + Ms(1)), _leader.Wake);
+    }
+
+    /// <summary>Its patience would end before the first response.</summary>
+    [Fact]
+    public void A_distant_leader_asks_all_followers()
+    {
+        Lead(roundTripMs: 20);
+        var before = NumberOf(Read(1));
+        Read(8);
+        _now += Ms(20);
+
+        Assert.Equal("n2 n3", Receivers(Echo(Third, before)));
+    }
+
     private static string Receivers(Turn turn) => string.Join(' ', turn.Requests.Select(request => request.To));
 
     private static long NumberOf(Turn turn) => ((AppendEntries)turn.Requests[0].Message).Round;
+
+    private void Lead(int roundTripMs)
+    {
+        (_leader, _now) = (Leader(term: 0, log: []), Start + Ms(5000 + roundTripMs));
+        Echo(Other, 1);
+        Echo(Third, 1);
+        _leader.On(CommitIndexDue.Instance, _now += Ms(10));
+    }
 
     private Turn RoundFor(int reads, NodeId first)
     {

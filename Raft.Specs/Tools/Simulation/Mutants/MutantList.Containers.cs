@@ -2,6 +2,7 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Replicated;
+using Raft.Specs.Pure.Consensus;
 using Raft.Specs.Pure.Driver;
 
 namespace Raft.Specs.Simulation.Mutants;
@@ -118,6 +119,10 @@ internal static partial class MutantList
         new("a busy leader sends the commit index between its batches", nameof(Leader),
             "if (!_replication.OwesCommitIndex)", "if (_flushedAt < TimeSpan.Zero)"),
         new("reads wait for a follower that has failed", nameof(BusyRounds), "now + Patience", "TimeSpan.MaxValue"),
+        new("a busy leader does not gather reads", nameof(ReadIndexQueue), "_busy.BeginAt(Count).Ticks", "0")
+        { Spec = nameof(BusyRoundsSpecs) },
+        new("a distant leader asks only a majority", nameof(ReadIndexQueue), "!_overlap.IsFar && _busy", "_busy")
+        { Spec = nameof(BusyRoundsSpecs) },
         new("a follower's reads wait for the commit index", nameof(Replication),
             " || LacksCommitIndex(progress)))", "))"),
         new("each commit index is sent twice", nameof(Replication),
