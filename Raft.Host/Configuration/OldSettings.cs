@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Raft.Actors.Protocol.Serialization;
@@ -13,9 +12,6 @@ namespace Raft.Host.Configuration;
 /// <param name="Warnings">One sentence for each old setting.</param>
 internal sealed partial record OldSettings(Config Replaced, IReadOnlyList<string> Warnings)
 {
-    // The native program lacks its code, and no message of a node needs it.
-    private const string AkkaJson = "Akka.Serialization.NewtonSoftJsonSerializer";
-
     // Names that end with a dot are sections.
     private static readonly (string Key, string Advice)[] WithoutEffect =
     [
@@ -84,8 +80,6 @@ internal sealed partial record OldSettings(Config Replaced, IReadOnlyList<string
                 warnings.Add($"{key.Place}: {key.Name} is only for existing files. A new node does not need it.");
             else if (Classes.TryGetValue(value, out var present))
                 Replace(key, value, present);
-            else if (!RuntimeFeature.IsDynamicCodeSupported && value.StartsWith(AkkaJson, StringComparison.Ordinal))
-                Replace(key, value, reference.GetString("akka.actor.serializers.json"));
             else if (IsTimeWithoutUnit(key.Name, value, reference))
                 Replace(key, value, $"{value}ms");
         }

@@ -12,7 +12,7 @@
   <assembly fullname="Akka.Persistence"><type fullname="Akka.*"><method name=".ctor" /></type></assembly>
   <assembly fullname="Akka.Cluster"><type fullname="Akka.*"><method name=".ctor" /></type></assembly>
   <assembly fullname="Akka.Coordination"><type fullname="Akka.*"><method name=".ctor" /></type></assembly>
-  <!-- Without the readers of App.config, which bring XML, and without the JSON serializer: see Unused.xml. -->
+  <!-- Without the readers of App.config and without reliable delivery, which the program never starts. -->
   <assembly fullname="Akka">
     <type fullname="Akka.Actor.*"><method name=".ctor" /></type>
     <type fullname="Akka.Dispatch.*"><method name=".ctor" /></type>
@@ -20,13 +20,11 @@
     <type fullname="Akka.IO.*"><method name=".ctor" /></type>
     <type fullname="Akka.Pattern.*"><method name=".ctor" /></type>
     <type fullname="Akka.Routing.*"><method name=".ctor" /></type>
+    <type fullname="Akka.Serialization.*"><method name=".ctor" /></type>
     <type fullname="Akka.Util.*"><method name=".ctor" /></type>
-    <type fullname="Akka.Serialization.ByteArraySerializer"><method name=".ctor" /></type>
-    <type fullname="Akka.Serialization.NullSerializer"><method name=".ctor" /></type>
     <type fullname="Akka.Tools.MatchHandler.*" preserve="methods" />
     <!-- Akka's default settings name these, and never create one. -->
     <type fullname="Akka.Configuration.Config" preserve="nothing" />
     <type fullname="Akka.Delivery.Internal.IDeliverySerializable" preserve="nothing" />
-    <type fullname="Akka.Serialization.NewtonSoftJsonSerializer" preserve="nothing" />
   </assembly>
 </linker>

@@ -47,6 +47,28 @@ public sealed class MissingTypeSpecs
         Assert.DoesNotContain("error:", cluster[1].Output + cluster[2].Output, StringComparison.Ordinal);
     }
 
+    /// <summary>These have Akka's default settings, and so need other types than a node.</summary>
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_actor_systems_of_the_benchmark_and_of_an_application_start()
+    {
+        await using var cluster = await ProcessCluster.Start(1);
+        var settings = Path.Combine(cluster.Folder, "appsettings.json");
+        await File.WriteAllTextAsync(
+            settings,
+            $$"""{ "raft": { "node": "node-1", "members": { "node-1": "{{cluster.PeerAddressOf(1)}}" } } }""");
+
+        await Succeeds("bench", "--transport", "akka", "--nodes", cluster.RemoteAddressOf(1), "--count", "20");
+        await cluster[1].Kill();
+        await Succeeds("log", "--config", settings, "--group", "kv", "--data", Path.Combine(cluster.Data, "node-1"));
+
+        static async Task Succeeds(params string[] arguments)
+        {
+            await using var command = HostProcess.Start(arguments);
+            Assert.True(await command.Exit(ProcessCluster.MaxWait) == 0, command.Output + command.Error);
+        }
+    }
+
     private static void NamesTheJitBuildIfItIsNative(string text) =>
         Assert.Equal(TestedProgram.Native is not null, text.Contains("run the JIT build", StringComparison.Ordinal));
 }
