@@ -16,8 +16,11 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// </summary>
     public const int Restarts = 1;
 
+    /// <summary>The library's level from which a restored configuration says where its positions continue.</summary>
+    public const int Jumps = 2;
+
     /// <summary>The highest level of the library that this version knows.</summary>
-    public const int KnownLibrary = Stamps;
+    public const int KnownLibrary = Jumps;
 
     /// <summary>Whether neither number is below that of another level.</summary>
     public bool Covers(FeatureLevel needed) => Machine >= needed.Machine && Library >= needed.Library;
