@@ -25,6 +25,8 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
         await FrozenDataSpecs.AssertTheStoreOpens(folder);
         await FrozenDataSpecs.AssertTheSamplesRead(folder);
         await FrozenMachineSpecs.AssertOpens(folder);
+        await FrozenMachineSpecs.AssertTheDatedOneOpens(folder);
+        await FrozenDataSpecs.AssertTheRestoredStoreContinues(folder);
         await FrozenJournalSpecs.AssertOpens(folder, systems);
         FrozenDataSpecs.AssertTheBackupOpens(folder);
         Assert.All(levels, level => FrozenLogSpecs.AssertReplays(folder, level, isOnDisk: false));

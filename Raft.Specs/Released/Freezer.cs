@@ -32,8 +32,8 @@ internal static class Freezer
 
         await FrozenStore.Write(build.Program, folder);
         await RunSamples(build, folder, work);
-        await Run(
-            build.Compile(Path.Combine(work, "writer"), typeof(FrozenWriter), typeof(Errands), typeof(Scribe)), folder);
+        Type[] used = [typeof(Errands), typeof(Appointments), typeof(Scribe)];
+        await ProductBuild.Run(build.Compile(Path.Combine(work, "writer"), typeof(FrozenWriter), used), folder);
 
         // Locks belong to a running node.
         foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))
@@ -61,12 +61,6 @@ internal static class Freezer
             .Select(name => File.ReadAllText(Path.Combine(folder, $"{name}.cs.txt")));
         var config = Path.Combine(work, "shop.conf");
         File.WriteAllText(config, SampleSettings(Directory.CreateDirectory(Path.Combine(folder, "embedded")).FullName));
-        await Run(build.Compile(Path.Combine(work, "shop"), "Shop", [.. sources]), config);
-    }
-
-    private static async Task Run(string program, string argument)
-    {
-        await using var process = HostProcess.StartVersion(program, argument);
-        Assert.True(await process.Exit(ProcessCluster.MaxWait) == 0, process.Output + process.Error);
+        await ProductBuild.Run(build.Compile(Path.Combine(work, "shop"), "Shop", [.. sources]), config);
     }
 }

@@ -13,6 +13,8 @@ public sealed class FrozenDataSpecs
 {
     public static TheoryData<string> Versions => Release.FrozenVersions;
 
+    public static TheoryData<string> RestoredVersions => Release.Since("0.4.0");
+
     [Theory]
     [MemberData(nameof(Versions))]
     public Task The_data_of_a_release_opens_whole(string version) => AssertTheStoreOpens(Release.Of(version).Folder);
@@ -23,6 +25,29 @@ public sealed class FrozenDataSpecs
         // Since state can rest on the disk, there is also a node with such a state.
         if (Directory.Exists(Path.Combine(folder, "disk")))
             await AssertOpensWhole(Path.Combine(folder, "disk"), "raft.state-memory = 1KiB");
+        if (Directory.Exists(Path.Combine(folder, FrozenStore.Restored)))
+            await AssertOpensWhole(Path.Combine(folder, FrozenStore.Restored), "");
+    }
+
+    [Theory]
+    [MemberData(nameof(RestoredVersions))]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public Task A_store_that_a_release_has_restored_continues_just_above_its_revisions(string version) =>
+        AssertTheRestoredStoreContinues(Release.Of(version).Folder);
+
+    internal static async Task AssertTheRestoredStoreContinues(string folder)
+    {
+        var frozen = Path.Combine(folder, FrozenStore.Restored);
+        var last = JsonElement.Parse(await File.ReadAllTextAsync(Path.Combine(frozen, "keys.json")))
+            .GetProperty("items").EnumerateArray().Max(item => item.GetProperty("index").GetInt64());
+        await using var cluster = FrozenStore.PrepareNode();
+        CopyDatabases(frozen, Path.Combine(cluster.Data, "node-1"));
+        cluster.Start(1);
+        await cluster.Leader();
+
+        var (_, written) = await cluster.Send(1, HttpMethod.Put, "/v1/kv/later", "1");
+
+        Assert.InRange(written.GetProperty("index").GetInt64(), last + 1, last + 100);
     }
 
     private static async Task AssertOpensWhole(string folder, string setting)

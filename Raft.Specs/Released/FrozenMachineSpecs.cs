@@ -10,10 +10,41 @@ public sealed class FrozenMachineSpecs
 {
     public static TheoryData<string> Versions => Release.Since("0.3.0");
 
+    public static TheoryData<string> DatedVersions => Release.Since("0.4.0");
+
+    [Theory]
+    [MemberData(nameof(DatedVersions))]
+    public Task Times_and_GUIDs_replay_as_they_were_and_only_due_UTC_timers_ring(string version) =>
+        AssertTheDatedOneOpens(Release.Of(version).Folder);
+
     [Theory]
     [MemberData(nameof(Versions))]
     public Task Pending_timers_ring_and_open_effects_run_with_their_ids_and_nothing_else_does(string version) =>
         AssertOpens(Release.Of(version).Folder);
+
+    internal static async Task AssertTheDatedOneOpens(string frozen)
+    {
+        using var folder = TempFolder.Create("frozen");
+        Folders.Copy(Path.Combine(frozen, FrozenWriter.DatedFolder), folder);
+        var earlier = await File.ReadAllLinesAsync(Path.Combine(folder, FrozenWriter.Notes));
+        var later = await File.ReadAllLinesAsync(Path.Combine(folder, FrozenWriter.LaterNotes));
+        using var system = ActorSystem.Create("shop", FrozenWriter.Settings(folder));
+        var appointments = RaftGroups.Get(system).Start(
+            Appointments.Group,
+            () => new Appointments((id, run) => Task.FromResult(FrozenWriter.NoteOf($"{id}", run.Id))))
+            .Client.For<Appointments>(Wait.Limit);
+
+        await appointments.Send(new Appointments.Note(Appointments.LetGo));
+        List<string> notes = [];
+        await Wait.Until("the due timers and the open effects are done", async () =>
+            !later.Except(notes = [.. await appointments.Read(new Appointments.AllNotes())]).Any(),
+            () => string.Join('\n', notes));
+        await system.Terminate();
+
+        Assert.Equal((4, 6), (earlier.Length, later.Length));
+        Assert.Equal(earlier, notes[..4]);
+        Assert.Equal(later.Append(Appointments.LetGo).Order(), notes[4..].Order());
+    }
 
     internal static async Task AssertOpens(string frozen)
     {

@@ -5,11 +5,14 @@ using Raft.Specs.Processes;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// Writes the frozen files of the store: the data of a node in memory and of one on the disk, a backup and a recording.
-/// If a release has a new kind of record, write one here before it is frozen.
+/// Writes the frozen files of the store: the data of a node in memory, of one on the disk and of a restored one, a
+/// backup and a recording. If a release has a new kind of record, write one here before it is frozen.
 /// </summary>
 internal sealed class FrozenStore(ProcessCluster cluster)
 {
+    /// <summary>The folder of the node that was restored from the backup.</summary>
+    public const string Restored = "restored";
+
     private const int RecordedFrames = 10;
 
     /// <param name="program">The Raft.Host.dll that writes them.</param>
@@ -34,15 +37,31 @@ internal sealed class FrozenStore(ProcessCluster cluster)
             await node.Send("POST", "/v1/snapshot");
             await node.WriteToTheLog();
         });
+        await WithNode(program, "", Path.Combine(folder, Restored), async node =>
+        {
+            await node.Send("PUT", "/v1/kv/after-the-restore", "in the snapshot");
+            await node.Send("POST", "/v1/snapshot");
+            await node.WriteToTheLog();
+        }, backup: Path.Combine(folder, "backup.raft"));
     }
 
-    /// <summary>Runs a node, and then keeps its data and a list of its keys.</summary>
-    private static async Task WithNode(string program, string setting, string folder, Func<FrozenStore, Task> write)
+    /// <summary>Prepares the only node of a cluster, with settings that all versions read.</summary>
+    public static ProcessCluster PrepareNode(string setting = "")
     {
-        await using var cluster = ProcessCluster.Prepare(1);
+        var cluster = ProcessCluster.Prepare(1);
         File.WriteAllText(
             Path.Combine(cluster.Folder, "members.conf"),
             $"raft.members.node-1 = \"{cluster.PeerAddressOf(1)}\"\n{setting}");
+        return cluster;
+    }
+
+    /// <summary>Runs a node, and then keeps its data and a list of its keys.</summary>
+    private static async Task WithNode(
+        string program, string setting, string folder, Func<FrozenStore, Task> write, string? backup = null)
+    {
+        await using var cluster = PrepareNode(setting);
+        if (backup is not null)
+            await ProductBuild.Run(program, "restore", backup, "--config", cluster.ConfigOf(1), "--data", cluster.Data);
         cluster.StartProgram(1, program);
         await cluster.Leader();
         var node = new FrozenStore(cluster);
@@ -108,11 +127,8 @@ internal sealed class FrozenStore(ProcessCluster cluster)
             "POST", "/v3/auth/user/add", $$$"""{"name":"certified-{{{number}}}","options":{"no_password":true}}""");
     }
 
-    private async Task Backup(string program, string file)
-    {
-        await using var backup = HostProcess.StartVersion(program, "backup", file, "--nodes", cluster.Nodes);
-        Assert.True(await backup.Exit(ProcessCluster.MaxWait) == 0, backup.Error);
-    }
+    private Task Backup(string program, string file) =>
+        ProductBuild.Run(program, "backup", file, "--nodes", cluster.Nodes);
 
     /// <summary>Some frames of the node, as its page saves them.</summary>
     private async Task Record(string file)

@@ -4,7 +4,7 @@ using Raft.Specs.Processes;
 namespace Raft.Specs.Released;
 
 /// <summary>Processes of 0.3.0 and of this version, before and after a command needs the library's level.</summary>
-[Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class LibraryLevelUpgradeSpecs : IAsyncLifetime
 {
     // The new command has no Version, so only the library's level keeps it from the old node.

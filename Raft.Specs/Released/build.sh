@@ -50,5 +50,6 @@ case $version in
 *) build Raft.Specs/TestKit packages ;;
 esac
 [ ! -d Raft.Actors/Persistence ] || build Raft.Actors/Persistence packages
+[ ! -d Raft.Actors/AspNetCore ] || build Raft.Actors/AspNetCore packages
 # The program comes last, because it shows that the build is complete.
 build Raft.Host out

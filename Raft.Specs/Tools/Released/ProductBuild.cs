@@ -14,6 +14,13 @@ internal sealed record ProductBuild(string Source, string Program, string Librar
     /// <summary>The build that the specs test.</summary>
     public static ProductBuild Present => new(Repository.Root, TestedProgram.JitBuild, AppContext.BaseDirectory);
 
+    /// <summary>Runs a program of any build to its end, which must be a success.</summary>
+    public static async Task Run(string program, params string[] arguments)
+    {
+        await using var process = HostProcess.StartVersion(program, arguments);
+        Assert.True(await process.Exit(ProcessCluster.MaxWait) == 0, process.Output + process.Error);
+    }
+
     /// <summary>
     /// Compiles one of our programs as a user's, which has the public API of this build and nothing of the specs.
     /// Returns the file for <c>dotnet</c>.

@@ -24,13 +24,15 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         new("0.1.0", 3, "0a3a19a"),
         new("0.2.0", 4, "a80905c"),
         new("0.3.0", 4, "a6b58b0"),
+        new("0.4.0", 5, "2eca4b23"),
     ];
 
     /// <summary>The releases, and two builds that were never released. Only their frozen files are used.</summary>
     public static readonly IReadOnlyList<Release> Frozen = [.. All, new("0.1.0-dev.1", 2), new("0.1.0-dev.2", 3)];
 
     /// <summary>The assemblies of the packages with a public API.</summary>
-    public static readonly IReadOnlyList<string> Packages = ["Raft.Actors", "Raft.Persistence", "Raft.TestKit"];
+    public static readonly IReadOnlyList<string> Packages =
+        ["Raft.Actors", "Raft.AspNetCore", "Raft.Persistence", "Raft.TestKit"];
 
     public static Release Last => All[^1];
 

@@ -11,24 +11,28 @@ using static Raft.Specs.Released.Errands;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// A user's program that writes the frozen data of a <c>RaftMachine</c> and of the journal for persistent actors. Each
+/// A user's program that writes the frozen data of two machines and of the journal for persistent actors. Each
 /// has some of its content in a snapshot, and some only in the log.
 /// </summary>
 internal static class FrozenWriter
 {
     /// <summary>The folders of the data.</summary>
-    public const string MachineFolder = "machine", JournalFolder = "persistent-actors";
+    public const string MachineFolder = "machine", DatedFolder = "dated-machine", JournalFolder = "persistent-actors";
 
     /// <summary>The file with a line for each open effect, as <see cref="NoteOf"/> writes it.</summary>
     public const string OpenEffects = "open-effects.txt";
 
-    private const int DayMs = 86_400_000;
+    /// <summary>The files with the notes of <see cref="Appointments"/>, and with those still to come.</summary>
+    public const string Notes = "notes.txt", LaterNotes = "later-notes.txt";
+
+    private const int DayMs = 86_400_000, CenturyDays = 36_525;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
 
     public static async Task<int> Run(string folder)
     {
         await WriteMachine(Directory.CreateDirectory(Path.Combine(folder, MachineFolder)).FullName);
+        await WriteDatedMachine(Directory.CreateDirectory(Path.Combine(folder, DatedFolder)).FullName);
         await WriteJournal(Path.Combine(folder, JournalFolder).Replace('\\', '/'));
         return 0;
     }
@@ -86,6 +90,38 @@ internal static class FrozenWriter
             using var late = new CancellationTokenSource(MaxWait);
             while (open.Count < 2 || (await errands.Read(new AllNotes())).Count < count)
                 await Task.Delay(20, late.Token);
+        }
+    }
+
+    private static async Task WriteDatedMachine(string folder)
+    {
+        var open = new ConcurrentDictionary<Guid, string>();
+        using var system = ActorSystem.Create("shop", Settings(folder));
+        var client = RaftGroups.Get(system).Start(Appointments.Group, () => new Appointments(async (id, run) =>
+        {
+            open[id] = run.Id;
+            await Task.Delay(Timeout.Infinite, run.Cancel);
+            return "";
+        })).Client;
+        var appointments = client.For<Appointments>(MaxWait);
+        var inSnapshot = await BookTodayAndInACentury();
+        await TakeSnapshot(client);
+        var inLog = await BookTodayAndInACentury();
+
+        using var late = new CancellationTokenSource(MaxWait);
+        while (open.Count < 4)
+            await Task.Delay(20, late.Token);
+        await File.WriteAllLinesAsync(
+            Path.Combine(folder, Notes), await appointments.Read(new Appointments.AllNotes()));
+        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await File.WriteAllLinesAsync(
+            Path.Combine(folder, LaterNotes),
+            [$"began {inSnapshot}", $"began {inLog}", .. open.Select(one => NoteOf($"{one.Key}", one.Value)).Order()]);
+
+        async Task<Guid> BookTodayAndInACentury()
+        {
+            await appointments.Send(new Appointments.Book(CenturyDays));
+            return await appointments.Send(new Appointments.Book(0));
         }
     }
 
