@@ -72,7 +72,7 @@ internal sealed class BreakdownWatch(HttpClient http, IReadOnlyList<Uri> nodes)
     }
 
     private async Task<MetricsSample> Read(Uri node) =>
-        MetricsSample.Read(await http.GetStringAsync(new Uri(node, "/metrics")));
+        MetricsSample.Read(await http.GetStringAsync(new Uri(NodeRoutes.RootOfStore(node) + "/metrics")));
 
     private static LatencyHistogram SampleDisk(CancellationToken over)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Raft.AspNetCore;
 using Raft.Host.Client;
 
 namespace Raft.Host.Bench;
@@ -11,7 +12,9 @@ namespace Raft.Host.Bench;
 public sealed class HttpTarget : IBenchTarget
 {
     private readonly IReadOnlyList<Uri> _nodes;
+    private readonly string[] _keys;
     private readonly HttpClient _http;
+    private string? _foreign;
 
     /// <param name="nodes">The nodes' HTTP addresses.</param>
     /// <param name="timeout">For how long to try each request.</param>
@@ -19,6 +22,7 @@ public sealed class HttpTarget : IBenchTarget
     public HttpTarget(IReadOnlyList<Uri> nodes, TimeSpan timeout, ClientAccess? access = null)
     {
         _nodes = nodes;
+        _keys = [.. nodes.Select(node => NodeRoutes.RootOfStore(node) + "/v1/kv/")];
         _http = (access ?? ClientAccess.Open).Http(new SocketsHttpHandler
         {
             UseProxy = false,
@@ -65,7 +69,7 @@ public sealed class HttpTarget : IBenchTarget
     }
 
     private HttpRequestMessage Request(HttpMethod method, int client, string key) =>
-        new(method, new Uri(_nodes[client % _nodes.Count], "/v1/kv/" + key))
+        new(method, new Uri(_keys[client % _keys.Length] + key))
         {
             Version = HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
@@ -76,6 +80,10 @@ public sealed class HttpTarget : IBenchTarget
         try
         {
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseContentRead, cancel);
+            // To parse each body would slow the load down. Errors are counted by their text, so one quote serves all.
+            if (response.Content.Headers.ContentType?.MediaType is not ("application/json" or Problems.ContentType))
+                return new BenchResult(false, _foreign ??= HttpAnswer.Foreign(
+                    response, await response.Content.ReadAsByteArrayAsync(cancel)).Problem.Detail);
             return response.IsSuccessStatusCode
                 || (request.Method == HttpMethod.Get && response.StatusCode == HttpStatusCode.NotFound)
                 ? new BenchResult(true)

@@ -56,6 +56,9 @@ internal abstract class ClientVerb : Verb
     /// <summary>Whether the nodes are those of an application.</summary>
     protected bool IsEmbedded => _embedded is not null;
 
+    /// <summary>The name of the application's group; null for the store.</summary>
+    protected string? EmbeddedName => _embedded?.Name;
+
     protected Option<string?> GroupOption { get; } = new("--group")
     {
         Description = "A group of an application. --nodes is then the address of its MapRaft",
@@ -90,8 +93,13 @@ internal abstract class ClientVerb : Verb
             if (names is null)
             {
                 using var store = Cluster(line);
-                var isStore = (await store.GetStatus(cancel)).Any(node => node.Status is not null);
-                return isStore ? null : Fail(line, refusal);
+                var nodes = await store.GetStatus(cancel);
+                if (nodes.Any(node => node.Status is not null))
+                    return null;
+                var code = Fail(line, refusal);
+                if (!WantsJson(line) && refusal.Status == HttpStatusCode.BadRequest)
+                    WriteError(line, $"no node of the store responds there either: {nodes[0].Error}");
+                return code;
             }
 
             name = names is [_, _, ..] && IsForAnyGroup
@@ -159,6 +167,15 @@ internal abstract class ClientVerb : Verb
         return ExitCode.Done;
     }
 
+    /// <summary>Prints why none of the nodes has sent its status, and returns the exit code.</summary>
+    protected int FailWithoutStatus(ParseResult line, IReadOnlyList<NodeView> nodes)
+    {
+        if (nodes.Select(node => node.Denied ?? node.Foreign).FirstOrDefault(one => one is not null) is { } answer)
+            return Fail(line, answer);
+        WriteError(line, $"no node responds at {string.Join(", ", nodes.Select(node => node.Address.Authority))}");
+        return ExitCode.Unavailable;
+    }
+
     /// <summary>Prints why there is no result, and returns the exit code.</summary>
     protected int Fail(ParseResult line, HttpAnswer answer)
     {
@@ -181,8 +198,9 @@ internal abstract class ClientVerb : Verb
     /// <summary>The exit code for an answer that is not a success.</summary>
     internal static int CodeOf(HttpAnswer answer) => answer.Status switch
     {
-        HttpStatusCode.NotFound or HttpStatusCode.PreconditionFailed or HttpStatusCode.Conflict => ExitCode.NotFound,
-        HttpStatusCode.ServiceUnavailable when answer.Problem.Outcome == "unknown" => ExitCode.Unknown,
+        _ when answer.Problem.Outcome == "unknown" => ExitCode.Unknown,
+        HttpStatusCode.NotFound or HttpStatusCode.PreconditionFailed or HttpStatusCode.Conflict =>
+            answer.IsForeign ? ExitCode.Unavailable : ExitCode.NotFound,
         HttpStatusCode.MisdirectedRequest => ExitCode.Unavailable,
         >= HttpStatusCode.BadRequest and < HttpStatusCode.InternalServerError => ExitCode.Usage,
         _ => ExitCode.Unavailable,

@@ -48,7 +48,8 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
         var (address, query) =
             cluster.IsEmbedded ? (EmbeddedGroup.Above(node.Address), consistency) : (node.Address, "");
         var (answer, refusal) = await cluster.Open(
-            address, "/v1/backup" + query, cancel, isSlow: true, (InspectionApi.FormatHeader, "2"));
+            address, "/v1/backup" + query, "application/octet-stream", cancel, isSlow: true,
+            (InspectionApi.FormatHeader, "2"));
         if (answer is null)
             return refusal ?? HttpAnswer.Unavailable($"{node.Address.Authority} did not respond in time");
         using (answer)
@@ -70,7 +71,7 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
                     return HttpAnswer.Unavailable($"{node.Address.Authority} did not send the whole backup");
                 }
                 if (count == 0)
-                    return HttpAnswer.Of(answer.StatusCode, []) with { From = SenderOf(answer, node) };
+                    return HttpAnswer.Streamed() with { From = SenderOf(answer, node) };
                 await target.WriteAsync(buffer.AsMemory(0, count), cancel);
             }
         }

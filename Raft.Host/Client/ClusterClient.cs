@@ -18,6 +18,9 @@ public sealed record NodeView(
 {
     /// <summary>Its name, from its own status or from another node.</summary>
     public string? Name { get => Status?.Node ?? field; init; }
+
+    /// <summary>The answer, if something else than a node has sent it. A proxy may pass on the next request.</summary>
+    internal HttpAnswer? Foreign { get; init; }
 }
 
 /// <summary>
@@ -27,6 +30,9 @@ public sealed record NodeView(
 /// </summary>
 public sealed class ClusterClient : IDisposable
 {
+    // A node shortens the text of a problem to a fraction of this.
+    private const int MaxProblemBytes = 64 * 1024;
+
     // A node answers a status request in a millisecond. A node that is stopped or cut off must not use up the request's
     // time.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromMilliseconds(700);
@@ -120,14 +126,15 @@ public sealed class ClusterClient : IDisposable
     public async Task<HttpAnswer> Ask(Uri node, HttpMethod method, string pathAndQuery, CancellationToken cancel)
     {
         using var request = Request(method, Target(node, pathAndQuery, _timeout), null, null);
-        return await Attempt(request, _timeout, cancel)
+        return await Attempt(request, pathAndQuery, _timeout, cancel)
             ?? (await GetStatus(node, FirstAnswerTimeout, cancel)).Denied       // such as an untrusted certificate
-            ?? HttpAnswer.Unavailable($"no node is running at {Short(node)}");
+            ?? HttpAnswer.Unavailable($"no node is running at {RootOf(node)}");
     }
 
     /// <summary>Opens an answer of any length at one node.</summary>
     /// <param name="node">The node's address.</param>
     /// <param name="pathAndQuery">What to ask.</param>
+    /// <param name="mediaType">The content type with which a node answers.</param>
     /// <param name="cancel">Cancels the request.</param>
     /// <param name="isSlow">Whether the node may need longer than the time limit until its answer begins. Then the
     /// limit is for the node's status.</param>
@@ -135,7 +142,7 @@ public sealed class ClusterClient : IDisposable
     /// <returns>The answer, whose content is read as it arrives, or the node's refusal. Both are null if the node does
     /// not answer.</returns>
     public async Task<(HttpResponseMessage? Stream, HttpAnswer? Refusal)> Open(
-        Uri node, string pathAndQuery, CancellationToken cancel, bool isSlow = false,
+        Uri node, string pathAndQuery, string mediaType, CancellationToken cancel, bool isSlow = false,
         (string Name, string Value)? header = null)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -150,13 +157,16 @@ public sealed class ClusterClient : IDisposable
                     limit.CancelAfter(_timeout);
             }
             var answer = await sent;
-            if (answer.IsSuccessStatusCode)
+            if (answer.IsSuccessStatusCode && answer.Content.Headers.ContentType?.MediaType == mediaType)
                 return (answer, null);
             using (answer)
-                return (null, HttpAnswer.Of(
-                    answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(limit.Token)));
+            {
+                var (start, stream) = (new byte[MaxProblemBytes], await answer.Content.ReadAsStreamAsync(limit.Token));
+                var length = await stream.ReadAtLeastAsync(start, start.Length, false, limit.Token);
+                return (null, HttpAnswer.Of(answer, start[..length], _ => false));
+            }
         }
-        catch (Exception broken) when (broken is HttpRequestException or SocketException)
+        catch (Exception broken) when (broken is HttpRequestException or SocketException or IOException)
         {
             return (null, null);
         }
@@ -182,23 +192,26 @@ public sealed class ClusterClient : IDisposable
     {
         var clock = Stopwatch.StartNew();
         var last = HttpAnswer.Unavailable(
-            $"no node responded within {Durations.Text(_timeout)} at {string.Join(", ", _nodes.Select(Short))}");
+            $"no node responded within {Durations.Text(_timeout)} at {Addresses()}");
         for (; _timeout - clock.Elapsed > RetryDelay; await Task.Delay(RetryDelay, cancel))
         {
-            var (node, nothingListens, denied) = await Choose(_timeout - clock.Elapsed, cancel);
+            var (node, nothingListens, denied, foreign) = await Choose(_timeout - clock.Elapsed, cancel);
             if (node is null && denied is not null)
                 return denied;
             if (node is null && nothingListens)
-                return HttpAnswer.Unavailable($"no node is running at {string.Join(", ", _nodes.Select(Short))}");
+                return HttpAnswer.Unavailable($"no node is running at {Addresses()}");
             if (node is null)
+            {
+                last = foreign ?? last;
                 continue;
+            }
 
             // On a busy machine the search for a node can take all the time.
             var left = _timeout - clock.Elapsed;
             if (left <= TimeSpan.Zero)
                 break;
             using var request = Request(method, Target(node.Address, path, left), body, condition);
-            var answer = await Attempt(request, left, cancel);
+            var answer = await Attempt(request, path, left, cancel);
             if (answer is null)
                 continue;
             var mayRetry = answer.Status == HttpStatusCode.ServiceUnavailable
@@ -235,7 +248,7 @@ public sealed class ClusterClient : IDisposable
         var addresses = await MemberSearch.Addresses(seen, node => Describe(node, limit, cancel));
         var named = seen.Select(view => view with
         {
-            Name = addresses.FirstOrDefault(known => known.Value.Authority == view.Address.Authority).Key,
+            Name = addresses.FirstOrDefault(known => RootOf(known.Value) == RootOf(view.Address)).Key,
         }).ToList();
         var others = addresses.Where(known => named.TrueForAll(view => view.Name != known.Key));
         var more = await Task.WhenAll(others.Select(async known =>
@@ -249,8 +262,9 @@ public sealed class ClusterClient : IDisposable
     private async Task<NodeView?> Guess(PeerBody member, Uri other, TimeSpan limit, CancellationToken cancel)
     {
         // Another program may listen there, and must not get the token. With HTTPS its certificate would be wrong.
+        // Behind a proxy with paths, it could be a node with the same name in another store.
         if ((_http.DefaultRequestHeaders.Authorization is not null && other.Scheme == Uri.UriSchemeHttp)
-            || MemberSearch.Guess(member, other) is not { } address)
+            || NodeRoutes.IsBelowPath(other) || MemberSearch.Guess(member, other) is not { } address)
             return null;
         var answer = await GetStatus(address, limit, cancel);
         return answer.Status?.Node == member.Node ? answer : null;
@@ -258,24 +272,23 @@ public sealed class ClusterClient : IDisposable
 
     private async Task<DashboardBody?> Describe(Uri node, TimeSpan timeout, CancellationToken cancel)
     {
-        using var request = Request(HttpMethod.Get, new Uri(node, "/v1/dashboard"), null, null);
-        return await Attempt(request, timeout, cancel) is { Ok: true } answer
+        using var request = Request(HttpMethod.Get, new Uri(RootOf(node) + "/v1/dashboard"), null, null);
+        return await Attempt(request, "/v1/dashboard", timeout, cancel) is { Ok: true } answer
             ? answer.Read(FeedJson.Bodies.DashboardBody)
             : null;
     }
 
     /// <summary>One attempt; null if the request had no effect, so that it can be sent again.</summary>
-    private async Task<HttpAnswer?> Attempt(HttpRequestMessage request, TimeSpan left, CancellationToken cancel)
+    private async Task<HttpAnswer?> Attempt(
+        HttpRequestMessage request, string path, TimeSpan left, CancellationToken cancel)
     {
-        var write = request.Method != HttpMethod.Get;
+        var (write, isResult) = (request.Method != HttpMethod.Get, NodeRoutes.BodyOf(request.Method, path));
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(left);
         try
         {
             using var response = await _http.SendAsync(request, limit.Token);
-            if (write && BalancerRetries.IsProxyFailure(response))
-                return HttpAnswer.Unknown($"a proxy at {request.RequestUri!.Authority} returned {response.StatusCode}");
-            return HttpAnswer.Of(response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token));
+            return HttpAnswer.Of(response, await response.Content.ReadAsByteArrayAsync(limit.Token), isResult);
         }
         catch (HttpRequestException broken) when (!write || broken.HttpRequestError == HttpRequestError.ConnectionError)
         {
@@ -298,7 +311,7 @@ public sealed class ClusterClient : IDisposable
     }
 
     /// <summary>The leader, or else a sound node that follows one, or else any node that answers.</summary>
-    private async Task<(NodeView? Node, bool NothingListens, HttpAnswer? Denied)> Choose(
+    private async Task<(NodeView? Node, bool NothingListens, HttpAnswer? Denied, HttpAnswer? Foreign)> Choose(
         TimeSpan left, CancellationToken cancel)
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -320,7 +333,8 @@ public sealed class ClusterClient : IDisposable
             .ThenByDescending(view => view.Status!.Term)
             .FirstOrDefault();
         var denied = seen.Find(view => view.Denied is not null)?.Denied;
-        return (best, seen.TrueForAll(view => view.Refused), denied);
+        var foreign = seen.Find(view => view.Foreign is not null)?.Foreign;
+        return (best, seen.TrueForAll(view => view.Refused), denied, foreign);
     }
 
     private async Task<NodeView> GetStatus(Uri node, TimeSpan timeout, CancellationToken cancel)
@@ -334,8 +348,10 @@ public sealed class ClusterClient : IDisposable
         };
     }
 
-    // The store has no path of its own, and ignores one in its address.
-    private string RootOf(Uri node) => IsEmbedded ? Short(node) + node.AbsolutePath.TrimEnd('/') : Short(node);
+    private string RootOf(Uri node) => IsEmbedded ? NodeRoutes.Whole(node) : NodeRoutes.RootOfStore(node);
+
+    private string Addresses() => string.Join(
+        ", ", _nodes.Select(node => IsEmbedded ? node.GetLeftPart(UriPartial.Authority) : RootOf(node)));
 
     // The node's time limit is a little shorter, so that its answer about the outcome still arrives.
     private Uri Target(Uri node, string path, TimeSpan left)
@@ -361,6 +377,4 @@ public sealed class ClusterClient : IDisposable
             request.Headers.TryAddWithoutValidation(name, value);
         return request;
     }
-
-    private static string Short(Uri node) => node.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped);
 }

@@ -31,7 +31,7 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
             throw new UsageException($"--group {name}: must be the name of a group");
         var answers = await AskAll(client, roots, $"/groups/{name}/v1/dashboard", cancel);
         var found = roots.Zip(answers, (root, answer) => (Root: root, Body: BodyOf(answer)))
-            .Where(one => one.Body?.Nodes is not null).ToList();
+            .Where(one => one.Body is not null).ToList();
         if (found.Count == 0)
             return (null, Explain(answers, roots));
         var nodes = found.SelectMany(one => one.Body!.Nodes.Keys).Distinct().Order(StringComparer.Ordinal).Select(
@@ -45,7 +45,22 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
         ClusterClient client, IReadOnlyList<Uri> roots, CancellationToken cancel)
     {
         var answers = await AskAll(client, roots, "/v1/groups", cancel);
-        return (answers.Select(NamesIn).FirstOrDefault(names => names?.Count > 0), Explain(answers, roots));
+        var lists = answers.Where(answer => answer.Ok).Select(answer => NamesIn(answer.Body));
+        return (lists.FirstOrDefault(names => names?.Count > 0), Explain(answers, roots));
+    }
+
+    /// <summary>The names in a list of groups; null if the body is something else.</summary>
+    public static List<string>? NamesIn(byte[] body)
+    {
+        try
+        {
+            var names = JsonNode.Parse(body)?["items"]?.AsArray().Select(group => $"{group?["name"]}").ToList();
+            return names?.Contains("") == false ? names : null;
+        }
+        catch (Exception other) when (other is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
     }
 
     private static Uri PathOf(Uri root, string group, string node) =>
@@ -61,14 +76,20 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
         var (answer, root) = (answers[at], roots[at]);
         return (int)answer.Status switch
         {
+            _ when answer.Location is { Scheme: "https" } secure && root.Scheme == "http"
+                && secure.AbsolutePath.StartsWith(root.AbsolutePath, StringComparison.Ordinal)
+                && secure.AbsolutePath.Contains("/v1/", StringComparison.Ordinal) => Refusal(
+                    HttpStatusCode.BadRequest,
+                    $"{root} redirects to HTTPS: use https://{secure.Authority}{root.AbsolutePath.TrimEnd('/')}"),
             >= 300 and < 400 => Refusal(
-                HttpStatusCode.Unauthorized, $"{root} redirects the request, probably to a login. The policy of "
+                HttpStatusCode.Unauthorized, $"{answer.Problem.Detail}, which is probably a login. The policy of "
                 + "MapRaft must accept a bearer token or a client certificate"),
             404 when answer.Problem.Detail.StartsWith("This process", StringComparison.Ordinal) =>
                 Refusal(HttpStatusCode.BadRequest, answer.Problem.Detail),
             < 300 or 404 => Refusal(
                 HttpStatusCode.BadRequest,
-                $"{root} is not the address of MapRaft in an application with a group, such as https://shop/raft"),
+                $"{root} is not the address of MapRaft in an application with a group, such as https://shop/raft"
+                + (answer.IsForeign ? $": {answer.Problem.Detail}" : "")),
             _ => answer,
         };
     }
@@ -77,22 +98,5 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
         new(status, [], new ProblemBody("Refused", (int)status, detail));
 
     private static DashboardBody? BodyOf(HttpAnswer answer) =>
-        Read(answer, () => answer.Read(FeedJson.Bodies.DashboardBody));
-
-    private static List<string>? NamesIn(HttpAnswer answer) => Read(answer, () =>
-        JsonNode.Parse(answer.Body)?["items"]?.AsArray().Select(group => $"{group?["name"]}").ToList());
-
-    // Many applications answer an unknown path with their own page.
-    private static T? Read<T>(HttpAnswer answer, Func<T?> read)
-        where T : class
-    {
-        try
-        {
-            return (int)answer.Status == 200 ? read() : null;
-        }
-        catch (Exception other) when (other is JsonException or InvalidOperationException)
-        {
-            return null;
-        }
-    }
+        answer.Ok ? answer.Read(FeedJson.Bodies.DashboardBody) : null;
 }

@@ -42,5 +42,6 @@ internal static class SchemeProbe
     }
 
     private static string Sentence(Uri node, UriBuilder other) =>
-        $"{node.Authority} uses {other.Scheme.ToUpperInvariant()}: use {other.Scheme}://{node.Authority}";
+        $"{node.Authority} uses {other.Scheme.ToUpperInvariant()}: use {other.Scheme}://{node.Authority}"
+        + node.AbsolutePath.TrimEnd('/');
 }

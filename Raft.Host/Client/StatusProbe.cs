@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Text.Json;
 using Raft.Actors.Remoting;
 using Raft.Host.Api;
 
@@ -22,13 +21,21 @@ internal static class StatusProbe
         {
             using var response = await http.GetAsync(status, limit.Token);
             var answer = HttpAnswer.Of(
-                response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token));
+                response, await response.Content.ReadAsByteArrayAsync(limit.Token),
+                NodeRoutes.BodyOf(HttpMethod.Get, "/v1/status"));
             if (answer.Ok)
                 return new NodeView(node, answer.Read(ApiJson.Bodies.StatusBody), null, false);
-            return answer.Status == HttpStatusCode.BadRequest
-                && await SchemeProbe.Problem(node, cancel) is { } scheme
-                ? PermanentFailure(node, scheme)
-                : new NodeView(node, null, answer.Problem.Detail, false, IsDenial(answer.Status) ? answer : null);
+            if (answer.Status == HttpStatusCode.BadRequest && await SchemeProbe.Problem(node, cancel) is { } scheme)
+                return PermanentFailure(node, scheme);
+            if (IsDenial(answer.Status))
+                return new NodeView(node, null, answer.Problem.Detail, false, answer);
+            // Every node has this route, so a 404 means a wrong path, and not a missing key.
+            return answer.IsForeign || answer.Status == HttpStatusCode.NotFound
+                ? new NodeView(node, null, "not a Raft node", false)
+                {
+                    Foreign = HttpAnswer.Foreign(response, answer.Body),
+                }
+                : new NodeView(node, null, answer.Problem.Detail, false);
         }
         catch (HttpRequestException broken)
         {
@@ -46,10 +53,6 @@ internal static class StatusProbe
         catch (OperationCanceledException)
         {
             return new NodeView(node, null, NoAnswer, false);
-        }
-        catch (JsonException)
-        {
-            return new NodeView(node, null, "not a Raft node", false);
         }
     }
 

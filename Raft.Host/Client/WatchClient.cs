@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.ServerSentEvents;
-using System.Text.Json;
 using Raft.Actors.Configuration;
 using Raft.Host.Api;
 
@@ -27,6 +26,7 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
     private readonly HashSet<string> _partial = new(StringComparer.Ordinal);
     private Uri? _failed;
     private long? _from;
+    private HttpAnswer? _foreign;
 
     /// <summary>The final refusal of a node, if there is one. The events end then.</summary>
     public HttpAnswer? Refusal { get; private set; }
@@ -52,7 +52,7 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
             if (answer is null)
             {
                 if (isFirst && clock.Elapsed > timeout)
-                    Refusal = HttpAnswer.Unavailable($"no node responded within {Durations.Text(timeout)}");
+                    Refusal = _foreign ?? HttpAnswer.Unavailable($"no node responded within {Durations.Text(timeout)}");
                 else if (!isFirst && !isReported && clock.Elapsed > Silence)
                     notify("no node responds; still trying");
                 isReported |= !isFirst && clock.Elapsed > Silence;
@@ -64,9 +64,10 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
             {
                 if (!isFirst)
                     notify($"watching {node!.Authority} from {_from} on");
-                await foreach (var body in Listen(answer, cancel))
+                await foreach (var body in Listen(answer, node!, cancel))
                     yield return body;
-                notify($"{node!.Authority} closed the watch");
+                if (Refusal is null)
+                    notify($"{node!.Authority} closed the watch");
             }
             (isFirst, isReported, _failed) = (false, false, node);
             clock.Restart();
@@ -76,27 +77,34 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
     private async Task<HttpResponseMessage?> Open(Uri node, string query, CancellationToken cancel)
     {
         var path = $"/v1/watch?{query}{(_from is null ? "" : $"&from={_from}")}";
-        var (answer, refusal) = await cluster.Open(node, path, cancel);
+        var (answer, refusal) = await cluster.Open(node, path, "text/event-stream", cancel);
         if (refusal is { Status: not HttpStatusCode.ServiceUnavailable })
             Refusal = refusal;
+        _foreign = refusal is { IsForeign: true } ? refusal : null;
         return answer;
     }
 
     /// <summary>Yields the events of one node until the connection ends.</summary>
     private async IAsyncEnumerable<WatchBody> Listen(
-        HttpResponseMessage answer, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
+        HttpResponseMessage answer, Uri node,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
     {
         await using var stream = await answer.Content.ReadAsStreamAsync(cancel);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        await using var events = SseParser.Create(stream, Read).EnumerateAsync(timeout.Token).GetAsyncEnumerator(
-            timeout.Token);
+        await using var events = SseParser.Create(stream, (_, data) => data.ToArray()).EnumerateAsync(timeout.Token)
+            .GetAsyncEnumerator(timeout.Token);
         for (var leaderless = 0; await Next(events, timeout, cancel);)
         {
-            var body = events.Current.Data;
+            if (NodeRoutes.Read(events.Current.Data, WatchJson.Bodies.WatchBody) is not { } body)
+            {
+                Refusal = HttpAnswer.Foreign(answer, events.Current.Data);
+                yield break;
+            }
+
             if (Advance(body, events.Current.EventId))
                 yield return body;
             leaderless = body is { Event: "progress", Leader: null } ? leaderless + 1 : 0;
-            if (leaderless >= MostLeaderless && await HasLeaderElsewhere(answer.RequestMessage!.RequestUri!, cancel))
+            if (leaderless >= MostLeaderless && await HasLeaderElsewhere(node, cancel))
                 yield break;
         }
     }
@@ -119,14 +127,14 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
     }
 
     private static async Task<bool> Next(
-        IAsyncEnumerator<SseItem<WatchBody>> events, CancellationTokenSource timeout, CancellationToken cancel)
+        IAsyncEnumerator<SseItem<byte[]>> events, CancellationTokenSource timeout, CancellationToken cancel)
     {
         timeout.CancelAfter(Silence);
         try
         {
             return await events.MoveNextAsync();
         }
-        catch (Exception broken) when (broken is IOException or HttpRequestException or JsonException)
+        catch (Exception broken) when (broken is IOException or HttpRequestException)
         {
             return false;
         }
@@ -136,17 +144,18 @@ internal sealed class WatchClient(ClusterClient cluster, Action<string> notify)
         }
     }
 
-    private static WatchBody Read(string name, ReadOnlySpan<byte> data) =>
-        JsonSerializer.Deserialize(data, WatchJson.Bodies.WatchBody) ?? throw new JsonException("The event is null.");
-
     /// <summary>A node with a leader, and if possible not the one that has just failed.</summary>
-    private async Task<Uri?> Best(CancellationToken cancel) => (await cluster.GetStatus(cancel))
-        .Where(view => view.Status is not null)
-        .OrderBy(view => view.Address == _failed)
-        .ThenBy(view => view.Status!.Leader is null)
-        .FirstOrDefault()?.Address;
+    private async Task<Uri?> Best(CancellationToken cancel)
+    {
+        var views = await cluster.GetStatus(cancel);
+        _foreign = views.Select(view => view.Foreign).FirstOrDefault(answer => answer is not null);
+        return views.Where(view => view.Status is not null)
+            .OrderBy(view => view.Address == _failed)
+            .ThenBy(view => view.Status!.Leader is null)
+            .FirstOrDefault()?.Address;
+    }
 
     private async Task<bool> HasLeaderElsewhere(Uri here, CancellationToken cancel) =>
         (await cluster.GetStatus(cancel)).Any(
-            view => view.Address.Authority != here.Authority && view.Status?.Leader is not null);
+            view => view.Address != here && view.Status?.Leader is not null);
 }

@@ -7,7 +7,8 @@ namespace Raft.Host.Output;
 
 /// <summary>
 /// Makes text safe for a terminal. Keys, values, addresses and reasons can contain control characters that rename the
-/// window, hide lines or type commands for the user.
+/// window, hide lines or type commands for the user. Unicode's marks for the direction of text can reverse the rest of
+/// a line.
 /// </summary>
 internal static partial class TerminalText
 {
@@ -19,10 +20,10 @@ internal static partial class TerminalText
 
     private static string Code(Match found) => $"\\u{(int)found.Value[0]:x4}";
 
-    [GeneratedRegex(@"\p{Cc}")]
+    [GeneratedRegex(@"[\p{Cc}\u202a-\u202e\u2066-\u2069]")]
     private static partial Regex AnyControlCharacter();
 
-    [GeneratedRegex(@"(?!\x1b\[(?:1;31|0)m)[\p{Cc}-[\t\r\n]]|\r(?!\n)")]
+    [GeneratedRegex(@"(?!\x1b\[(?:1;31|0)m)[\p{Cc}\u202a-\u202e\u2066-\u2069-[\t\r\n]]|\r(?!\n)")]
     private static partial Regex ControlCharacters();
 }
 

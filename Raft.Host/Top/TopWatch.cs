@@ -14,11 +14,14 @@ internal sealed class TopWatch(ClusterClient cluster)
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private IReadOnlyList<NodeSample>? _before;
 
+    /// <summary>What the nodes answered for the last sample.</summary>
+    public IReadOnlyList<NodeView> Nodes { get; private set; } = [];
+
     /// <summary>Takes a sample; the first one has no rates.</summary>
     public async Task<IReadOnlyList<TopRow>> Sample(CancellationToken cancel)
     {
-        var views = await cluster.GetStatus(cancel);
-        var samples = await Task.WhenAll(views.Select(view => Sample(view, cancel)));
+        Nodes = await cluster.GetStatus(cancel);
+        var samples = await Task.WhenAll(Nodes.Select(view => Sample(view, cancel)));
         foreach (var sample in samples.Where(sample => sample.Status is not null))
             _names[sample.Address] = sample.Status!.Node;
         var committed = samples.Max(sample => sample.Status?.CommitIndex ?? 0);

@@ -50,7 +50,7 @@ internal sealed class AddVerb : MembershipVerb
         var address = HostNames.WithPortInAscii(line.GetValue(_address)!);
         var member = new MemberBody(node, address, role, line.GetValue(_priority));
         var before = new ClusterView(await cluster.GetStatus(cancel)).Find(node);
-        var answer = await cluster.Write(HttpMethod.Post, "/v1/members", BodyOf(member), null, cancel);
+        var answer = await SetMember(cluster, member, cancel);
         if (answer.Ok && before is not null && HostNames.PlaceOf(before.Address) == HostNames.PlaceOf(address)
             && role == "voter" && await IsSilent(cluster, node, cancel))
         {
@@ -59,7 +59,7 @@ internal sealed class AddVerb : MembershipVerb
             return ExitCode.Unavailable;
         }
 
-        if (answer.Problem.Outcome != "unknown"
+        if (answer.Problem.Outcome != "unknown" || answer.IsForeign
             || await Progress(cluster, node, before, cancel) is not { } progress)
             return Report(line, answer, output => output.WriteLine($"{node} added as {role}"));
         WriteError(line, progress);

@@ -11,17 +11,20 @@ namespace Raft.Host.Cli;
 /// </summary>
 /// <param name="path">The folder.</param>
 /// <param name="keep">How many are kept.</param>
-internal sealed class BackupFolder(string path, int keep)
+/// <param name="group">The embedded group, whose name ends that of each file; null for the store.</param>
+internal sealed class BackupFolder(string path, int keep, string? group = null)
 {
-    private const string Pattern = "raft-????????T?????????Z.raft";
+    private const string Start = "raft-????????T?????????Z", Extension = ".raft";
+
+    private readonly string _end = group is null ? Extension : $"-{group}{Extension}";
 
     /// <summary>The name of a backup that is made now.</summary>
     public string Next()
     {
         DurableFile.MakeFolder(path, isPrivate: false);
-        DurableFile.DeleteAbandoned(Path.Combine(path, Pattern));
+        DurableFile.DeleteAbandoned(Path.Combine(path, Start + _end));
         var now = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
-        return Path.Combine(path, $"raft-{now}.raft");
+        return Path.Combine(path, $"raft-{now}{_end}");
     }
 
     /// <summary>
@@ -34,7 +37,9 @@ internal sealed class BackupFolder(string path, int keep)
     {
         if (RecordOf(newest) is not { } latest)
             return 0;
-        var isOurs = Directory.EnumerateFiles(path, Pattern)
+        // The backups of a group that version 0.4.0 has written lack its name.
+        var isOurs = Directory.EnumerateFiles(path, Start + _end)
+            .Union(Directory.EnumerateFiles(path, Start + Extension))
             .Where(file => Path.GetFileName(file) != Path.GetFileName(newest))
             .Select(file => (File: file, Record: RecordOf(file)))
             .Where(backup => backup.Record is not null)
@@ -45,7 +50,7 @@ internal sealed class BackupFolder(string path, int keep)
             .ThenByDescending(backup => backup.File, StringComparer.Ordinal);
         foreach (var (file, _) in earlier.Skip(keep - 1))
             File.Delete(file);
-        return isOurs[false].Count();
+        return isOurs[false].Count(other => other.File.EndsWith(_end, StringComparison.Ordinal));
     }
 
     /// <summary>

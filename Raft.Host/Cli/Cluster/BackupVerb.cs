@@ -38,7 +38,7 @@ internal sealed class BackupVerb : ClientVerb
             "raft backup backups --keep 24   # a new file in the folder backups; the oldest are deleted",
             "raft backup backups --keep 24 --every 1h",
             "raft backup last.raft --consistency stale   # without a leader: what one node has",
-            "raft restore monday.raft --config hocon/node-1.conf   # on each node of a new cluster")
+            "raft restore monday.raft --config hocon/node-1.conf   # on one node of a new cluster")
     {
         Add(_file);
         Add(_keep);
@@ -59,7 +59,8 @@ internal sealed class BackupVerb : ClientVerb
         using var stop = new StopSignals();
         try
         {
-            return await SaveInFolder(line, new BackupFolder(file, count), every is null ? null : interval, stop.Token);
+            var folder = new BackupFolder(file, count, EmbeddedName);
+            return await SaveInFolder(line, folder, every is null ? null : interval, stop.Token);
         }
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
         {
@@ -107,9 +108,8 @@ internal sealed class BackupVerb : ClientVerb
                 _consistency.Query(line), output.Stream, cancel);
             if (!answer.Ok)
                 return Refused(line, answer);
-            output.Stream.Position = 0;
             // Check the backup before it gets its name: the transfer may have damaged it.
-            using var backup = Backup.Open(output.Stream);
+            using var backup = Checked(output.Stream);
             var body = new BackupBody(file, backup.Index, backup.Term, answer.From!.Status?.Node);
             output.Publish();
             if (answer.From.Status is { OtherHistories: not null } torn)
@@ -123,6 +123,23 @@ internal sealed class BackupVerb : ClientVerb
         {
             WriteError(line, $"{file}: {broken.Message}");
             return ExitCode.Unavailable;
+        }
+    }
+
+    private static Backup Checked(Stream received)
+    {
+        var start = new byte[Math.Min(received.Length, HttpAnswer.QuotedBytes + 1)];
+        received.Position = 0;
+        received.ReadExactly(start);
+        received.Position = 0;
+        try
+        {
+            return Backup.Open(received);
+        }
+        catch (InvalidDataException wrong) when (start.All(letter => letter is >= 32 or 9 or 10 or 13))
+        {
+            // Text is not a damaged backup, but the page of another server.
+            throw new InvalidDataException($"the response is no backup, but {HttpAnswer.Quote(start)}", wrong);
         }
     }
 

@@ -31,10 +31,7 @@ internal sealed class HashVerb : ClientVerb
         var nodes = await cluster.GetStatus(cancel);
         var seen = nodes.Where(node => node.Status is not null).Select(node => node.Status!.AppliedIndex).ToList();
         if (seen.Count == 0)
-        {
-            WriteError(line, $"no node responds at {string.Join(", ", nodes.Select(node => node.Address.Authority))}");
-            return ExitCode.Unavailable;
-        }
+            return FailWithoutStatus(line, nodes);
 
         var index = line.GetValue(_index) ?? seen.Where(applied => applied > 0).DefaultIfEmpty().Min();
         var hashes = await Task.WhenAll(nodes.Select(node => Ask(cluster, node, index, cancel)));
@@ -57,7 +54,9 @@ internal sealed class HashVerb : ClientVerb
             return new NodeHashBody(node.Address.Authority, node.Name, null, node.Error);
         var answer = await cluster.Ask(node.Address, HttpMethod.Get, $"/v1/hash?index={index}", cancel);
         var hash = answer.Ok ? answer.Read(ApiJson.Bodies.HashBody) : null;
-        var error = answer.Status == HttpStatusCode.NotFound ? "no hash at this index" : answer.Problem.Detail;
+        var error = answer is { Status: HttpStatusCode.NotFound, IsForeign: false }
+            ? "no hash at this index"
+            : answer.Problem.Detail;
         return new NodeHashBody(node.Address.Authority, node.Status.Node, hash?.Hash, hash is null ? error : null)
         {
             State = hash?.State,

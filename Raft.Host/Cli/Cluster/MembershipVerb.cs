@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json;
 using Raft.Host.Api;
 using Raft.Host.Client;
@@ -13,13 +12,27 @@ internal abstract class MembershipVerb(string name, string description, params s
 {
     protected override bool IsForAnyGroup => true;
 
-    protected static byte[] BodyOf(MemberBody member) =>
+    /// <summary>Adds or changes a member.</summary>
+    protected static Task<HttpAnswer> SetMember(ClusterClient cluster, MemberBody member, CancellationToken cancel) =>
+        Confirmed(
+            cluster.Write(HttpMethod.Post, "/v1/members", BodyOf(member), null, cancel), member.Node, member.Role);
+
+    /// <summary>Removes a member.</summary>
+    protected static Task<HttpAnswer> RemoveMember(ClusterClient cluster, string node, CancellationToken cancel) =>
+        Confirmed(
+            cluster.Write(HttpMethod.Delete, "/v1/members/" + Uri.EscapeDataString(node), null, null, cancel), node,
+            role: null);
+
+    private static byte[] BodyOf(MemberBody member) =>
         JsonSerializer.SerializeToUtf8Bytes(member, ApiJson.Bodies.MemberBody);
 
-    protected static string PathOfMember(string node) => "/v1/members/" + Uri.EscapeDataString(node);
-
-    protected async Task<int> Order(
-        ParseResult line, ClusterClient cluster, HttpMethod method, string path, byte[]? body, string done,
-        CancellationToken cancel) =>
-        Report(line, await cluster.Write(method, path, body, null, cancel), output => output.WriteLine(done));
+    /// <summary>A change has succeeded only if the members in its response show it.</summary>
+    private static async Task<HttpAnswer> Confirmed(Task<HttpAnswer> change, string node, string? role)
+    {
+        var answer = await change;
+        return !answer.Ok
+            || answer.Read(ApiJson.Bodies.MembersBody).Members.FirstOrDefault(one => one?.Node == node)?.Role == role
+            ? answer
+            : HttpAnswer.Unknown($"the response does not show the change of {node}: {HttpAnswer.Quote(answer.Body)}");
+    }
 }

@@ -22,8 +22,8 @@ internal sealed class PromoteVerb : MembershipVerb
             return Fail(line, now);
         if (now.Read(ApiJson.Bodies.MembersBody).Members.FirstOrDefault(member => member.Node == node) is { } learner)
         {
-            var voter = BodyOf(learner with { Role = "voter" });
-            return await Order(line, cluster, HttpMethod.Post, "/v1/members", voter, $"{node} is a voter", cancel);
+            var answer = await SetMember(cluster, learner with { Role = "voter" }, cancel);
+            return Report(line, answer, output => output.WriteLine($"{node} is a voter"));
         }
 
         var problem = new ProblemBody("Not found", (int)HttpStatusCode.NotFound, $"{node} is not a member.");

@@ -18,6 +18,6 @@ internal sealed class RemoveVerb : MembershipVerb
     {
         using var cluster = Cluster(line);
         var node = line.GetValue(_node)!;
-        return await Order(line, cluster, HttpMethod.Delete, PathOfMember(node), null, $"{node} removed", cancel);
+        return Report(line, await RemoveMember(cluster, node, cancel), output => output.WriteLine($"{node} removed"));
     }
 }

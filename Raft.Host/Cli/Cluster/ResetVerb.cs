@@ -27,9 +27,11 @@ internal sealed class ResetVerb : ClientVerb
     {
         using var cluster = Cluster(line);
         var (name, view) = (line.GetValue(_node)!, await cluster.GetMemberStatus(cancel));
+        if (view.Nodes.All(node => node.Status is null))
+            return FailWithoutStatus(line, view.Nodes);
         if (view.Nodes.FirstOrDefault(node => node.Status?.Node == name) is not { } node)
         {
-            var isUnknown = view.Nodes.Any(other => other.Status is not null) && view.Find(name) is null;
+            var isUnknown = view.Find(name) is null;
             WriteError(line, isUnknown
                 ? $"{name} is not a member"
                 : $"{name} does not respond: start it, or name its address with --nodes");

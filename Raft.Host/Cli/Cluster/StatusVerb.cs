@@ -58,10 +58,7 @@ internal sealed class StatusVerb : ClientVerb
             WriteError(line, why);
             return ExitCode.NotFound;
         }
-        if (view.Nodes.FirstOrDefault(node => node.Denied is not null)?.Denied is { } denied)
-            return Fail(line, denied);
-        WriteError(line, $"no node responds at {string.Join(", ", view.Nodes.Select(node => node.Address.Authority))}");
-        return ExitCode.Unavailable;
+        return FailWithoutStatus(line, view.Nodes);
     }
 
     internal static string Json(IReadOnlyList<NodeView> nodes) => JsonSerializer.Serialize(

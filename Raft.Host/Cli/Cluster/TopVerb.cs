@@ -97,10 +97,7 @@ internal sealed class TopVerb : ClientVerb
         else
             PrintLines(line.InvocationConfiguration.Output, rows);
         if (rows.All(row => row.Role is null))
-        {
-            WriteError(line, $"no node responds at {string.Join(", ", rows.Select(row => row.Address))}");
-            return ExitCode.Unavailable;
-        }
+            return FailWithoutStatus(line, watch.Nodes);
         return rows.Any(row => row.Role == "leader") ? ExitCode.Done : ExitCode.NotFound;
     }
 

@@ -23,7 +23,7 @@ internal sealed class PagedDelete(ClusterClient cluster, string path, TextWriter
 
     /// <summary>The refusals by the limit of a transaction, and by the memory of a small node.</summary>
     public static bool MayBeTooLarge(HttpAnswer answer) =>
-        answer.Status is HttpStatusCode.BadRequest or HttpStatusCode.InsufficientStorage;
+        answer is { Status: HttpStatusCode.BadRequest or HttpStatusCode.InsufficientStorage, IsForeign: false };
 
     /// <summary>Returns one response for all pages, or the failure. Null if not even one key is accepted.</summary>
     public async Task<HttpAnswer?> Run(CancellationToken cancel)

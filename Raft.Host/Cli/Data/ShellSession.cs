@@ -117,7 +117,7 @@ internal sealed class ShellSession(ClusterClient client, bool noForward, bool js
             output.WriteLine(node.Status is { } status
                 ? $"{status.Node}: {status.Role}, term {status.Term}, leader {status.Leader ?? "none"}, "
                     + $"commit {status.CommitIndex}, applied {status.AppliedIndex}"
-                : $"{node.Address.Authority}: {node.Error}");
+                : $"{node.Address.Authority}: {node.Foreign?.Problem.Detail ?? node.Error}");
         }
         return nodes.Any(node => node.Status?.Leader is not null) ? ExitCode.Done : ExitCode.NotFound;
     }

@@ -86,8 +86,7 @@ internal sealed class ShowVerb : ClientVerb
         item.Value is { } text ? Plain(text) : $"({ValueText.Bytes(null, item.ValueBase64).Length} bytes)";
 
     // One item, one line, and no escape sequence of a value reaches the terminal.
-    internal static string Plain(string text) =>
-        string.Concat(text.Select(c => char.IsControl(c) ? $"\\u{(int)c:x4}" : c.ToString()));
+    internal static string Plain(string text) => TerminalText.Plain(text);
 
     private static string Short(string text) => text.Length > ShownLength ? text[..(ShownLength - 1)] + "…" : text;
 }

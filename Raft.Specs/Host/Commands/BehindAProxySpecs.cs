@@ -1,14 +1,11 @@
 using System.Net;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Raft.AspNetCore;
 using Raft.Host.Client;
 
 namespace Raft.Specs.Host;
 
-/// <summary>The command line behind a load balancer that has a dead backend.</summary>
+/// <summary>The command line behind a proxy, or a load balancer that has a dead backend.</summary>
 public sealed class BehindAProxySpecs
 {
     [Fact]
@@ -16,27 +13,51 @@ public sealed class BehindAProxySpecs
     {
         await using var node = await FakeNode.Start();
         await node.Set("ana", "4");
-        using var http = new HttpClient { BaseAddress = node.Address };
         var (reads, writes) = (0, 0);
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        await using var proxy = builder.Build();
-        proxy.Run(async context =>
+        await using var proxy = await SpecProxy.Start((through, context) =>
         {
             var isWrite = !HttpMethods.IsGet(context.Request.Method);
-            if (isWrite ? Interlocked.Increment(ref writes) > 0 : Interlocked.Increment(ref reads) % 3 != 0)
-                context.Response.StatusCode = StatusCodes.Status504GatewayTimeout;
-            else
-                await context.Response.WriteAsync(await http.GetStringAsync(context.Request.Path.Value));
+            return (isWrite ? Interlocked.Increment(ref writes) > 0 : Interlocked.Increment(ref reads) % 3 != 0)
+                ? SpecProxy.Answer(context, StatusCodes.Status504GatewayTimeout, null, "")
+                : through.Forward(context, node.Address);
         });
-        await proxy.StartAsync();
 
-        var read = await Cli.Run("get", "ana", "--timeout", "60s", "--nodes", proxy.Urls.Single());
-        var written = await Cli.Run("set", "ana", "5", "--timeout", "60s", "--nodes", proxy.Urls.Single());
+        var read = await Cli.Run("get", "ana", "--timeout", "60s", "--nodes", proxy.Address);
+        var written = await Cli.Run("set", "ana", "5", "--timeout", "60s", "--nodes", proxy.Address);
 
         Assert.Equal(new Cli(0, "4\n", ""), read);
         Assert.Equal((4, 1), (written.Code, writes));
+    }
+
+    [Fact]
+    public async Task All_requests_stay_below_the_path_of_the_address()
+    {
+        await using FakeNode live = await FakeNode.Start(), test = await FakeNode.Start();
+        await live.Set("orders/1", "real");
+        await test.Set("orders/1", "trial");
+        var atRoot = 0;
+        await using var proxy = await SpecProxy.Start((through, context) =>
+        {
+            if (context.Request.Path.StartsWithSegments("/test", out var rest))
+                return through.Forward(context, test.Address, rest);
+            Interlocked.Increment(ref atRoot);
+            return through.Forward(context, live.Address);
+        });
+
+        Assert.Equal("trial\n", (await Run("/test", "get", "orders/1")).Output);
+        Assert.EndsWith("trial\n", (await Run("/test/", "watch", "--from", "1", "--count", "1")).Output);
+        Assert.StartsWith("node-1", (await Run("/test", "status")).Output);
+        Assert.Equal("1 key deleted\n", (await Run("/test", "delete", "orders/", "--prefix")).Output);
+        Assert.Equal(0, atRoot);
+        foreach (var wrong in (string[])["/tset", "/v1/test"])
+            Assert.Equal(2, (await Run(wrong, "delete", "orders/", "--prefix")).Code);
+        foreach (var own in (string[])["", "/v1", "/v1/", "/v1/kv/a", "/health/ready"])
+            Assert.Equal("real\n", (await Run(own, "get", "orders/1")).Output);
+
+        // On a busy machine, the first request for the status can be too slow.
+        Task<Cli> Run(string path, params string[] words) => Wait.For(
+            "a node responds", () => Cli.Run([.. words, "--nodes", proxy.Address + path, "--timeout", "60s"]),
+            result => !result.Error.Contains(StatusProbe.NoAnswer, StringComparison.Ordinal));
     }
 
     [Theory]

@@ -16,6 +16,7 @@ public sealed class TerminalTextSpecs : HttpFixture
     [InlineData("\u001b]0;pwn\u0007", "\\u001b]0;pwn\\u0007")]
     [InlineData("\u001b[2J", "\\u001b[2J")]
     [InlineData("\u009b2J", "\\u009b2J")]
+    [InlineData("a\u202eb", "a\\u202eb")]
     [InlineData("secret\rhidden", "secret\\u000dhidden")]
     [InlineData("\u001b[1;31mLOST\u001b[0m", "\u001b[1;31mLOST\u001b[0m")]
     [InlineData("\u001b[1;31", "\\u001b[1;31")]

@@ -1,6 +1,3 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Raft.Host.Client;
 using Raft.Host.Live;
 
@@ -80,19 +77,15 @@ public sealed class WatchVerbSpecs
     public async Task A_connection_that_breaks_within_a_transaction_loses_and_repeats_no_change()
     {
         await using var node = await FakeNode.Start();
-        using var http = new HttpClient { BaseAddress = node.Address };
-        var status = await http.GetStringAsync(new Uri("/v1/status", UriKind.Relative));
         (int Id, int Index, string Key)[] all = [(4, 5, "a"), (4, 5, "b"), (5, 5, "c"), (6, 6, "a")];
         var connections = 0;
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        await using var breaking = builder.Build();
         // Each connection ends one event later than the one before.
-        breaking.Run(context => context.Response.WriteAsync(
-            context.Request.Path == "/v1/watch" ? Events(int.Parse(context.Request.Query["from"]!, null)) : status));
-        await breaking.StartAsync();
+        await using var breaking = await SpecProxy.Start((proxy, context) => context.Request.Path == "/v1/watch"
+            ? SpecProxy.Answer(
+                context, 200, "text/event-stream", Events(int.Parse(context.Request.Query["from"]!, null)))
+            : proxy.Forward(context, node.Address));
 
-        var result = await Cli.Run("watch", "--from", "5", "--count", "4", "--nodes", breaking.Urls.Single())
+        var result = await Cli.Run("watch", "--from", "5", "--count", "4", "--nodes", breaking.Address)
             .WaitAsync(MaxWait);
 
         Assert.Equal((0, "5\tdelete\ta\n5\tdelete\tb\n5\tdelete\tc\n6\tdelete\ta\n"), (result.Code, result.Output));
