@@ -14,7 +14,8 @@ public static class RaftEndpoints
     /// <remarks>
     /// The API can remove members and download all data. So the host does not start unless you call
     /// <c>RequireAuthorization</c> on the result, or <c>AllowAnonymous</c> to open it to everyone. One process is
-    /// enough to reach all members, so it can be behind a load balancer.
+    /// enough to reach all members, so it can be behind a load balancer. The routes do not inherit the application's
+    /// request timeouts, output cache and CORS policy.
     /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="path">The path of the dashboard. The API is below it.</param>
@@ -28,6 +29,7 @@ public static class RaftEndpoints
         ArgumentNullException.ThrowIfNull(endpoints);
         var routes = endpoints.MapGroup(path);
         var access = new OperatorAccess(endpoints.ServiceProvider, path, adminPolicy);
+        HostMiddleware.OptOut(routes);
         access.CheckAtStartup(endpoints, routes);
         new GroupRoutes(endpoints.ServiceProvider, access).Map(routes);
         return routes;

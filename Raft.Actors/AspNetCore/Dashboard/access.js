@@ -10,7 +10,10 @@ let token = sessionStorage.getItem(KEPT);
 
 /** fetch, with the token if there is one. */
 export async function ask(url, options = {}) {
-  const headers = token ? { ...options.headers, Authorization: `Bearer ${token}` } : options.headers;
+  const headers = { ...options.headers, ...token && { Authorization: `Bearer ${token}` } };
+  // Behind a proxy that drops the port from Host, the server cannot otherwise tell its own page from another one.
+  if (options.method && new URL(url, location.href).origin === location.origin)
+    headers["X-Raft-Page"] = "1";
   const answer = await fetch(url, { ...options, headers, redirect: "manual" });
   // An application redirects to its login when the user's cookie has expired. The page itself can follow it there.
   if (answer.type === "opaqueredirect" && performance.now() > SHORTEST_LOGIN_MS)

@@ -102,7 +102,7 @@ export class Contents {
         id, code(`${type} ${json}`), attempts === null ? "" : `${count(attempts)}${running ? ", running" : ""}`,
         el("span", { class: "unhealthy" }, lastError ?? ""),
         el("div", { class: "buttons small" },
-          el("button", { type: "button", "aria-label": `Retry ${id} now`, onclick: () => this.#order("POST", id, "/retry", "runs again") }, "Retry now"),
+          el("button", { type: "button", "aria-label": `Retry ${id} now`, disabled: running ? "" : null, onclick: () => this.#order("POST", id, "/retry", "runs again") }, "Retry now"),
           el("button", { type: "button", class: "danger", "aria-label": `Give up ${id}`, onclick: () => this.#giveUp(id) }, "Give up")),
       ],
     });

@@ -17,8 +17,9 @@ export function svg(name, attributes = {}, ...children) {
 
 /** Sets text only if it differs: then an unchanged page costs nothing, and a screen reader does not repeat it. */
 export function setText(element, text) {
-  if (element.textContent !== text)
-    element.textContent = text;
+  const shown = visible(text);
+  if (element.textContent !== shown)
+    element.textContent = shown;
 }
 
 /** Sets an attribute only if it differs; null removes it. */
@@ -56,6 +57,12 @@ function furnish(element, attributes, children) {
     else
       set(element, name, value);
   }
-  element.append(...children);
+  element.append(...children.map(visible));
   return element;
+}
+
+// Unicode's marks for the direction of text would reverse what follows them, also in neighbouring items.
+function visible(text) {
+  return typeof text !== "string" ? text
+    : text.replace(/[\u202a-\u202e\u2066-\u2069]/g, (mark) => `\\u${mark.charCodeAt(0).toString(16)}`);
 }

@@ -68,6 +68,14 @@ internal static class AgendaLists
             return;
         }
 
+        // A retry only ends a pause, so it would start nothing.
+        if (cause == EntryCause.Tick
+            && await AskLeader(site.Group, [id], asked.Timeout, context.RequestAborted) is [{ IsRunning: true }])
+        {
+            await Problems.Conflict(context, $"An attempt of {name} is running. Retry it when that has failed.");
+            return;
+        }
+
         var entry = new MachineEntry(cause, Timer: OperatorAccess.UserOf(context), Effect: id);
         var answer = await site.Group.Client.Execute(entry.Write(), asked.Timeout, context.RequestAborted);
         await (answer is CommandAnswer.Committed done

@@ -26,7 +26,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
     {
         OperatorAccess.WithoutData(routes.MapGet("/", context => Page(context, "groups.html", "")));
         OperatorAccess.WithoutData(routes.MapGet(Group, context => Page(context, "index.html", "../../")));
-        OperatorAccess.WithoutData(routes.MapGet("/dashboard/{file}", context => Headers.Harden(
+        OperatorAccess.WithoutData(routes.MapGet("/dashboard/{file}", context => HostMiddleware.Serve(
             context, _ => DashboardFiles.Send(context, (string)context.Request.RouteValues["file"]!, []))));
         Add(routes, "GET", "/v1/groups", onlyLooks: true, Overview);
         // The first request of each command for the store.
@@ -91,14 +91,17 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             context, new ListPart([.. shown], ListPart.NextOf(all.Count, asked.From, asked.Count), all.Count));
     }
 
-    private static Task Page(HttpContext context, string file, string root) => Headers.Harden(context, async _ =>
+    private static Task Page(HttpContext context, string file, string root) =>
+        HostMiddleware.Serve(context, _ => SendPage(context, file, root));
+
+    private static async Task SendPage(HttpContext context, string file, string root)
     {
         // The links of a page are relative to its folder. So is this one, because a proxy can change the beginning.
         if ((context.Request.PathBase + context.Request.Path).ToUriComponent() is [_, ..] path && path[^1] != '/')
             context.Response.Redirect($"./{path[(path.LastIndexOf('/') + 1)..]}/");
         else if (await OperatorAccess.MayShowPage(context))
             await DashboardFiles.SendPage(context, file, root);
-    });
+    }
 
     private void AddForGroup(
         IEndpointRouteBuilder routes, string prefix, string method, string path, bool onlyLooks,
@@ -129,29 +132,28 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
     private void Add(
         IEndpointRouteBuilder routes, string method, string path, bool onlyLooks, Func<HttpContext, bool, Task> serve)
     {
-        routes.MapMethods(path, [method], context =>
-            Headers.Harden(context, _ => RequestReader.Take(context, $"/{context.Request.QueryString}", Serve)));
-
-        async Task Serve(HttpContext context)
+        routes.MapMethods(path, [method], async context =>
         {
-            var isAdmin = await access.IsAdmin(context);
+            var status = StatusCodes.Status500InternalServerError;
             try
             {
-                await (OtherSites.Refusal(context.Request, hasData: true) is { } why ? Problems.Forbidden(context, why)
-                    : onlyLooks || isAdmin ? serve(context, isAdmin)
-                    : access.Refuse(context));
-            }
-            catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested
-                || context.Response.ContentType == "text/event-stream")
-            {
-                // The client has left, or its stream has had its time.
+                status = await HostMiddleware.Serve(
+                    context, _ => RequestReader.Take(context, $"/{context.Request.QueryString}", Serve));
             }
             finally
             {
                 if (!OtherSites.IsReadOnly(method) || path == Group + AdminRoute.Backup.Path)
-                    access.LogChange(
-                        OperatorAccess.UserOf(context), method, context.Request.Path, context.Response.StatusCode);
+                    access.LogChange(OperatorAccess.UserOf(context), method, context.Request.Path, status);
             }
+        });
+
+        async Task Serve(HttpContext context)
+        {
+            var isAdmin = await access.IsAdmin(context);
+            var refusal = OtherSites.Refusal(context.Request, hasData: true, HostMiddleware.HasOwnCors(context));
+            await (refusal is not null ? Problems.Forbidden(context, refusal)
+                : onlyLooks || isAdmin ? serve(context, isAdmin)
+                : access.Refuse(context));
         }
     }
 }

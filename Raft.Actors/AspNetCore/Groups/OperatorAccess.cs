@@ -1,5 +1,8 @@
+using System.Globalization;
+using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Infrastructure;
 using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -16,7 +19,15 @@ namespace Raft.AspNetCore;
 /// </summary>
 internal sealed partial class OperatorAccess(IServiceProvider services, string path, string? adminPolicy)
 {
+    /// <summary>
+    /// The claims that name a user in OpenID Connect, also as ASP.NET Core renames them. By default none of them
+    /// becomes the name of the identity.
+    /// </summary>
+    private static readonly string[] NameClaims =
+        ["preferred_username", "name", "email", ClaimTypes.Email, "sub", ClaimTypes.NameIdentifier];
+
     private readonly ILogger _log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Raft.AspNetCore");
+    private int _hasWarned;
 
     /// <summary>Marks a file of the page, which has no data, and must load before a user can sign in.</summary>
     public static T WithoutData<T>(T route)
@@ -24,10 +35,10 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
 
     /// <summary>The user of a request, for the log.</summary>
     public static string UserOf(HttpContext context) =>
-        string.Concat(context.User.Identity?.Name?.Where(letter => !char.IsControl(letter)) ?? [])
-            is { Length: > 0 and <= 200 } name
-            ? name
-            : "an operator";
+        NameClaims.Select(context.User.FindFirstValue).Prepend(context.User.Identity?.Name)
+            .Select(name => string.Concat(name?.Where(letter => char.GetUnicodeCategory(letter)
+                is not (UnicodeCategory.Control or UnicodeCategory.Format)) ?? []))
+            .FirstOrDefault(name => name.Length is > 0 and <= 200) ?? "an operator";
 
     /// <summary>Keeps the host from starting if the routes would be open, or could never be used.</summary>
     public void CheckAtStartup(IEndpointRouteBuilder parent, IEndpointConventionBuilder routes)
@@ -84,7 +95,13 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
         if (await Evaluate(context, policy) is not { Succeeded: false } result)
             return true;
         foreach (var scheme in policy!.AuthenticationSchemes.DefaultIfEmpty())
+        {
             await (result.Challenged ? context.ChallengeAsync(scheme) : context.ForbidAsync(scheme));
+            // A later scheme for tokens would replace the redirect to the login with its 401.
+            if (context.Response is { HasStarted: true } or { StatusCode: >= 300 and < 400 })
+                break;
+        }
+
         return context.Response is { HasStarted: false, StatusCode: StatusCodes.Status401Unauthorized };
     }
 
@@ -106,6 +123,17 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
     [LoggerMessage(LogLevel.Critical, "The application stops: {Reason}")]
     private partial void LogStops(string reason);
 
+    [LoggerMessage(
+        LogLevel.Warning, "MapRaft(\"{Path}\") lets {Who} remove members and download all data. {Remedy}")]
+    private partial void LogTooOpen(string path, string who, string remedy);
+
+    // ASP.NET Core builds each route several times.
+    private void WarnOnce(string who, string remedy)
+    {
+        if (Interlocked.Exchange(ref _hasWarned, 1) == 0)
+            LogTooOpen(path, who, remedy);
+    }
+
     private void Check(EndpointBuilder route)
     {
         if (route.Metadata.OfType<NoData>().Any())
@@ -121,13 +149,25 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
                 $"{call} has both RequireAuthorization and AllowAnonymous, and the second would open it to everyone. "
                 + "Remove one of them, also from a MapGroup around it.");
         if (!isClosed && adminPolicy is null)
+        {
+            if (!HostMiddleware.OwnOf(route.Metadata).OfType<IAllowAnonymous>().Any())
+                WarnOnce("everyone", "A MapGroup around it has AllowAnonymous. Move it out of that group and add "
+                    + "RequireAuthorization, or call AllowAnonymous on MapRaft itself if that is intended");
             return;
+        }
+
         var known = services.GetService<IAuthorizationPolicyProvider>() ?? throw new InvalidOperationException(
             $"{call} has a policy, so add services.AddAuthentication(…) and services.AddAuthorization(…).");
         var names = route.Metadata.OfType<IAuthorizeData>().Select(one => one.Policy).Append(adminPolicy);
         if (names.OfType<string>().FirstOrDefault(name => known.GetPolicyAsync(name).Result is null) is { } unknown)
             throw new InvalidOperationException(
                 $"{call} names the policy '{unknown}', which does not exist. Add it in services.AddAuthorization(…).");
+        var required = route.Metadata.OfType<IAuthorizeData>()
+            .Concat(adminPolicy is null ? [] : [new AuthorizeAttribute(adminPolicy)]);
+        var forChanges =
+            AuthorizationPolicy.CombineAsync(known, required, route.Metadata.OfType<AuthorizationPolicy>());
+        if (forChanges.Result?.Requirements.All(one => one is DenyAnonymousAuthorizationRequirement) == true)
+            WarnOnce("every signed-in user", "Give it a policy that requires a role or a claim of your operators");
     }
 
     private sealed class NoData : IAllowAnonymous;

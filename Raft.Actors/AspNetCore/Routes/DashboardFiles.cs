@@ -1,12 +1,13 @@
 using System.Reflection;
 using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 
 namespace Raft.AspNetCore;
 
 /// <summary>The dashboard: static files of this assembly only.</summary>
-internal static class DashboardFiles
+internal static partial class DashboardFiles
 {
     private const string Prefix = "dashboard/";
 
@@ -28,14 +29,38 @@ internal static class DashboardFiles
     /// <param name="context">The request.</param>
     /// <param name="file">The name of the page.</param>
     /// <param name="root">The way from the page to the folder that has <c>dashboard/</c>.</param>
-    public static Task SendPage(HttpContext context, string file, string root)
+    public static async Task SendPage(HttpContext context, string file, string root)
     {
+        Describe(context, file, []);
+        // An application can replace the page's policy when the response starts. If its own has nonces, only tags that
+        // carry them are loaded.
+        await context.Response.StartAsync(context.RequestAborted);
+        var policy = context.Response.Headers.ContentSecurityPolicy.ToString();
         var html = Encoding.UTF8.GetString(Files[file])
-            .Replace($"\"/{Prefix}", $"\"{root}{Prefix}", StringComparison.Ordinal);
-        return Send(context, file, Encoding.UTF8.GetBytes(html), []);
+            .Replace($"\"/{Prefix}", $"\"{root}{Prefix}", StringComparison.Ordinal)
+            .Replace("<script ", $"<script {NonceFor("script", policy)}", StringComparison.Ordinal)
+            .Replace("<link ", $"<link {NonceFor("style", policy)}", StringComparison.Ordinal);
+        await context.Response.WriteAsync(html, context.RequestAborted);
     }
 
+    /// <summary>The attribute that a Content-Security-Policy requires of scripts or styles, or nothing.</summary>
+    private static string NonceFor(string kind, string policy) =>
+        Nonces().Matches(policy).Where(found => found.Groups[1].Value == kind || found.Groups[1].Value == "default")
+            .OrderBy(found => found.Groups[1].Value != kind).FirstOrDefault() is { } nonce
+            ? $"nonce=\"{nonce.Groups[2].Value}\" "
+            : "";
+
+    [GeneratedRegex(@"(\w+)-src(?:-elem)?\s[^;,]*'nonce-([\w+/=-]+)'")]
+    private static partial Regex Nonces();
+
     private static Task Send(HttpContext context, string file, byte[] bytes, IEnumerable<string> others)
+    {
+        Describe(context, file, others);
+        context.Response.ContentLength = bytes.Length;
+        return context.Response.Body.WriteAsync(bytes, context.RequestAborted).AsTask();
+    }
+
+    private static void Describe(HttpContext context, string file, IEnumerable<string> others)
     {
         var headers = context.Response.Headers;
         headers.ContentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
@@ -47,8 +72,6 @@ internal static class DashboardFiles
         // stored for a request with another Accept.
         headers.Remove(HeaderNames.Vary);
         context.Response.ContentType = TypeOf(file);
-        context.Response.ContentLength = bytes.Length;
-        return context.Response.Body.WriteAsync(bytes, context.RequestAborted).AsTask();
     }
 
     private static string TypeOf(string file) => Path.GetExtension(file) switch

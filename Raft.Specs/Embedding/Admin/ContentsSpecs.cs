@@ -45,7 +45,9 @@ public sealed class ContentsSpecs
             "the overview has it", () => shop.Overview(node), groups => Rows(groups, "health") is ["degraded"]);
         var (ids, timers) = (Rows(stuck, "id"), await shop.Json("/v1/timers", node));
         await shop.Json($"/v1/effects/{ids[1]}", node, "DELETE");
-        await shop.Json($"/v1/effects/{ids[0]}/retry", node, "POST");
+        await Wait.For(
+            "no attempt runs", () => shop.Json($"/v1/effects/{ids[0]}/retry", node, "POST"),
+            answer => (int?)answer["status"] != 409);
         var log = (await shop.Raft(node, "log")).Output;
         shop.Carrier.IsOpen = true;
         await Wait.For("none is left", () => shop.Json("/v1/effects", node), list => (int?)list["total"] == 0);
@@ -59,6 +61,21 @@ public sealed class ContentsSpecs
         Assert.Contains($"the admin retries the effect {ids[0]}", log, StringComparison.Ordinal);
         Assert.Equal(["ana"], shop.Carrier.Shipped.Distinct());
         Assert.Equal(404, (int)(await shop.Json($"/v1/effects/{ids[1]}", node, "DELETE"))["status"]!);
+    }
+
+    [Fact]
+    public async Task A_retry_is_refused_while_an_attempt_runs()
+    {
+        await using var shop = await new ShopCluster().Start();
+        shop.Carrier.Hangs = true;
+        await shop.Orders().Send(new PlaceOrder("ana", 1, Ships: true));
+        var effects = await Wait.For(
+            "it runs", () => shop.Json("/v1/effects"), list => Rows(list, "running") is ["true"]);
+
+        var answer = await shop.Json($"/v1/effects/{Rows(effects, "id")[0]}/retry", method: "POST");
+
+        Assert.Equal(409, (int?)answer["status"]);
+        Assert.Contains("is running", $"{answer["detail"]}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -59,6 +59,23 @@ public sealed class GroupCommandSpecs
     }
 
     [Fact]
+    public async Task The_backups_of_several_groups_share_a_folder_under_their_names()
+    {
+        await using var shop = await new ShopCluster().Start();
+        await using var journal = await new ShopCluster { IsJournal = true }.Start();
+        var folder = Path.Combine(shop.Folder, "backups");
+        await shop.Raft(0, "backup", folder, "--keep", "1");
+        // Version 0.4.0 has left out the name.
+        File.Move(Directory.GetFiles(folder).Single(), Path.Combine(folder, "raft-20260101T000000000Z.raft"));
+
+        foreach (var group in new[] { journal, shop, journal, shop })
+            Assert.Empty((await group.Raft(0, "backup", folder, "--keep", "1")).Error);
+
+        var names = Directory.GetFiles(folder).Select(file => file.Split("Z-")[^1]);
+        Assert.Equal(["journal.raft", "orders.raft"], names.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task A_stopped_node_shows_its_commands_and_can_be_moved_and_recovered()
     {
         await using var shop = await new ShopCluster().Start();

@@ -1,8 +1,11 @@
 using System.Net;
+using System.Security.Claims;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.AspNetCore;
 
 namespace Raft.Specs.Embedding.Admin;
 
@@ -78,6 +81,8 @@ public sealed class OperatorAccessSpecs
     [InlineData("POST", null, "http://evil.example", 403)]
     [InlineData("POST", null, "null", 403)]
     [InlineData("GET", "cross-site", null, 403)]
+    [InlineData("GET", "same-site", "https://blog.shop.example", 403)]
+    [InlineData("GET", null, "http://evil.example", 403)]
     [InlineData("POST", "same-origin", "https://proxy.example", 200)]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Another_site_cannot_use_the_login(string method, string? site, string? origin, int status)
@@ -90,6 +95,57 @@ public sealed class OperatorAccessSpecs
             headers: [.. headers.Where(one => one.Item2 is not null).Select(one => (one.Item1, one.Item2!))]);
 
         Assert.Equal(status, (int)answer.StatusCode);
+    }
+
+    [Theory]
+    [InlineData("shop", "http://shop:8080", true, true)]
+    [InlineData("shop", "http://shop:8080", false, false)]
+    [InlineData("shop:80", "http://shop:8080", true, false)]
+    [InlineData("shop", "http://shop.example:8080", true, false)]
+    public void The_page_can_make_changes_behind_a_proxy_that_drops_the_port(
+        string host, string origin, bool isOurPage, bool isAllowed)
+    {
+        var request = new DefaultHttpContext().Request;
+        (request.Method, request.Scheme, request.Host, request.Headers.Origin) = ("POST", "http", new(host), origin);
+        if (isOurPage)
+            request.Headers["X-Raft-Page"] = "1";
+
+        Assert.Equal(isAllowed, OtherSites.Refusal(request, hasData: true) is null);
+    }
+
+    [Theory]
+    [InlineData("ana", ClaimTypes.Name, "ana", "preferred_username", "other")]
+    [InlineData("ana", "sub", "17", "name", "Ana Lee", "preferred_username", "ana")]
+    [InlineData("Ana Lee", ClaimTypes.NameIdentifier, "17", "name", "Ana\n \u202eLee")]
+    [InlineData("17", ClaimTypes.NameIdentifier, "17", "name", "")]
+    [InlineData("17", "sub", "17")]
+    [InlineData("an operator", "role", "admin")]
+    public void A_user_is_named_by_the_claims_of_OpenID_Connect(string name, params string[] claims)
+    {
+        var identity = new ClaimsIdentity(claims.Chunk(2).Select(pair => new Claim(pair[0], pair[1])), "token");
+
+        Assert.Equal(name, OperatorAccess.UserOf(new DefaultHttpContext { User = new(identity) }));
+    }
+
+    [Fact]
+    public async Task Routes_that_are_more_open_than_they_look_get_one_warning()
+    {
+        await Warns("every signed-in user", app => app.MapRaft().RequireAuthorization());
+        await Warns("signed-in", app => app.MapRaft().RequireAuthorization(all => all.RequireAuthenticatedUser()));
+        await Warns("lets everyone", app => app.MapGroup("/ops").AllowAnonymous().MapRaft());
+        await Warns(null, app => app.MapRaft().AllowAnonymous());
+        await Warns(null, app => app.MapRaft(adminPolicy: "admins").RequireAuthorization());
+        await Warns(null, app => app.MapGroup("/ops").RequireAuthorization("admins").MapRaft().RequireAuthorization());
+
+        static async Task Warns(string? text, Action<WebApplication> map)
+        {
+            await using var shop = new ShopCluster { Map = map, HasNodes = false };
+            await shop.Start(0);
+            if (text is null)
+                Assert.Empty(shop.Log.All);
+            else
+                Assert.Matches($"^Warning: .*{text}", Assert.Single(shop.Log.All));
+        }
     }
 
     [Fact]

@@ -24,6 +24,9 @@ public sealed class Carrier
     public ConcurrentQueue<string> Shipped { get; } = new();
 
     public bool IsOpen { get; set; }
+
+    /// <summary>Whether an attempt lasts until it is cancelled.</summary>
+    public bool Hangs { get; set; }
 }
 
 /// <summary>A state machine with all that the dashboard shows.</summary>
@@ -47,8 +50,10 @@ public sealed class Shipping : RaftMachine<Orders>
         });
         Command((Remind _) => { });
         Query((CountOrders _) => State.ById.Count);
-        Effect((ShipOrder ship, RaftEffectRun _) =>
+        Effect((ShipOrder ship, RaftEffectRun run) =>
         {
+            if (carrier.Hangs)
+                return new TaskCompletionSource<IAnyRaftCommand?>().Task.WaitAsync(run.Cancel);
             if (!carrier.IsOpen)
                 throw new HttpRequestException("It was not sent", new IOException("the carrier <b>is closed</b>"));
             carrier.Shipped.Enqueue(ship.Id);

@@ -50,6 +50,10 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     public bool HasNodes { get; init; } = true;
 
+    public LogLines Log { get; } = new();
+
+    public Action<IServiceCollection> Services { get; init; } = _ => { };
+
     public Action<WebApplication> Map { get; init; } =
         app => app.MapGroup("/ops").MapRaft("/raft", adminPolicy: "admins").RequireAuthorization("viewers");
 
@@ -93,6 +97,7 @@ internal sealed class ShopCluster : IAsyncDisposable
             services.AddAkka("shop", akka => akka.WithRaftPersistence(section));
         else if (HasNodes)
             services.AddRaftGroup<Shipping>(Name, section);
+        Services(services.AddSingleton<ILoggerProvider>(Log));
         Map(_apps[node] = builder.Build());
         return _apps[node]!.StartAsync();
     }
@@ -118,6 +123,14 @@ internal sealed class ShopCluster : IAsyncDisposable
         foreach (var (name, value) in headers)
             request.Headers.Add(name, value);
         return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+    }
+
+    /// <summary>Sends JSON as an administrator.</summary>
+    public async Task<HttpResponseMessage> Post(string path, string json)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, Root() + path);
+        (request.Content, request.Headers.Authorization) = (new StringContent(json), new("Bearer", "admin"));
+        return await _http.SendAsync(request);
     }
 
     /// <summary>The JSON of a route of the group.</summary>
