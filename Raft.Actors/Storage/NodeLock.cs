@@ -7,6 +7,8 @@ namespace Raft.Actors.Storage;
 /// <summary>
 /// The right to use a node's files: two copies of a node would both lead. One process has a journal, by its
 /// <see cref="FileLock"/>. Its nodes can share that file, also from several actor systems, but each runs only once.
+/// A journal that is a symbolic link is locked beside the link and beside its target, because another folder may lead
+/// to the same target.
 /// </summary>
 internal sealed class NodeLock : IDisposable
 {
@@ -17,6 +19,7 @@ internal sealed class NodeLock : IDisposable
     private readonly CountdownEvent _uses = new(1);     // the holder, and its work on other threads
     private readonly string _journal;
     private readonly ActorSystem _system;
+    private NodeLock? _ofTarget;
     private string? _node;
     private int _isDisposed;
 
@@ -59,7 +62,7 @@ internal sealed class NodeLock : IDisposable
             return null;
         try
         {
-            return new NodeLock(file, node, system).Enter();
+            return new NodeLock(file, node, system).Enter().EnterTarget();
         }
         catch (FileLock.InUseException used)
         {
@@ -99,7 +102,10 @@ internal sealed class NodeLock : IDisposable
         Leave();
         _uses.Wait(LongestWait);
         lock (Journals)
+        {
             _node = null;
+            _ofTarget?._node = null;
+        }
     }
 
     private void Leave()
@@ -108,12 +114,28 @@ internal sealed class NodeLock : IDisposable
         {
             if (!_uses.Signal())
                 return;
+            _ofTarget?.Leave();
             var (file, users) = Journals[_journal];
             users.Remove(this);
             if (users.Count > 0)
                 return;
             Journals.Remove(_journal);
             file.Dispose();
+        }
+    }
+
+    private NodeLock EnterTarget()
+    {
+        try
+        {
+            if (SqliteFile.TargetOf(_journal) is { } target)
+                _ofTarget = new NodeLock(target, _node, _system).Enter();
+            return this;
+        }
+        catch
+        {
+            Dispose();
+            throw;
         }
     }
 

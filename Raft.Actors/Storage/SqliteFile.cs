@@ -92,6 +92,23 @@ internal static class SqliteFile
             : source);
     }
 
+    /// <summary>The file that SQLite uses for a symbolic link, or null if the path is no link.</summary>
+    /// <exception cref="IOException">The link leads to a place where no database can be.</exception>
+    public static string? TargetOf(string file)
+    {
+        if (new FileInfo(file).LinkTarget is not { } target)
+            return null;
+        try
+        {
+            using var connection = OpenDamaged(file);
+            return connection.DataSource == file ? null : connection.DataSource;
+        }
+        catch (SqliteException closed)
+        {
+            throw new IOException($"it is a link to {target}", closed);
+        }
+    }
+
     /// <summary>Opens a damaged file without any check, to read what is left of it.</summary>
     public static SqliteConnection OpenDamaged(string file)
     {
@@ -117,12 +134,13 @@ internal static class SqliteFile
         var settings = Read(config, section);
         var pageBytes = PageBytesOf(config, section);
         settings.DataSource = file ?? settings.DataSource;
-        WriteAheadLog.Check(settings.DataSource);
         // A pool would keep the file open after the plug-in has stopped.
         var connection = new SqliteConnection(settings.ToString());
         try
         {
+            // Opening reads nothing yet. It resolves links, and SQLite keeps the log beside their target.
             connection.Open();
+            WriteAheadLog.Check(connection.DataSource);
             SetUp(connection.DataSource, pageBytes, connection.Run);
             connection.LimitLog(logBytes);
             connection.Run($"PRAGMA cache_size = -{CacheKiB}");
