@@ -55,6 +55,7 @@ public sealed record RaftSettings : NodeSettings
             InitialConfiguration = joins ? ClusterConfiguration.Empty : listed,
             MembersToJoin = joins ? listed : ClusterConfiguration.Empty,
             HasAutopilot = read.Switch("autopilot.enabled"),
+            IgnoresOtherData = read.Switch("ignore-other-data"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),
             JournalPluginId = read.Text("journal-plugin"),

@@ -111,6 +111,8 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         var nodes = ClusterMembers.Nodes;
         if (nodes.FirstOrDefault(n => n.HasGroup) is { Answer: { } member })
             return new($"Waits until the group of {member.Node} adds this node");
+        if (nodes.FirstOrDefault(n => n.Answer?.Doubt is not null) is { Answer: { } objector })
+            return AutopilotDecision.ForOperator($"{objector.Node} objects to a new group: {objector.Doubt}");
         if (address != settings.Founder)
             return new($"Waits until {settings.Founder} bootstraps the group, or until a leader adds this node");
         if (_seenInGroup is { } former && settings.AwaitedSeeds.Count > 0)

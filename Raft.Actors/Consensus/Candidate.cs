@@ -139,9 +139,9 @@ internal sealed class Candidate : Role
     /// </summary>
     private void OnVoteReply(NodeId from, VoteReply reply, Turn turn)
     {
-        if (Replica.Founding.KnowsHistory)
+        if (Replica.Founding.MayHideData)
         {
-            StepDown(Ledger.Term, null, "a listed member has the data of a cluster", turn);
+            StepDown(Ledger.Term, null, "a listed member has data", turn);
             return;
         }
 

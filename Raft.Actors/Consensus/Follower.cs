@@ -159,7 +159,7 @@ internal sealed class Follower : Role
 
     private void OnBootstrapGroup(BootstrapGroup bootstrap, Turn turn)
     {
-        if (!Ledger.Configuration.Members.IsEmpty || Log.LastIndex > 0 || Ledger.History is not null)
+        if (!Ledger.Configuration.Members.IsEmpty || !Ledger.IsEmpty || Replica.Founding.Doubt is not null)
             return;
         var epoch = ClusterConfiguration.FirstEpoch(Ledger.Bootstrap!.Incarnation);
         var first = GroupBootstrap.Entry(Ledger, Replica.Self, bootstrap.Members, epoch);

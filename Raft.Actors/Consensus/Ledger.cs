@@ -44,6 +44,9 @@ public sealed class Ledger
     /// <summary>The history to which this disk belongs, or null until its identity is committed.</summary>
     internal JoinedHistory? History { get; private set; }
 
+    /// <summary>Whether the disk has neither an entry nor a history. It may have a name, a term and a vote.</summary>
+    internal bool IsEmpty => History is null && Log.LastIndex == 0;
+
     /// <summary>The latest identity that an entry proposes, or null.</summary>
     internal (long Index, long Id)? ProposedHistory => _proposedHistories.Count > 0 ? _proposedHistories[^1] : null;
 

@@ -189,6 +189,8 @@ internal abstract class Role(Replica replica)
     private void Receive(Received received, Turn turn)
     {
         var (from, message, incarnation) = received;
+        if (replica.Founding.Objects(received, turn))
+            return;
         if (NeedsSendersState(message) && IsOnAnotherDisk(from, incarnation))
         {
             turn.ReportIncarnationMismatch(from);
@@ -383,8 +385,8 @@ internal abstract class Role(Replica replica)
             return "its version cannot read this log";
         if (replica.History.IsTooShort(request.LastLogIndex, epoch))
             return "it lacks entries that a leader has reported as committed";
-        if (request.LastLogIndex == 0 && replica.Founding.KnowsHistory)
-            return "it is empty, and a listed member has the data of a cluster";
+        if (request.LastLogIndex == 0 && replica.Founding.MayHideData)
+            return "it is empty, and a listed member has data";
         var promised = replica.PromisedEnd;
         if (EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), promised))
             return null;

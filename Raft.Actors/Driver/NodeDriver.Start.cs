@@ -7,10 +7,12 @@ namespace Raft.Actors.Driver;
 internal sealed partial class NodeDriver
 {
     private StartingPoint _start = new(null, null);
+    private string? _doubt;
 
     /// <summary>Recovery: applies the snapshot that replaces the events up to <paramref name="position"/>.</summary>
     public void Recover(LedgerSnapshot snapshot, long position)
     {
+        snapshot = WithJump(snapshot);
         Ledger.Apply(snapshot);
         _snapshots.Kept.Recovered(snapshot, position);
         Position = position;
@@ -30,8 +32,10 @@ internal sealed partial class NodeDriver
     /// </summary>
     /// <param name="incarnation">A random number, for a new disk.</param>
     /// <param name="repairs">Those of this node since its process began, or null.</param>
-    public void Start(long incarnation, Repairs? repairs = null)
+    /// <param name="findDoubt">Looks for other data in the folder: see <see cref="FolderDoubt"/>. It may block.</param>
+    public void Start(long incarnation, Repairs? repairs = null, Func<string?>? findDoubt = null)
     {
+        _doubt = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findDoubt?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
         if (Ledger.Bootstrap is not { } bootstrap)
             _restorer.PrepareNew(() => Write([NewDisk(incarnation)]));
@@ -45,6 +49,18 @@ internal sealed partial class NodeDriver
         else
             _restorer.Prepare(
                 _snapshots.Kept, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss()), Continue);
+    }
+
+    /// <summary>
+    /// A restore by version 0.4.0 has its jump only in the record of the disk, which no peer receives.
+    /// </summary>
+    private static LedgerSnapshot WithJump(LedgerSnapshot record)
+    {
+        var (disk, header, members) = (record.Bootstrap, record.Snapshot, record.Snapshot.Configuration);
+        if (disk.FirstPosition == 0 || header.Index != disk.StartIndex || members.Base.Jump != 0)
+            return record;
+        members = members.From(members.Base with { Jump = disk.FirstPosition }, members.AwaitedVoters);
+        return record with { Snapshot = header with { Configuration = members } };
     }
 
     private NodeBootstrapped NewDisk(long incarnation) =>
@@ -83,6 +99,7 @@ internal sealed partial class NodeDriver
             LostEnd = lost?.End ?? marked,
         };
         replica.Lost.State = lost;
+        replica.Founding.Doubt = _doubt;
         _scrubber.Rest();
         Role = new Follower(replica, now);
         UpdateMembers();

@@ -27,6 +27,9 @@ public record NodeSettings
     /// <summary>Whether autopilot manages the members. The settings then need to list only this node.</summary>
     internal bool HasAutopilot { get; init; }
 
+    /// <summary>Whether an empty node takes part in a founding despite a <see cref="FolderDoubt"/>.</summary>
+    internal bool IgnoresOtherData { get; init; }
+
     /// <summary>The group's place if it is a shard, or null.</summary>
     internal ShardPlace? Shard { get; init; }
 

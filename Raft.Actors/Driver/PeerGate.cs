@@ -112,7 +112,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             return Sender.Unsettled;
         if (received.History is not { } claim || (claim.Id == own && own != 0))
             return Sender.Ours;
-        if (Ledger.History is not null && claim.Committed > 0)
+        if (claim.Committed > 0 && (Ledger.History is not null || WasRestoredAgain(claim)))
             return Sender.Stranger;
         var leads = received.Message is AppendEntries or InstallSnapshot;
         if (!leads && (received.Message is not RequestVote || claim.Id == 0))
@@ -123,6 +123,13 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             return Sender.Unsettled;
         return !HasNoCommonDisk(received, claim) ? Sender.Ours : leads ? Sender.Stranger : Sender.Unsettled;
     }
+
+    /// <summary>
+    /// Two restores of one backup have the same epoch. If the sender's history knows this member with another disk, it
+    /// comes from an earlier restore, and has all the writes that the operator wanted to take back.
+    /// </summary>
+    private bool WasRestoredAgain(HistoryClaim claim) =>
+        Replica.History.IsRestored && claim.ReceiverDisk != 0 && claim.ReceiverDisk != Ledger.Bootstrap!.Incarnation;
 
     private bool IsSecondLeader(Received received) => received.Message is AppendEntries or InstallSnapshot
         && received.Message.Term == Ledger.Term && Replica.Leader is { } leader && leader != received.From;

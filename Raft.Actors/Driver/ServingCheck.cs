@@ -31,15 +31,23 @@ internal sealed class ServingCheck(INodeState node)
             | If(node.Ledger.Configuration.AwaitedVoters > 0, Hindrances.AwaitsVoters)
             | If(replica.Founding.KnowsHistory, Hindrances.AwaitsHistory)
             | If(replica is { Leader: null, Founding.Forbids: true }, Hindrances.AwaitsFounders)
+            | If(leaderless is not null && MustBeAdded(), Hindrances.AwaitsAdding)
             | If(leaderless is not null, Hindrances.NoLeader)
             | If(leaderless >= LeastPatience && leaderless >= Contact.CutOffAfter(settings), Hindrances.NoLeaderForLong)
             | If(node.Role.IsCutOff(now), Hindrances.CutOff)
             | If(isBehind, Hindrances.Behind)
             | If(!replica.HasReplayed, Hindrances.NotReplayed)
-            | If(replica.IsJoining, Hindrances.Incomplete));
+            | If(replica.IsJoining, Hindrances.Incomplete))
+        {
+            Doubt = replica.Founding.Objection,
+        };
     }
 
     private static Hindrances If(bool holds, Hindrances hindrance) => holds ? hindrance : Hindrances.None;
+
+    // Autopilot adds a node by itself, and says what it waits for.
+    private bool MustBeAdded() => !node.Settings.HasAutopilot && node.Ledger is { Log.LastIndex: 0 } ledger
+        && (ledger.Configuration.Members.IsEmpty || ledger.History is not null);
 
     /// <summary>
     /// Whether this side lacks a majority of the voters of both sides. It has at least a majority of its own, or it

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Node;
@@ -29,6 +30,21 @@ public sealed record LeadershipChanged(string Group, NodeId Node, NodeRole Role,
 /// <param name="Node">The node.</param>
 /// <param name="Members">The members in its log.</param>
 internal sealed record ConfigurationChanged(string Group, NodeId Node, ClusterConfiguration Members);
+
+/// <summary>Published on the event stream and logged at each start, so that a wrong folder or name shows.</summary>
+/// <param name="Group">The group.</param>
+/// <param name="Node">The node.</param>
+/// <param name="Place">The full path of its folder, or the plug-in that has its data.</param>
+/// <param name="LastIndex">The end of its log, or null if it has no data.</param>
+internal sealed record DataOpened(string Group, NodeId Node, string Place, long? LastIndex)
+{
+    public static DataOpened Of(string group, NodeId node, string place, Ledger ledger) =>
+        new(group, node, place, ledger.IsEmpty ? null : ledger.Log.LastIndex);
+
+    public override string ToString() => LastIndex is { } last
+        ? FormattableString.Invariant($"{Node} of group {Group} has found its data in {Place}, up to entry {last}")
+        : $"{Node} of group {Group} has found no data under its name in {Place}, and starts empty";
+}
 
 /// <summary>
 /// An order to a guardian: suspend the node, as if its process had crashed, until <see cref="Resume"/>.

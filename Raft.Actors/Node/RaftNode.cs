@@ -63,7 +63,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     internal static Props Props(NodeSetup setup) => Akka.Actor.Props.Create(() => new RaftNode(setup));
 
     /// <summary>The persistence id of a node: the name of its journal and its snapshots.</summary>
-    internal static string NameOnDisk(string group, NodeId node) => $"raft-{group}-{node}";
+    internal static string NameOnDisk(string group, NodeId node) => StoredNode.IdOf(group, node);
 
     /// <summary>Sends the answers to all requests that a message completes at once.</summary>
     protected override bool AroundReceive(Receive receive, object message)
@@ -133,13 +133,25 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             case RecoveryCompleted:
                 _replay!.End(LastSequenceNr);
                 _replay = null;
-                After(_setup.Permit, () => _driver.Start(_setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs));
+                After(_setup.Permit, StartDriver);
                 break;
             default:
                 throw new InvalidDataException(
                     $"the journal of {PersistenceId} has a {message.GetType().Name}, "
                         + "which is not an event of a Raft node");
         }
+    }
+
+    private void StartDriver()
+    {
+        var stored = StoredNodes.Of(Context.System.Settings.Config, _setup.Settings);
+        var opened = DataOpened.Of(
+            _setup.Group, Me, stored?.Folder ?? $"the plug-in {JournalPluginId}", _driver.Ledger);
+        Context.GetLogger().Info("{0}", opened);
+        Context.System.EventStream.Publish(opened);
+        _driver.Start(
+            _setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs,
+            () => FolderDoubt.Of(_setup.Group, Me, [.. stored?.List(_setup.Group) ?? [], .. _setup.DataBeside()]));
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)

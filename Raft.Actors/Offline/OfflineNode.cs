@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
@@ -35,6 +36,9 @@ public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? D
 /// <param name="settings">The node's settings.</param>
 public sealed class OfflineNode(ActorSystem system, string group, RaftSettings settings)
 {
+    /// <summary>The reason why a restore refuses a folder.</summary>
+    internal const string NotEmpty = "the data folder is not empty: restore a backup into an empty one";
+
     private readonly IImageStore _images = PluginImages.Of(
         system, RaftNode.NameOnDisk(group, settings.Node), settings);
 
@@ -142,7 +146,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The folder is not empty or cannot be read, or the settings do not say which members to expect.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, bool alone = false) =>
-        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), Expected(backup.Configuration, alone), null);
+        Restore(backup, Expected(backup.Configuration, alone), null);
 
     /// <summary>Restores a backup with the given members, in place of those that the settings expect.</summary>
     /// <param name="backup">The backup.</param>
@@ -152,7 +156,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// autopilot, and is not its founder.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
-        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), Named(members), null);
+        Restore(backup, NewMembers.Named(members, Autopilot), null);
 
     /// <summary>
     /// Restores a backup with the given members and a time. The time is no longer needed: every restore reads the
@@ -167,41 +171,54 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// </exception>
     [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members, DateTimeOffset time) =>
-        Restore(backup.Snapshot, RestoredImage.CopyOf(backup), Named(members), time);
+        Restore(backup, NewMembers.Named(members, Autopilot), time);
 
-    /// <inheritdoc cref="NewMembers.Of"/>
-    internal NewMembers Expected(ClusterConfiguration before, bool alone) =>
-        NewMembers.Of(settings, Autopilot, before, alone);
-
-    /// <inheritdoc cref="NewMembers.Named"/>
-    internal NewMembers Named(IReadOnlyList<Member> members) => NewMembers.Named(members, Autopilot);
+    /// <summary>The record of a new disk for a node, without members.</summary>
+    internal static NodeBootstrapped NewDisk(NodeSettings node) =>
+        new(node.ClusterId, node.Node, Random.Shared.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
 
     /// <summary>The index at which a majority has outvoted the node, or 0. This method blocks.</summary>
     internal long OutvotedAt(Ledger ledger) =>
         _images.LoadMark() is { } mark && JournalLossDetector.BelongsTo(mark, ledger) ? mark.DivergedAt : 0;
 
     /// <summary>Restores a state to an empty disk.</summary>
-    /// <param name="backup">The record of the state.</param>
-    /// <param name="write">Writes the image for the header of the restored snapshot.</param>
-    /// <param name="members">The members of the new cluster.</param>
-    /// <param name="label">A time that the operator gives all nodes of this restore, or null.</param>
-    internal async Task<JournalReport> Restore(
-        LedgerSnapshot backup, Action<Stream, SnapshotHeader> write, NewMembers members, DateTimeOffset? label)
+    /// <param name="snapshot">The result of <see cref="RecoveryEvents.Restore"/>.</param>
+    /// <param name="write">Writes the image for the header of that snapshot.</param>
+    internal async Task<JournalReport> Restore(LedgerSnapshot snapshot, Action<Stream, SnapshotHeader> write)
     {
-        var disk = new NodeBootstrapped(
-            settings.ClusterId, settings.Node, Random.Shared.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
-        var snapshot = RecoveryEvents.Restore(backup, disk, members, DateTimeOffset.UtcNow, label);
-        // Before the image is written: a node that has data may have an image with the same number.
-        await Change(ledger => ledger.Bootstrap is null
-            ? []
-            : throw new InvalidDataException("the data folder is not empty: restore a backup into an empty one"))
-            .ConfigureAwait(false);
+        // Before the image is written: a node that has data may have an image with the same number. One that was
+        // started after an interrupted restore has only its name.
+        var before = (await Change(_ => []).ConfigureAwait(false)).Ledger;
+        var (folder, id) = (StoredNodes.Of(system.Settings.Config, settings), StoredNode.IdOf(group, settings.Node));
+        if (before.Bootstrap is not null && !(before.IsEmpty && folder?.IsRestoring(id) == true))
+            throw new InvalidDataException(NotEmpty);
+        folder?.BeginRestore(id, settings.Node);
         if (_images.StateFolder is { } state)
             DurableFile.DeleteFolder(state);    // of a node whose other files were deleted
         // The snapshot has the identity of the disk, so it is the only record. Half of a restore would be a node that
         // starts without the data.
-        return await Change(_ => [], RestoredImage.Write(_images, snapshot, write)).ConfigureAwait(false);
+        var report = await Change(_ => [], RestoredImage.Write(_images, snapshot, write)).ConfigureAwait(false);
+        folder?.EndRestore(id);
+        return report;
     }
+
+    /// <summary>A program cannot override a refusal, so a wrong clock only gets a warning here.</summary>
+    private async Task<JournalReport> Restore(Backup backup, NewMembers members, DateTimeOffset? label)
+    {
+        var now = DateTimeOffset.UtcNow;
+        var snapshot = RecoveryEvents.Restore(backup.Snapshot, NewDisk(settings), members, now, label);
+        if (default(Numbering).ClockProblem(backup.Configuration, now) is { } problem)
+            system.Log.Warning("Group {0}: {1}. Correct it, empty the folder, and repeat the restore", group, problem);
+        var report = await Restore(snapshot, RestoredImage.CopyOf(backup)).ConfigureAwait(false);
+        system.Log.Info(
+            "Restored {0} of group {1} in {2}, with the members {3}. At {4}, its indexes continue from {5}",
+            settings.Node, group, StoredNodes.Of(system.Settings.Config, settings)?.Folder ?? settings.JournalPluginId,
+            snapshot.Snapshot.Configuration, Numbering.TextOf(now), snapshot.Snapshot.Configuration.Base.Jump);
+        return report;
+    }
+
+    private NewMembers Expected(ClusterConfiguration before, bool alone) =>
+        NewMembers.Of(settings, Autopilot, before, alone);
 
     /// <summary>A temporary folder for a state. The caller uses its state machine for as long as it wants.</summary>
     /// <param name="state">The node's folder.</param>
@@ -244,9 +261,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     }
 
     /// <summary>Continues the group from this node's data, with members that may depend on it.</summary>
-    internal Task<JournalReport> Recover(Func<Ledger, NewMembers> members, string note) => Change(ledger =>
+    internal Task<JournalReport> Recover(
+        Func<Ledger, NewMembers> members, string note, Numbering numbering = default) => Change(ledger =>
         RecoveryEvents.Of(ledger, settings.Node, members(ledger), note,
-            DateTimeOffset.UtcNow, Random.Shared.NextInt64()));
+            DateTimeOffset.UtcNow, Random.Shared.NextInt64(), numbering));
 
     /// <summary>Writes to a journal that is readable to its end.</summary>
     private async Task<JournalReport> Change(

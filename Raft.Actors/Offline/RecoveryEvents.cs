@@ -6,7 +6,7 @@ namespace Raft.Actors.Offline;
 /// <summary>The events that the offline tools write to the journal of a stopped node.</summary>
 internal static class RecoveryEvents
 {
-    private static readonly FeatureLevel Restarts = new(0, FeatureLevel.Restarts);
+    private static readonly FeatureLevel Restarts = new(0, FeatureLevel.Restarts), Jumps = new(0, FeatureLevel.Jumps);
 
     /// <summary>
     /// Creates the events that make one survivor the only voter of the cluster: a new term, so that messages from the
@@ -16,7 +16,8 @@ internal static class RecoveryEvents
     /// <exception cref="InvalidDataException">The journal is empty, or this node is not among the members.</exception>
     /// <remarks>The random number gives two recoveries from copies of one disk different epochs.</remarks>
     public static IReadOnlyList<RaftEvent> Of(
-        Ledger ledger, NodeId self, NewMembers next, string note, DateTimeOffset now, long random = 0)
+        Ledger ledger, NodeId self, NewMembers next, string note, DateTimeOffset now, long random = 0,
+        Numbering numbering = default)
     {
         var (members, last) = (next.Members, ledger.Configuration);
         if (ledger.Bootstrap is not { } bootstrap)
@@ -33,7 +34,7 @@ internal static class RecoveryEvents
             member => member.Node == self || member.Incarnation == 0 || member.Levels.Covers(Restarts));
         if (isUpgraded || last.Levels.Covers(Restarts) || next.AwaitedVoters > 0)
         {
-            var start = new PositionBase(entry.Index, FirstPosition(last.PositionAt(ledger.Log.LastIndex), now));
+            var start = new PositionBase(entry.Index, numbering.First(last, ledger.Log.LastIndex, now));
             var raised = entry.Configuration!.At(last.Levels.And(Restarts)).From(start, next.AwaitedVoters);
             entry = entry with { Kind = EntryKind.LibraryLevel, Configuration = raised };
         }
@@ -79,17 +80,19 @@ internal static class RecoveryEvents
     /// </summary>
     /// <remarks>
     /// Several nodes may be restored from one backup, each at its own time, and must still form one cluster. So only
-    /// two things have the time: the term, in which a difference does no harm, and the first position, of which the
-    /// first leader's counts.
+    /// two things have the time: the term, in which a difference does no harm, and the jump of the positions, of which
+    /// the first committed one counts.
     /// </remarks>
     /// <param name="backup">The backup's record.</param>
     /// <param name="disk">The new disk, without members.</param>
     /// <param name="next">The members of the new cluster.</param>
     /// <param name="now">The time of day.</param>
     /// <param name="label">A time that the operator gives all nodes of this restore, or null.</param>
+    /// <param name="numbering">Chooses the first position.</param>
     /// <exception cref="InvalidDataException">The node could not start with the result.</exception>
     public static LedgerSnapshot Restore(
-        LedgerSnapshot backup, NodeBootstrapped disk, NewMembers next, DateTimeOffset now, DateTimeOffset? label = null)
+        LedgerSnapshot backup, NodeBootstrapped disk, NewMembers next, DateTimeOffset now, DateTimeOffset? label = null,
+        Numbering numbering = default)
     {
         var (header, saved, members) = (backup.Snapshot, backup.Snapshot.Configuration, next.Members);
         if (MemberRules.FindProblem(members) is { } problem)
@@ -105,21 +108,22 @@ internal static class RecoveryEvents
         var configuration = ClusterConfiguration
             .Of(members.Select(one => one with { Incarnation = 0, Levels = default }))
             .In(ClusterConfiguration.EpochAfter(saved.Epoch, mark))
-            .At(next.AwaitedVoters > 0 ? saved.Levels.And(Restarts) : saved.Levels)
+            .At(saved.Levels.And(next.AwaitedVoters > 0 ? Restarts : default).And(IsUpgraded(saved) ? Jumps : default))
             .From(saved.Base, next.AwaitedVoters);
-        disk = disk with
-        {
-            Configuration = configuration,
-            StartIndex = header.Index,
-            FirstPosition = FirstPosition(configuration.PositionAt(header.Index), now),
-        };
+        var jump = numbering.First(configuration, header.Index, now);
+        configuration = configuration.From(saved.Base with { Jump = jump }, next.AwaitedVoters);
+        disk = disk with { Configuration = configuration, StartIndex = header.Index, FirstPosition = jump };
         return new LedgerSnapshot(
             disk, Math.Max(backup.Term, SecondsOf(now)), VotedFor: null, header with { Configuration = configuration },
             Tail: [], backup.Image);
     }
 
-    private static long FirstPosition(long last, DateTimeOffset now) =>
-        PositionBase.After(last, PositionBase.OfTime(now));
+    /// <summary>
+    /// Whether all members of a backup had a version that jumps whenever it leads first. Then the restored log keeps
+    /// earlier versions out. Otherwise they must be able to start: the application may be older than this tool.
+    /// </summary>
+    private static bool IsUpgraded(ClusterConfiguration saved) =>
+        !saved.Members.IsEmpty && saved.Members.Values.All(member => member.Levels.Covers(Jumps));
 
     private static long SecondsOf(DateTimeOffset time) => (long)(time - PositionBase.FirstDay).TotalSeconds;
 }

@@ -16,7 +16,7 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// </summary>
     public const int Restarts = 1;
 
-    /// <summary>The library's level from which a restored configuration says where its positions continue.</summary>
+    /// <summary>The library's level from which any first leader carries out <see cref="PositionBase.Jump"/>.</summary>
     public const int Jumps = 2;
 
     /// <summary>The highest level of the library that this version knows.</summary>

@@ -89,11 +89,17 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>What else keeps the node from serving.</summary>
     internal Hindrances Hindrances { get; init; }
 
+    /// <inheritdoc cref="Serving.Doubt"/>
+    internal string? Doubt { get; init; }
+
     /// <summary>What the node may serve. The public facts count too, because a status may have only those.</summary>
     internal Serving Serving => new(Hindrances
         | (Divergence is { StopsServing: true } ? Hindrances.Diverged : 0) | (AwaitsRepair ? Hindrances.Repairing : 0)
         | (Leader is null ? Hindrances.NoLeader : 0) | (IsCutOff ? Hindrances.CutOff : 0)
-        | (this is { AppliedIndex: 0, AnnouncedCommit: > 0 } ? Hindrances.Incomplete : 0));
+        | (this is { AppliedIndex: 0, AnnouncedCommit: > 0 } ? Hindrances.Incomplete : 0))
+    {
+        Doubt = Doubt,
+    };
 
     /// <summary>The alarm of a node under repair.</summary>
     internal const string RepairAlarm = "The node has given up its state, and waits until a leader sends it again. Do "

@@ -95,6 +95,11 @@ internal sealed record VoteReply(long Term, long Asked, bool Granted, bool PreVo
 
     /// <summary>Whether the voter had that log, and gave it up for a repair.</summary>
     public bool LacksState { get; init; }
+
+    /// <summary>
+    /// Whether the voter has no log but other data in its folder, so that no cluster must be founded.
+    /// </summary>
+    public bool Objects { get; init; }
 }
 
 /// <summary>Replicates entries (§5.3). Without entries it is a heartbeat (§5.2).</summary>

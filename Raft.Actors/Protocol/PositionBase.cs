@@ -8,10 +8,16 @@ namespace Raft.Actors.Protocol;
 /// <param name="Position">The position of that entry, or 0 if the positions follow from the epoch.</param>
 internal readonly record struct PositionBase(long Index, long Position)
 {
+    /// <summary>
+    /// In a restored snapshot: the position with which the first leader continues; otherwise 0. It is a part of the
+    /// configuration, so every node that receives the snapshot can be that leader.
+    /// </summary>
+    internal long Jump { get; init; }
+
     /// <summary>The first day that has positions.</summary>
     public static readonly DateTimeOffset FirstDay = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    // A day has the room of an epoch. So positions stay below 2^53, which JavaScript reads exactly, until 2048.
+    // Each day gets 2^40 positions. So they stay below 2^53, which JavaScript reads exactly, until 2048.
     private const int DayShift = 40;
 
     // 2^23 a second, rounded up: version 0.3.0 has restored with that.

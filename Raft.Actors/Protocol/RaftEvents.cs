@@ -24,7 +24,9 @@ public sealed record NodeBootstrapped(
     /// </summary>
     internal long? StartIndex { get; init; }
 
-    /// <summary>After a restore: the position for the first entry, if this node appends it; otherwise 0.</summary>
+    /// <summary>
+    /// After a restore: the <see cref="PositionBase.Jump"/>, where version 0.4.0 writes and expects it; otherwise 0.
+    /// </summary>
     internal long FirstPosition { get; init; }
 }
 

@@ -47,6 +47,9 @@ internal enum Hindrances
 
     /// <summary>Its disk has never had all that was committed when it joined.</summary>
     Incomplete = 1 << 13,
+
+    /// <summary>It has no entry and cannot found a cluster, and no leader sends it anything.</summary>
+    AwaitsAdding = 1 << 14,
 }
 
 /// <summary>
@@ -74,6 +77,9 @@ internal readonly record struct Serving(Hindrances Hindrances)
     /// <summary>A node that has not read its disk yet.</summary>
     public static Serving Starting { get; } = new(Hindrances.NoLeader | Hindrances.NotReplayed);
 
+    /// <summary>Why an empty node objects to a founding, or which member does; otherwise null.</summary>
+    public string? Doubt { get; init; }
+
     /// <summary>Whether new clients should come to this node.</summary>
     public bool IsReady => Hindrances == Hindrances.None;
 
@@ -91,7 +97,7 @@ internal readonly record struct Serving(Hindrances Hindrances)
     public bool Has(Hindrances any) => (Hindrances & any) != 0;
 
     /// <summary>The same node without its lag, for the store: that has a setting for the lag of a ready node.</summary>
-    public Serving WithAnyLag() => new(Hindrances & ~Hindrances.Behind);
+    public Serving WithAnyLag() => this with { Hindrances = Hindrances & ~Hindrances.Behind };
 
     /// <summary>Why the node is not ready and what to do, in sentences; null if it is ready.</summary>
     /// <param name="divergence">The members whose states differ, or null.</param>
@@ -105,10 +111,13 @@ internal readonly record struct Serving(Hindrances Hindrances)
             : Has(Hindrances.Removed) ? "The node was removed from the cluster. Use another node, or add it again."
             : Has(Hindrances.OtherDisk) ? "The node has lost its disk, so the others ignore it. Add it again: "
                 + "raft add, or Members.AddVoter on another node." + (Has(Hindrances.NoLeader) ? NoMajority : "")
+            : Doubt is not null ? $"No leader is known. The node is empty, and founds no cluster: {Doubt}."
             : Has(Hindrances.AwaitsHistory) ? "No leader is known. The node is empty, and founds no cluster because "
                 + "another member has the data of one." + NoMajority
             : Has(Hindrances.AwaitsFounders) ? "No leader is known. The node is empty, and founds a cluster when all "
                 + "of raft.members run and are empty too (raft.founders)."
+            : Has(Hindrances.AwaitsAdding) ? "No leader is known. The node is empty, and waits until a cluster adds it"
+                + $": raft add, or Members.AddVoter on another node. Check its name and address.{NoMajority}{others}"
             : Has(Hindrances.NoLeader) ? NoLeader + others
             : Has(Hindrances.Outnumbered) ? $"The voters of this node's history are no majority.{others}"
             : Has(Hindrances.AwaitsVoters) ? $"T{AwaitsVoters[1..]}."

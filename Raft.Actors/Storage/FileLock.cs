@@ -35,6 +35,17 @@ internal sealed class FileLock : IDisposable
         return new FileLock(file);
     }
 
+    /// <summary>Whether somebody has the lock. Otherwise this takes it for a moment, and changes no file.</summary>
+    /// <exception cref="IOException">The file cannot be locked.</exception>
+    /// <exception cref="UnauthorizedAccessException">The user may not write there.</exception>
+    public static bool IsHeld(string path)
+    {
+        if (!File.Exists(path))
+            return false;
+        using var file = NativeFiles.TryLock(path);
+        return file is null;
+    }
+
     public void Dispose() => _file.Dispose();
 
     private static string? Read(string holder)

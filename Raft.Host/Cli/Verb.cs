@@ -57,6 +57,6 @@ internal abstract class Verb : Command
         text.IndexOf(". ", StringComparison.Ordinal) is > 0 and var end ? text[..(end + 1)] : text;
 
     /// <summary>Prints a line for the user on standard error, which is separate from the output.</summary>
-    protected static void WriteError(ParseResult line, string message) =>
+    public static void WriteError(ParseResult line, string message) =>
         line.InvocationConfiguration.Error.WriteLine($"raft: {message}");
 }

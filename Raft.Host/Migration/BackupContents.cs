@@ -75,14 +75,26 @@ internal sealed record BackupContents(long Revision, long Keys, long Bytes, int 
         $"{Counted(Keys, "key")} of {Bytes} bytes at revision {Revision}, {Counted(Leases, "lease")}, "
         + $"{Counted(Users, "user")} and {Counted(Roles, "role")}";
 
+    /// <summary>
+    /// Whether a backup is of a journal for persistent actors, whose images begin with three letters.
+    /// </summary>
+    public static bool IsOfJournal(Backup backup) => StartOf(backup).AsSpan().StartsWith("JNL"u8);
+
+    /// <summary>Whether the backup of a store has parts before its keys, which only this program reads.</summary>
+    public static bool HasMoreThanKeys(Backup backup) =>
+        StartOf(backup)[0] is not (KeyValueImageReader.WithoutHistory or KeyValueImageReader.WithHistory);
+
     /// <summary>Whether a backup that does not name its group begins as that of a store.</summary>
-    private static bool IsOfStore(Backup backup)
+    private static bool IsOfStore(Backup backup) =>
+        backup.Configuration.Level < TypedBytes.LevelBase && HostImage.Begins(StartOf(backup));
+
+    private static byte[] StartOf(Backup backup)
     {
         backup.Image.Position = 0;
         Actors.Driver.Applier.SkipHead(backup.Image);
         var start = new byte[TypedBytes.JsonStart.Length];
         backup.Image.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
-        return backup.Configuration.Level < TypedBytes.LevelBase && HostImage.Begins(start);
+        return start;
     }
 
     private static string Counted(long count, string thing) => $"{count} {thing}{(count == 1 ? "" : "s")}";

@@ -1,3 +1,4 @@
+using Raft.Actors.Driver;
 using Raft.Actors.Storage;
 using Raft.Host.Configuration;
 using Raft.Host.Security;
@@ -11,6 +12,9 @@ namespace Raft.Host.Nodes;
 public sealed class DataFolder : IDisposable
 {
     private const long LeastBytes = 1 << 20;
+
+    // A node that looks at its siblings holds their locks for a moment.
+    private static readonly TimeSpan LongestLook = TimeSpan.FromMilliseconds(100);
 
     private readonly FileLock _lock;
 
@@ -61,6 +65,31 @@ public sealed class DataFolder : IDisposable
         .EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true })
         .Sum(file => file.Exists ? file.Length : 0);
 
+    /// <summary>
+    /// The data of a group in the folders beside a node's own. The store files each node's folder under its name, so a
+    /// renamed node gets a new folder beside its data. Folders that a running node holds belong to that node.
+    /// </summary>
+    /// <param name="path">The full path of the node's folder.</param>
+    /// <param name="node">
+    /// Its name. A folder with another name was set by hand, and its neighbours mean nothing.
+    /// </param>
+    /// <param name="group">Its group.</param>
+    internal static IEnumerable<StoredNode> Beside(string path, string node, string group)
+    {
+        if (new DirectoryInfo(path) is not { Parent: { Exists: true } parent } own || own.Name != node)
+            yield break;
+        var siblings = parent.EnumerateDirectories("*", new EnumerationOptions { AttributesToSkip = 0 })
+            .Where(one => one.Name != node).OrderBy(one => one.Name, StringComparer.Ordinal);
+        foreach (var sibling in siblings)
+        {
+            if (!File.Exists(System.IO.Path.Combine(sibling.FullName, "journal.db"))
+                || StoredNodes.In(sibling.FullName).List(group) is not [_, ..] found || IsHeld(sibling.FullName))
+                continue;
+            foreach (var one in found)
+                yield return one with { Sibling = sibling.Name };
+        }
+    }
+
     /// <summary>Throws if another process uses the folder. Changes nothing.</summary>
     /// <exception cref="UsageException">Another process uses it.</exception>
     public static void RefuseIfInUse(string path)
@@ -100,10 +129,23 @@ public sealed class DataFolder : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _lock.Dispose();
 
+    private static bool IsHeld(string path)
+    {
+        try
+        {
+            return FileLock.IsHeld(LockFile(path));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;                       // nothing shows that a node runs there
+        }
+    }
+
     private static FileLock Lock(string path)
     {
         try
         {
+            SpinWait.SpinUntil(() => !FileLock.IsHeld(LockFile(path)), LongestLook);
             return FileLock.Take(LockFile(path));
         }
         catch (FileLock.InUseException used)

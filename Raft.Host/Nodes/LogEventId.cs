@@ -33,6 +33,7 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
     public static readonly LogEventId LinesDropped = new("R019", "lines dropped", LogImportance.Warning);
     public static readonly LogEventId OverLimit = new("R020", "request over a limit", LogImportance.Warning);
     public static readonly LogEventId Repair = new("R021", "repair", LogImportance.Warning);
+    public static readonly LogEventId DataOpened = new("R022", "data opened", LogImportance.Info);
     public static readonly LogEventId ElectionWon = new("R101", "election won", LogImportance.Info);
     public static readonly LogEventId ElectionStarted = new("R102", "election started", LogImportance.Info);
     public static readonly LogEventId Follows = new("R103", "follows a leader", LogImportance.Info);
@@ -53,7 +54,7 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
         Listens, Stops, CouldStart, LeadershipTransferred, LeadershipNotTransferred, ControllerListening,
         ControllerCommand, LessSecure, TokensRead, TokensNotRead, CertificatesRead, CertificatesNotRead, AuditFailed,
         ClassicListening, CertificateExpires, OldSetting, NoEffect, StopTimedOut, LinesDropped, OverLimit, Repair,
-        ElectionWon, ElectionStarted, Follows, LeaderLost, PreVote, NoMember, Autopilot, Members, DiskReplaced,
-        PeerReached, PeerLost, AkkaWarning, AkkaError,
+        DataOpened, ElectionWon, ElectionStarted, Follows, LeaderLost, PreVote, NoMember, Autopilot, Members,
+        DiskReplaced, PeerReached, PeerLost, AkkaWarning, AkkaError,
     ];
 }

@@ -30,6 +30,7 @@ internal sealed class NodeReporter(
         Action<LeadershipChanged> onChange)
     {
         var reporter = system.ActorOf(Props.Create(() => new NodeReporter(log, nameAt, address, onChange)), "reporter");
+        system.EventStream.Subscribe(reporter, typeof(DataOpened));
         system.EventStream.Subscribe(reporter, typeof(ConfigurationChanged));
         system.EventStream.Subscribe(reporter, typeof(LeadershipChanged));
         system.EventStream.Subscribe(reporter, typeof(AutopilotDecision));
@@ -49,6 +50,9 @@ internal sealed class NodeReporter(
                     _lastLine = line;
                 }
                 _before = change;
+                break;
+            case DataOpened opened:
+                log.Line(LogEventId.DataOpened, $"{opened}", ("data", opened.Place), ("index", opened.LastIndex));
                 break;
             case ConfigurationChanged change:
                 if (_members is not null && Describe(change.Members) is var members && members != Describe(_members))

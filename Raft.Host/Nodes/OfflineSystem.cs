@@ -13,6 +13,8 @@ namespace Raft.Host.Nodes;
 /// </summary>
 internal sealed class OfflineSystem : IAsyncDisposable
 {
+    private const int MostNamed = 20;
+
     private readonly DataFolder? _folder;
     private readonly ActorSystem _system;
 
@@ -74,11 +76,12 @@ internal sealed class OfflineSystem : IAsyncDisposable
     {
         var report = await Node.Read(each);
         if (report is not { Damage: null, Ledger.Bootstrap: null }
-            || StoredNodes.In(Plan.Folder).Where(name => name != NameOnDisk).ToList() is not [_, ..] others)
+            || StoredNodes.In(Plan.Folder).List().FindAll(one => one.Id != NameOnDisk) is not [_, ..] others)
             return report;
         throw new UsageException(
             $"{Plan.Folder} has nothing of the node {Plan.Name} in the group {Plan.Group}. As raft-GROUP-NODE, it has "
-            + $"{string.Join(", ", others)}. For an application, use its appsettings.json and --group");
+            + $"{string.Join(", ", others.Take(MostNamed).Select(one => one.Id))}. For an application, use its "
+            + "appsettings.json and --group");
     }
 
     /// <summary>Makes the node ask clients for tokens from its start, before it has read its users.</summary>

@@ -1,15 +1,19 @@
 using Akka.Configuration;
 using Microsoft.Extensions.Configuration;
 using Raft.Actors;
+using Raft.Actors.Autopilot;
 using Raft.Actors.Configuration;
+using Raft.Actors.Driver;
 using Raft.Actors.Hosting;
+using Raft.Actors.Offline;
+using Raft.Actors.Storage;
 using Raft.Host.Configuration;
 
 namespace Raft.Host.Nodes;
 
 /// <summary>The settings of a node that does not run: one of the store, or one of a group in an application.</summary>
 /// <param name="Group">Its group.</param>
-/// <param name="Folder">Its data folder.</param>
+/// <param name="Folder">The full path of its data folder.</param>
 /// <param name="Raft">Its settings.</param>
 internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raft)
 {
@@ -25,8 +29,37 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
     /// <summary>The file with the name of a journal's node, or null.</summary>
     public NodeName? NameFile { get; private init; }
 
-    public static StoppedNode Of(NodePlan plan) =>
-        new(plan.Host.Group, plan.Host.DataFolder, plan.Raft) { Store = plan };
+    /// <summary>The data folder as the settings have it, if that depends on the working directory; or null.</summary>
+    public string? RelativeFolder { get; private init; }
+
+    /// <summary>What autopilot expects, or null if it is off.</summary>
+    public ExpectedVoters? Autopilot => Raft.HasAutopilot ? ExpectedVoters.In(Embedded ?? Store!.Config) : null;
+
+    /// <summary>How its positions continue after a restore or a recovery.</summary>
+    public Numbering Numbering => new(IsShort: Store is not null);
+
+    /// <summary>What clients call a position.</summary>
+    public string PositionWord => Store is null ? "index" : "revision";
+
+    public static StoppedNode Of(NodePlan plan) => new(plan.Host.Group, plan.Host.DataFolder, plan.Raft)
+    {
+        Store = plan,
+        RelativeFolder = IfRelative(
+            plan.Config.GetString("raft.data-dir", "") is [_, ..] set ? set : Path.Combine("data", plan.Host.Node)),
+    };
+
+    /// <summary>What its folder has of its group. This changes nothing.</summary>
+    public List<StoredNode> Stored() =>
+        (Embedded is null ? StoredNodes.In(Folder) : StoredNodes.Of(Embedded, Raft))?.List(Group) ?? [];
+
+    /// <summary>Whether its folder has its data. This changes nothing.</summary>
+    public bool HasData() =>
+        Stored().Exists(one => one.Kind == StoredKind.Data && one.Id == StoredNode.IdOf(Group, Raft.Node));
+
+    /// <summary>Why a node of the store would found no cluster if it started now, or null.</summary>
+    public string? Doubt() => Raft.IgnoresOtherData || HasData()
+        ? null
+        : FolderDoubt.Of(Group, Raft.Node, [.. Stored(), .. DataFolder.Beside(Folder, Name, Group)]);
 
     /// <summary>Reads the settings as the application's host does: files, then variables, then arguments.</summary>
     /// <param name="group">The group's name.</param>
@@ -62,7 +95,12 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
             if (string.IsNullOrEmpty(options.Node))
                 throw new UsageException($"{section}:node is not set: add --set {section}:node=NAME");
             var (raft, config) = HostedSettings.Read(options, RaftSettings.DefaultConfig());
-            return new(group, options.DataFolder, raft) { Embedded = config, NameFile = name };
+            return new(group, Path.GetFullPath(options.DataFolder), raft)
+            {
+                Embedded = config,
+                NameFile = name,
+                RelativeFolder = IfRelative(options.DataFolder),
+            };
         }
         catch (Exception broken) when (broken is ConfigurationException or RaftConfigException or IOException
             or InvalidDataException or FormatException or UnauthorizedAccessException)
@@ -72,4 +110,6 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
                 : broken.Message);
         }
     }
+
+    private static string? IfRelative(string folder) => Path.IsPathRooted(folder) ? null : folder;
 }

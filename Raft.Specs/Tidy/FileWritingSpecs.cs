@@ -34,7 +34,7 @@ public sealed class FileWritingSpecs
         // The one way
         ("/DurableFile.cs", Changes), ("/NativeFiles.cs", Changes), ("/OwnFile.cs", [.. Opens, .. Folders]),
         ("/SqliteFile.cs", Sqlite), ("/CheckedFiles.cs", Sqlite),
-        ("/StoredNodes.cs", Sqlite),            // only reads
+        ("/RecordTable.cs", Sqlite),            // only reads
         // These only read.
         ("/WriteAheadLog.cs", Opens), ("/BackupOptions.cs", Opens),
         // An image counts only after DurableFile.Complete, and a start deletes those that no snapshot has.

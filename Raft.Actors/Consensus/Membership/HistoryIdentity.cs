@@ -35,7 +35,10 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     /// then, so each disk that has a command also has the identity.
     /// </summary>
     public bool IsFounding => Ledger is { History: null, ProposedHistory.Index: var index }
-        && index - 1 == Ledger.Bootstrap!.StartIndex && Math.Max(replica.CommitIndex, Ledger.Committed) < index;
+        && BeginsAfter(index - 1) && Math.Max(replica.CommitIndex, Ledger.Committed) < index;
+
+    /// <summary>Whether the disk has a restored backup, and does not know yet which history continues it.</summary>
+    public bool IsRestored => Ledger is { History: null, Bootstrap.StartIndex: > 0 };
 
     /// <summary>
     /// Whether a log lacks entries that were committed when this disk joined. Its owner must not lead: its members may
@@ -57,20 +60,22 @@ internal sealed class HistoryIdentity(Replica replica, long random)
 
     /// <summary>
     /// The first entries of a new leader. In a new log they propose the identity, and repeat the members, because the
-    /// files from which the other nodes started may list others. Restored nodes have different times, so after a
-    /// restore the first leader also says where the positions begin.
+    /// files from which the other nodes started may list others. After a restore they also carry out the jump of the
+    /// positions. Nodes that were restored separately have different jumps, and the one that is committed counts.
     /// </summary>
     public IReadOnlyList<LogEntry> FirstEntries(LogEntry noOp)
     {
         _followers.Clear();
-        if (Ledger.History is not null || Ledger.Log.LastIndex != Ledger.Bootstrap!.StartIndex)
-            return [Missing() is { } id ? noOp.Proposing(id) : noOp];
+        var isFirst = Id == 0 && BeginsAfter(Ledger.Log.LastIndex);
+        var first = (isFirst ? NewId() : Missing()) is { } id ? noOp.Proposing(id) : noOp;
         var (members, level) = (Ledger.Configuration, new FeatureLevel(0, FeatureLevel.Restarts));
-        var first = noOp.Proposing(NewId());
-        if (Ledger.Bootstrap.FirstPosition == 0 || !replica.Levels.DoAllHeardKnow(level.Beyond(members.Levels)))
-            return [first with { Configuration = members }];
+        var jump = members.Base.Jump;
+        if (jump == 0)
+            return [isFirst ? first with { Configuration = members } : first];
+        if (!replica.Levels.DoAllHeardKnow(level.Beyond(members.Levels)))
+            return [first with { Configuration = members.From(members.Base with { Jump = 0 }, members.AwaitedVoters) }];
         members = members.At(members.Levels.And(level))
-            .From(new PositionBase(noOp.Index, Ledger.Bootstrap.FirstPosition), members.AwaitedVoters);
+            .From(new PositionBase(noOp.Index, Math.Max(jump, members.PositionAt(noOp.Index))), members.AwaitedVoters);
         // Version 0.3.0 would ignore the new positions. It cannot read the second entry.
         return
         [
@@ -122,6 +127,10 @@ internal sealed class HistoryIdentity(Replica replica, long random)
         if (claim.Committed > 0)
             Join(new JoinedHistory(claim.Id, claim.Committed), turn);
     }
+
+    /// <summary>Whether a new history begins after an index: that of an empty log, or of a restored snapshot.</summary>
+    private bool BeginsAfter(long index) =>
+        index == Ledger.Bootstrap!.StartIndex || Ledger.ConfigurationAt(index).Base.Jump != 0;
 
     private void CompareDisk(NodeId leader, HistoryClaim claim, Turn turn)
     {

@@ -29,6 +29,7 @@ internal static class NodeReport
             AwaitsRepair = replica.Lost.LacksState,
             IsCutOff = node.Serving.Has(Hindrances.CutOff),
             Hindrances = node.Serving.Hindrances & ~Hindrances.CutOff,
+            Doubt = node.Serving.Doubt,
             Divergence = node.Comparison.Divergence,
             History = HistoryIdentity.TextOf(ledger),
             OtherHistories = node.Gate.Strangers,

@@ -90,6 +90,7 @@ internal static class LogCodec
         to.Number(40, configuration.Base.Index);
         to.Number(41, configuration.Base.Position);
         to.Number(42, configuration.AwaitedVoters);
+        to.Number(43, configuration.Base.Jump);
         to.Close(start);
     }
 
@@ -118,6 +119,7 @@ internal static class LogCodec
                 case 40: start = start with { Index = from.Number() }; break;
                 case 41: start = start with { Position = from.Number() }; break;
                 case 42: awaited = from.SmallNumber(); break;
+                case 43: start = start with { Jump = from.Number() }; break;
                 default: from.Skip(); break;
             }
         }

@@ -130,17 +130,18 @@ internal static class PeerCodec
         to.NumberOrNull(7, reply.LogEndIndex);
         to.Number(8, Bit(reply.LacksState));
         to.Number(9, reply.IdleClockMs);
+        to.Number(10, Bit(reply.Objects));
     }
 
     private static VoteReply ReadVoteReply(WireReader from)
     {
-        Span<long> field = stackalloc long[10];
+        Span<long> field = stackalloc long[11];
         long? logEndIndex = null;
         while (from.Next())
         {
             switch (from.Field)
             {
-                case < 7 or 8 or 9: field[from.Field] = from.Number(); break;
+                case < 7 or 8 or 9 or 10: field[from.Field] = from.Number(); break;
                 case 7: logEndIndex = from.Number(); break;
                 default: from.Skip(); break;
             }
@@ -152,6 +153,7 @@ internal static class PeerCodec
             LogEndIndex = logEndIndex,
             LacksState = field[8] != 0,
             IdleClockMs = field[9],
+            Objects = field[10] != 0,
         };
     }
 

@@ -34,6 +34,7 @@ internal static class StatusCodec
         to.Number(31, status.IsMemoryFull ? 1 : 0);
         to.Number(32, status.AreLeasesFull ? 1 : 0);
         to.Number(40, (long)status.Hindrances);
+        to.Text(41, status.Doubt ?? "");
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -46,7 +47,7 @@ internal static class StatusCodec
         var hindrances = Hindrances.None;
         bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
         var areLeasesFull = false;
-        string? history = null;
+        string? history = null, doubt = null;
         List<NodeId>? otherHistories = null;
         List<PeerStatus> peers = [];
         var configuration = ClusterConfiguration.Empty;
@@ -74,6 +75,7 @@ internal static class StatusCodec
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
                 case 30: isCutOff = from.Flag(); break;
                 case 40: hindrances = (Hindrances)from.SmallNumber(); break;
+                case 41: doubt = from.Text(); break;
                 case 18: areMembersCommitted = from.Flag(); break;
                 case 31: isMemoryFull = from.Flag(); break;
                 case 32: areLeasesFull = from.Flag(); break;
@@ -99,6 +101,7 @@ internal static class StatusCodec
             AwaitsRepair = awaitsRepair,
             IsCutOff = isCutOff,
             Hindrances = hindrances,
+            Doubt = doubt,
             AreMembersCommitted = areMembersCommitted,
             IsMemoryFull = isMemoryFull,
             AreLeasesFull = areLeasesFull,

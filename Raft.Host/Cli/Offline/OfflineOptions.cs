@@ -44,6 +44,13 @@ internal sealed class OfflineOptions
         Description = "With --group: it is a journal for persistent actors, with another name than journal",
     };
 
+    private readonly Option<string?> _environment = new("--environment")
+    {
+        Description = "With --group: the environment whose file is read after a lone appsettings.json "
+            + "(default: DOTNET_ENVIRONMENT, ASPNETCORE_ENVIRONMENT or Production)",
+        HelpName = "NAME",
+    };
+
     private Option<string?> _group = new("--group")
     {
         Description = "A group of an application. --config is then its appsettings.json, and --data the node's folder",
@@ -60,19 +67,39 @@ internal sealed class OfflineOptions
         _group = group ?? _group;
         verb.Add(_section);
         verb.Add(_journal);
+        verb.Add(_environment);
     }
 
     /// <summary>Whether the command line selects a stopped node.</summary>
     public bool AreGiven(ParseResult line) => line.GetValue(_data) is not null || line.GetValue(_config)!.Length > 0;
 
-    /// <summary>The node's configuration.</summary>
+    /// <summary>
+    /// The node's configuration. The node derives its folder on its own, perhaps from other files or in another working
+    /// directory, so this prints where the command has got it.
+    /// </summary>
     /// <exception cref="UsageException">It is not given, or wrong.</exception>
     public StoppedNode Plan(ParseResult line)
     {
-        var (files, settings, data) = (line.GetValue(_config)!, line.GetValue(_set)!, line.GetValue(_data));
-        if (line.GetValue(_group) is { } group)
-            return StoppedNode.OfApplication(
-                group, line.GetValue(_journal), line.GetValue(_section)!, files, settings, data);
+        var (given, settings, data) = (line.GetValue(_config)!, line.GetValue(_set)!, line.GetValue(_data));
+        var group = line.GetValue(_group);
+        var files = group is null ? new(given, []) : SettingsFiles.Of(given, line.GetValue(_environment));
+        var plan = group is null
+            ? OfStore(given, settings, data)
+            : StoppedNode.OfApplication(
+                group, line.GetValue(_journal), line.GetValue(_section)!, files.Read, settings, data);
+        if (files.Read.Count > 0)
+            Verb.WriteError(line, $"read {string.Join(" and ", files.Read.Select(Path.GetFullPath))}");
+        if (files.Unread.Count > 0)
+            Verb.WriteError(line, $"did not read {string.Join(" and ", files.Unread.Select(Path.GetFileName))}. If "
+                + "the application does, name its environment with --environment");
+        if (data is null && plan.RelativeFolder is { } relative)
+            Verb.WriteError(line, $"the data folder {relative} is relative, and means {plan.Folder} here. If the node "
+                + "runs in another working directory, run this command there");
+        return plan;
+    }
+
+    private static StoppedNode OfStore(string[] files, string[] settings, string? data)
+    {
         if (files.Length == 0)
             throw new UsageException("--config is missing: add the node's configuration file");
         try

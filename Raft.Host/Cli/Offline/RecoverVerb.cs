@@ -73,22 +73,25 @@ internal sealed class RecoverVerb : Verb
             return ExitCode.NotFound;
         }
 
-        var members = named is null ? Expected(offline, report.Ledger, alone) : new NewMembers(named);
+        var members = named is null ? Expected(plan, report.Ledger, alone) : new NewMembers(named);
         Warn(line, plan, report.Ledger, members);
         if (offline.Node.OutvotedAt(report.Ledger) is > 0 and var outvoted)
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
                 $"the state of {plan.Name} differs from the majority at index {outvoted}, and the new cluster "
                 + "would have that state. Use another node or a backup, unless you know that this state is right"));
+        if (plan.Numbering.ClockProblem(report.Ledger.Configuration, DateTimeOffset.UtcNow) is { } clock)
+            WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
+                $"{clock}. The new cluster takes its {plan.PositionWord} from the clock, so correct that first"));
         if (!line.GetValue(_yes) && !IsSure(line, plan.Name))
             throw new UsageException($"nothing was changed: type {plan.Name}, or use --yes");
         return await Recover(line, offline, members);
     }
 
-    private static NewMembers Expected(OfflineSystem offline, Ledger ledger, bool alone)
+    private static NewMembers Expected(StoppedNode plan, Ledger ledger, bool alone)
     {
         try
         {
-            return offline.Node.Expected(ledger.Configuration, alone).AsLearners();
+            return NewMembers.Of(plan.Raft, plan.Autopilot, ledger.Configuration, alone).AsLearners();
         }
         catch (InvalidDataException refused)
         {
@@ -119,7 +122,7 @@ internal sealed class RecoverVerb : Verb
         try
         {
             var (node, note) = (offline.Plan.Name, OfflineOptions.Note("recover", line.GetValue(_note)));
-            var done = await offline.Node.Recover(_ => next, note);
+            var done = await offline.Node.Recover(_ => next, note, offline.Plan.Numbering);
             line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
                 ? new JsonObject
                 {
@@ -148,7 +151,7 @@ internal sealed class RecoverVerb : Verb
         error.WriteLine(Terminal.Alarm(error,
             $"""
             THIS CAN LOSE DATA THAT WAS ACKNOWLEDGED.
-            {node} has the log up to {ledger.Log.LastIndex} of term {ledger.Log.LastTerm}.
+            {node} has the log up to {ledger.Log.LastIndex} of term {ledger.Log.LastTerm}, in {plan.Folder}.
             Entries that only the other nodes have are lost, also committed ones.
             Entries that {node} has become committed, also those that were not committed before.
             Never do this while a majority of these nodes can start again: {Names(ledger.Configuration.Voters)}.

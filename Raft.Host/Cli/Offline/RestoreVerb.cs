@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Raft.Actors.Client;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
@@ -15,6 +14,9 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft restore FILE</c>.</summary>
 internal sealed class RestoreVerb : Verb
 {
+    // Larger numbers lose digits in JavaScript.
+    private const long MostLeast = 1L << 53;
+
     private readonly BackupOptions _backup = new();
     private readonly OfflineOptions _offline = new();
 
@@ -31,6 +33,23 @@ internal sealed class RestoreVerb : Verb
         CustomParser = TimeOf,
     };
 
+    private readonly Option<long?> _least = new("--least-revision")
+    {
+        Description = "Continue at this revision or index, or above. Needed if an earlier version has restored the "
+            + "store since the backup",
+        HelpName = "N",
+    };
+
+    private readonly Option<bool> _dryRun = new("--dry-run")
+    {
+        Description = "Check the file, and print what the restore would do. Change nothing",
+    };
+
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "Restore although the clock seems wrong, or the group seems unable to read the backup",
+    };
+
     private readonly Option<bool> _alone = OfflineOptions.Alone();
     private readonly Option<bool> _json = new("--json") { Description = "Print the result in JSON" };
 
@@ -40,109 +59,123 @@ internal sealed class RestoreVerb : Verb
             "Restore a backup or a snapshot of etcd on a stopped node. The node's data folder must be empty. "
                 + "Restore one node, and start the others with empty folders.",
             "raft restore monday.raft --config hocon/node-1.conf --data data",
+            "raft restore monday.raft --config hocon/node-1.conf --data data --dry-run   # only says what it would do",
             "raft restore monday.raft --config hocon/node-1.conf --data data --alone   # a cluster of one",
             "raft restore bank.raft --config appsettings.json --group bank   # a group of an application",
             "raft restore etcd.db --config hocon/node-1.conf --data data   # a file of etcdctl snapshot save")
     {
         _backup.AddTo(this);
         _offline.AddTo(this);
-        Add(_json);
-        Add(_alone);
-        Add(_members);
-        Add(_at);
+        foreach (var option in new Option[] { _json, _dryRun, _alone, _members, _least, _force, _at })
+            Add(option);
     }
 
     protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
-        _backup.With(line, (backup, progress) => Restore(line, backup, progress), snapshot => Restore(line, snapshot));
+        line.GetValue(_least) is < 1 or > MostLeast
+            ? throw new UsageException($"--least-revision must be between 1 and {MostLeast}")
+            : _backup.With(
+                line, (backup, progress) => Restore(line, backup, progress), snapshot => Restore(line, snapshot));
 
     private async Task<int> Restore(ParseResult line, Backup backup, StepProgress progress)
     {
-        var plan = _offline.Plan(line);
-        if (plan.Store is null)
-            CheckGroup(line, plan, backup, progress);
+        var node = _offline.Plan(line);
+        if (node.Store is null)
+            RefuseUnlessForced(line, BackupFit.Problem(line, node, backup, progress), "Use a backup of that group");
         else if (BackupContents.OfStore(backup, progress) is null)
             throw new InvalidDataException($"it is a backup of {BackupContents.GroupOf(backup)}, and not of the store. "
                 + "Restore it with the application's appsettings.json and --group");
-        var needsTokens = plan.Store is not null && BackupContents.UsersOf(backup).NeedsTokens;
-        var members = await Write(line, plan, backup.Snapshot, RestoredImage.CopyOf(backup), needsTokens);
-        var saved = backup.Configuration.Members.Values;
-        if (line.GetValue(_members) is null && !line.GetValue(_alone) && !plan.Raft.HasAutopilot
-            && !members.Members.Select(one => one.Node).ToHashSet().SetEquals(saved.Select(one => one.Node)))
+        var needsTokens = node.Store is not null && BackupContents.UsersOf(backup).NeedsTokens;
+        var plan = await Write(line, node, backup.Snapshot, RestoredImage.CopyOf(backup), needsTokens);
+        var (saved, members) = (backup.Configuration.Members.Values, plan.Members.Members);
+        if (line.GetValue(_members) is null && !line.GetValue(_alone) && !node.Raft.HasAutopilot
+            && !members.Select(one => one.Node).ToHashSet().SetEquals(saved.Select(one => one.Node)))
             WriteError(line, $"the backup is of a cluster of {Names(saved)}, and raft.members has "
-                + $"{Names(members.Members)}. If that is not what you want, empty the data folder and correct it");
-        return Report(line, plan, members, backup.Index, $"everything up to {backup.Index}");
-    }
-
-    /// <summary>An application would start empty beside a misspelt group, or with another shard's keys.</summary>
-    private static void CheckGroup(ParseResult line, StoppedNode plan, Backup backup, StepProgress progress)
-    {
-        if (backup.Group is { } group && group != plan.Group)
-            throw new InvalidDataException($"it is a backup of the group {group}, and not of {plan.Group}");
-        if (backup.Group is null)
-            WriteError(line, BackupContents.OfStore(backup, progress) is null
-                ? $"the backup does not name its group, so make sure that it is one of {plan.Group}"
-                : "the backup has a key-value store. Only a KeyValueMachine can read it");
-        if (backup.ClusterId != plan.Raft.ClusterId)
-            WriteError(line, $"the backup has the cluster id {backup.ClusterId}, and the node gets "
-                + $"{plan.Raft.ClusterId}. If the application sets the id in its code, empty the folder, and repeat "
-                + "this with --set");
-        WriteError(line, "only the application can check that it can read this state: watch the node's first start");
+                + $"{Names(members)}. If that is not what you want, empty the data folder and correct it");
+        return Report(line, plan, backup.Index, $"everything up to {backup.Index}");
     }
 
     private async Task<int> Restore(ParseResult line, EtcdSnapshot snapshot)
     {
-        var plan = _offline.Plan(line);
-        var secret = plan.Raft.Secret;
-        if (plan.Store is null)
+        var node = _offline.Plan(line);
+        var secret = node.Raft.Secret;
+        if (node.Store is null)
             throw new InvalidDataException("it is a snapshot of etcd, which only the store can restore");
-        if (snapshot.ProblemWith(plan.Raft) is { } problem)
+        if (snapshot.ProblemWith(node.Raft) is { } problem)
             throw new InvalidDataException(problem);
-        var members = await Write(
-            line, plan, snapshot.Record(plan.Raft), (image, header) => snapshot.WriteImage(image, header, secret),
+        var plan = await Write(
+            line, node, snapshot.Record(node.Raft), (image, header) => snapshot.WriteImage(image, header, secret),
             snapshot.Users.NeedsTokens);
-        if (snapshot.WarningFor(plan.Raft) is { } warning)
+        if (snapshot.WarningFor(node.Raft) is { } warning)
             WriteError(line, warning);
         if (secret is null && snapshot.Users.HasPasswords)
             WriteError(line, "the nodes have no raft.secret, so whoever has this snapshot can act as its users until "
                 + "their passwords are set again");
-        return Report(line, plan, members, snapshot.Keys.Revision, $"etcd's {BackupContents.Of(snapshot).InWords()}");
+        return Report(line, plan, snapshot.Keys.Revision, $"etcd's {BackupContents.Of(snapshot).InWords()}");
     }
 
-    private async Task<NewMembers> Write(
-        ParseResult line, StoppedNode plan, LedgerSnapshot record, Action<Stream, SnapshotHeader> image,
+    private async Task<RestorePlan> Write(
+        ParseResult line, StoppedNode node, LedgerSnapshot record, Action<Stream, SnapshotHeader> image,
         bool needsTokens)
     {
-        var named = OfflineOptions.Named(line.GetValue(_members), line.GetValue(_alone), plan);
-        await using var offline = OfflineSystem.Make(plan);
         try
         {
-            var members = named is null
-                ? offline.Node.Expected(record.Snapshot.Configuration, line.GetValue(_alone))
-                : offline.Node.Named(named);
-            await offline.Node.Restore(record, image, members, line.GetValue(_at));
+            var plan = Prepare(line, node, record);
+            if (line.GetValue(_dryRun))
+                return plan;
+            await using var offline = OfflineSystem.Make(node);
+            await offline.Node.Restore(plan.Snapshot, image);
             if (needsTokens)
                 offline.RequireTokens();
-            plan.NameFile?.Keep(plan.Name);
-            return members;
+            node.NameFile?.Keep(node.Name);
+            return plan;
         }
         catch (Exception refused) when (refused is InvalidDataException or IOException)
         {
-            throw new UsageException($"{plan.Folder}: {refused.Message}");
+            throw new UsageException($"{node.Folder}: {refused.Message}");
         }
     }
 
-    private int Report(ParseResult line, StoppedNode plan, NewMembers next, long index, string what)
+    /// <summary>Checks all that it can without a change, and prints the plan.</summary>
+    private RestorePlan Prepare(ParseResult line, StoppedNode node, LedgerSnapshot record)
     {
-        var members = next.Members;
+        var members = OfflineOptions.Named(line.GetValue(_members), line.GetValue(_alone), node) is { } named
+            ? NewMembers.Named(named, node.Autopilot)
+            : NewMembers.Of(node.Raft, node.Autopilot, record.Snapshot.Configuration, line.GetValue(_alone));
+        var numbering = node.Numbering with { Least = line.GetValue(_least) ?? 0 };
+        var plan = new RestorePlan(node, members, record, DateTimeOffset.UtcNow, numbering, line.GetValue(_at));
+        RefuseUnlessForced(
+            line, plan.ClockProblem,
+            "Correct the clock. If it is right, name the last revision that clients have seen with --least-revision");
+        if (node.Store is not null)
+            DataFolder.RefuseIfInUse(node.Folder);
+        if (node.HasData())
+            throw new InvalidDataException(OfflineNode.NotEmpty);
+        // The standard output of a real restore has only its result.
+        var isResult = line.GetValue(_dryRun) && !line.GetValue(_json);
+        var (output, error) = (line.InvocationConfiguration.Output, line.InvocationConfiguration.Error);
+        foreach (var fact in plan.Lines())
+            (isResult ? output : error).WriteLine(fact);
+        foreach (var warning in plan.Warnings(File.GetLastWriteTimeUtc(_backup.FileOf(line))))
+            WriteError(line, warning);
+        return plan;
+    }
+
+    private void RefuseUnlessForced(ParseResult line, string? problem, string remedy)
+    {
+        if (problem is not null)
+            WriteError(line, line.GetValue(_force)
+                ? $"{problem}. --force overrides that"
+                : throw new UsageException($"nothing was restored: {problem}. {remedy}, or add --force"));
+    }
+
+    private int Report(ParseResult line, RestorePlan plan, long index, string what)
+    {
+        var isDry = line.GetValue(_dryRun);
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-            ? new JsonObject
-            {
-                ["node"] = plan.Name,
-                ["index"] = index,
-                ["members"] = new JsonArray([.. members.Select(member => JsonValue.Create(member.Node.Value))]),
-            }.ToJsonString()
-            : $"{plan.Name} holds {what}, for a cluster of {OfflineOptions.Describe(next)}");
-        if (OfflineOptions.NextStep(plan, next) is { } step)
+            ? plan.ToJson(index).ToJsonString()
+            : $"{plan.Node.Name} {(isDry ? "would hold" : "holds")} {what}, for a cluster of "
+                + OfflineOptions.Describe(plan.Members));
+        if ((isDry ? "nothing was changed (--dry-run)" : OfflineOptions.NextStep(plan.Node, plan.Members)) is { } step)
             WriteError(line, step);
         return ExitCode.Done;
     }

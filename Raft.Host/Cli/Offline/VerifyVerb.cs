@@ -46,6 +46,8 @@ internal sealed class VerifyVerb : Verb
                 + $"bytes up to {backup.Index}");
         WriteError(line, "all checksums are correct. Only the application can check that it can read this state: "
             + "restore it with --alone for a drill");
+        if (!BackupContents.IsOfJournal(backup))
+            WriteError(line, BackupFit.HoldEffects);
         return Task.FromResult(ExitCode.Done);
     }
 

@@ -55,6 +55,9 @@ internal sealed class DiskNode : IAsyncLifetime
     /// <summary>Creates another state machine for each start, or null.</summary>
     public Func<IStateMachine>? OtherMachine { get; init; }
 
+    /// <summary>The name with which the node starts.</summary>
+    public string Name { get; set; } = "n1";
+
     /// <summary>Starts the node.</summary>
     /// <param name="settings">HOCON for the section <c>raft</c>. It overrides the settings of the spec.</param>
     /// <param name="journalOptions">More options in the connection string of the journal.</param>
@@ -121,8 +124,8 @@ internal sealed class DiskNode : IAsyncLifetime
             .WithFallback(ConfigurationFactory.ParseString($$"""
                 akka { loglevel = OFF, stdout-loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
                 raft {
-                  node = n1
-                  members { n1 = "localhost:1" }
+                  node = {{Name}}
+                  members { {{Name}} = "localhost:1" }
                   heartbeat-interval = 20ms
                   election-timeout { min = 50ms, max = 100ms }
                   journal.connection-string = {{Quote($"Data Source={Journal};Pooling=False{journalOptions}")}}

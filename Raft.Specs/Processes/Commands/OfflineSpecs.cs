@@ -20,7 +20,8 @@ public sealed class OfflineSpecs
         var damaged = await Run(cluster, 1, "log");
         var recovered = await Run(cluster, 1, "recover", "--members", "node-1=127.0.0.1:9001", "--yes");
 
-        Assert.Equal((0, ""), (log.Code, log.Error));
+        Assert.Equal(0, log.Code);
+        Assert.Matches(@"^raft: read .*\.conf\n$", log.Error);
         Assert.Contains("\tbootstrapped\ta new disk, members node-1\n", log.Output, StringComparison.Ordinal);
         Assert.Contains("\tvote\tfor node-1 in term 1\n", log.Output, StringComparison.Ordinal);
         Assert.Contains("put ana = 4", log.Output, StringComparison.Ordinal);

@@ -22,6 +22,21 @@ public sealed class LibraryLevelSpecs
         Assert.Equal(Raised, restored.Snapshot.Configuration.Levels);
     }
 
+    [Theory]
+    [InlineData(FeatureLevel.Restarts, 0)]
+    [InlineData(FeatureLevel.Jumps, FeatureLevel.Jumps)]
+    public void A_restore_keeps_out_versions_that_would_not_jump_unless_a_member_had_one(int told, int needed)
+    {
+        var backup = SnapshotAt(default);
+        var members = ClusterConfiguration.Of(Me with { Levels = new(0, told) });
+
+        var restored = RecoveryEvents.Restore(
+            backup with { Snapshot = backup.Snapshot with { Configuration = members } },
+            new("c", Me.Node, 2, ClusterConfiguration.Empty), new([Me]), default);
+
+        Assert.Equal(needed, restored.Snapshot.Configuration.LibraryLevel);
+    }
+
     [Fact]
     public void A_recovery_and_new_addresses_keep_it()
     {

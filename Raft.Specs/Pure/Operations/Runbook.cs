@@ -21,6 +21,9 @@ internal sealed class Runbook(Site site)
     // The time of day runs fast, so that some restores lie days apart.
     private DateTimeOffset Now => Today + (site.Cluster.Now * 5000);
 
+    // Half of the sites number their positions like the store.
+    private Numbering Numbering => new(IsShort: site.Has(Subject.Archive));
+
     /// <summary>
     /// Puts the cluster in order: all members run with their disks, and have every promised write. An outvoted node
     /// stays as it is.
@@ -110,14 +113,21 @@ internal sealed class Runbook(Site site)
     public void Restore(
         Server server, byte[] file, Func<ClusterConfiguration, NewMembers> members, bool hasTime = false)
     {
-        site.Cluster.Say($"raft restore on {server.Id}");
         server.Wipe();
         using var backup = Backup.Open(new MemoryStream(file));
+        var now = Now + Site.Ms(site.Random.Next(500));
+        Restore(server, backup, members(backup.Configuration), now, hasTime ? Now : null, Numbering);
+    }
+
+    /// <summary>Restores a backup into the empty folder of a node.</summary>
+    public void Restore(
+        Server server, Backup backup, NewMembers members, DateTimeOffset now, DateTimeOffset? label = null,
+        Numbering numbering = default)
+    {
+        site.Cluster.Say($"raft restore on {server.Id}");
         var disk = new NodeBootstrapped(
             "simulated", server.Id, site.Random.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
-        var now = Now + Site.Ms(site.Random.Next(500));
-        var snapshot = RecoveryEvents.Restore(
-            backup.Snapshot, disk, members(backup.Configuration), now, hasTime ? Now : null);
+        var snapshot = RecoveryEvents.Restore(backup.Snapshot, disk, members, now, label, numbering);
         server.Node.Disk.Restore(RestoredImage.Write(server.Node.Disk, snapshot, RestoredImage.CopyOf(backup)));
     }
 
@@ -136,7 +146,8 @@ internal sealed class Runbook(Site site)
         // Autopilot may remove the members that a recovery names, so there the operator names them for serving at once.
         var next =
             site.Has(Subject.Autopilot) || site.Coin() ? new([.. members]) : new NewMembers([.. members]).AsLearners();
-        disk.Write(RecoveryEvents.Of(disk.ReadLedger(), survivor.Id, next, "", Now, site.Random.NextInt64()));
+        var random = site.Random.NextInt64();
+        disk.Write(RecoveryEvents.Of(disk.ReadLedger(), survivor.Id, next, "", Now, random, Numbering));
         (survivor.IsStray, site.Promised) = (false, survivor.Reached);
         survivor.Start();
     }

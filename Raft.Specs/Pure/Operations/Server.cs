@@ -24,7 +24,10 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
 
     public int Port { get; set; } = 1;
 
-    public Member Member => new(Id, $"{Id}:{Port}");
+    /// <summary>The name of its machine. A renamed node keeps that of the former one.</summary>
+    public string Host { get; set; } = node.Id.Value;
+
+    public Member Member => new(Id, $"{Host}:{Port}");
 
     /// <summary>The members in its configuration file; none with <c>raft.join</c>.</summary>
     public ClusterConfiguration File { get; set; } = ClusterConfiguration.Empty;

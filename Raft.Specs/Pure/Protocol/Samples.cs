@@ -36,6 +36,7 @@ internal sealed class Samples(int seed)
             LogEndTerm = s.Number(),
             IdleClockMs = s.Number(),
             LacksState = s.Coin(),
+            Objects = s.Coin(),
             LogEndIndex = s.Coin() ? s.Number() : null,
         },
         [typeof(AppendEntries)] = s => new AppendEntries(
@@ -245,7 +246,8 @@ internal sealed class Samples(int seed)
             Coin() ? names.Skip(_random.Next(names.Count)) : null,
             Coin() ? names.Where(_ => Coin()) : null,
             names.Where(_ => _random.Next(8) == 0))
-            .At(new(_random.Next(3), _random.Next(2))).From(new(Number(), Number()), _random.Next(6));
+            .At(new(_random.Next(3), _random.Next(2)))
+            .From(new(Number(), Number()) { Jump = Number() }, _random.Next(6));
     }
 
     private SnapshotHeader Header() =>
@@ -311,6 +313,7 @@ internal sealed class Samples(int seed)
         AwaitsRepair = Coin(),
         IsCutOff = Coin(),
         Hindrances = (Hindrances)_random.Next(1 << 14),
+        Doubt = _random.Next(8) == 0 ? null : "other data",
         AreMembersCommitted = Coin() || Coin(),
         History = Coin() ? $"{Number():x16}" : null,
         OtherHistories = Coin() ? [Node(), Node()] : null,

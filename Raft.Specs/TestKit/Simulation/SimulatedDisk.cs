@@ -134,12 +134,15 @@ internal sealed class SimulatedDisk : MemoryImages
         Term = snapshot.Term;
     }
 
+    /// <summary>The latest snapshot, and the events after it.</summary>
+    public IEnumerable<RaftEvent> Records =>
+        _snapshots.Values.TakeLast(1).Concat(_events.Skip((int)(_snapshots.Keys.LastOrDefault() - _deleted)));
+
     /// <summary>The ledger that the tools for a stopped node read.</summary>
     public Ledger ReadLedger()
     {
         var ledger = new Ledger();
-        var covered = (int)(_snapshots.Keys.LastOrDefault() - _deleted);
-        foreach (var happened in _snapshots.Values.TakeLast(1).Concat(_events.Skip(covered)))
+        foreach (var happened in Records)
             ledger.Apply(happened);
         return ledger;
     }

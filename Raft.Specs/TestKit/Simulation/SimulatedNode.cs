@@ -63,6 +63,9 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>Replaces the usual checks, which assume that all nodes have one history; or null.</summary>
     public TurnObserver? Observer { get; set; }
 
+    /// <summary>Looks at the other data in the node's folder, or null if the disk is the node's alone.</summary>
+    public Func<string?>? FindDoubt { get; set; }
+
     /// <summary>The number of crashes.</summary>
     public long Crashes { get; private set; }
 
@@ -98,7 +101,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             Observer ?? new StepObserver(this, cluster), IsOld ? null : Disk.Archive);
         (_driver, _isStarting) = (driver, true);
         Disk.Recover(driver);
-        driver.Start(incarnation, _repairs);
+        driver.Start(incarnation, _repairs, FindDoubt);
         while (_whilePaused.TryDequeue(out var next))
             next();
         _isStarting = false;

@@ -1,0 +1,59 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Decides whether a node that finds nothing under its own name really has an empty disk. Data is filed under the names
+/// of the group and the node, so after a renaming, or a restore under another name, it is there and not found. The
+/// members would then found an empty cluster beside it, and report ready.
+/// </summary>
+internal static class FolderDoubt
+{
+    private const int MostNamed = 3;
+
+    /// <summary>
+    /// What speaks against an empty disk and what the operator should do, as sentences without the last full stop; or
+    /// null. Probes show the text, so it has no full path.
+    /// </summary>
+    /// <param name="group">The group of the empty node.</param>
+    /// <param name="node">Its name.</param>
+    /// <param name="found">What its folder has, and for the store also the folders of stopped nodes beside it.</param>
+    public static string? Of(string group, NodeId node, IEnumerable<StoredNode> found)
+    {
+        // A sibling with this node's own name is a folder that the operator has moved aside on purpose.
+        var own = StoredNode.IdOf(group, node);
+        var doubts = found
+            .Where(one => one.IsOf(group)
+                && (one.Id != own || one is { Kind: StoredKind.UnfinishedRestore, Sibling: null }))
+            .OrderBy(one => one.Sibling is not null).Take(MostNamed).ToList();
+        if (doubts is not [var first, ..])
+            return null;
+        return $"{string.Join(", and ", doubts.Select(one => Finding(one, group)))}. {Remedy(first, group)}. If you "
+            + "do want a new, empty cluster, use another folder or set raft.ignore-other-data = on";
+    }
+
+    private static string Finding(StoredNode one, string group)
+    {
+        var place = one.Sibling is { } name ? $"the folder {name} beside its own" : "its data folder";
+        var owner = one.Group is null ? one.Id
+            : one.Group == group ? $"the node {one.Node}"
+            : $"the node {one.Node} of the group {one.Group}, whose name differs from {group} only in case";
+        return one.Kind switch
+        {
+            StoredKind.UnfinishedRestore => $"{place} has an unfinished restore of {owner}",
+            StoredKind.Unreadable => $"{place} has a database that cannot be read ({one.Id})",
+            _ => $"{place} has the data of {owner}",
+        };
+    }
+
+    private static string Remedy(StoredNode one, string group) => one switch
+    {
+        { Kind: StoredKind.UnfinishedRestore } => "Stop that node, and repeat the restore",
+        { Kind: StoredKind.Unreadable } => "Check that file, and start the node again",
+        { Group: { } stored } when stored != group => $"Call the group {stored} again",
+        { Sibling: not null } => "If that node is a member, start it. If the nodes were renamed, give them their "
+            + "former names again (raft.node and raft.members)",
+        _ => "If this node was renamed, give it that name again (raft.node and raft.members). If a backup was "
+            + "restored under the wrong name, move the folder aside and repeat the restore",
+    };
+}

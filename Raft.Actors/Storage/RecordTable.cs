@@ -1,0 +1,119 @@
+using Akka.Configuration;
+using Microsoft.Data.Sqlite;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
+
+namespace Raft.Actors.Storage;
+
+/// <summary>The table of the journal or of the snapshots, for a look at its nodes without the plug-in.</summary>
+/// <param name="File">The full path of the database.</param>
+/// <param name="Name">The name of the table.</param>
+/// <param name="Selection">The end of the query for the records of one node that can show its history.</param>
+internal sealed record RecordTable(string File, string Name, string Selection)
+{
+    private const int BusySeconds = 5;
+
+    public static RecordTable OfEvents(string file, Config plugin) => new(
+        file, plugin.GetString("table-name", "event_journal"), "manifest IN ('NF', 'EA') ORDER BY sequence_nr");
+
+    public static RecordTable OfSnapshots(string file, Config plugin) => new(
+        file, plugin.GetString("table-name", "snapshot"), "manifest = 'LS' ORDER BY sequence_nr DESC LIMIT 1");
+
+    /// <summary>Opens the table for reading. Returns null if it, or its file, does not exist.</summary>
+    /// <exception cref="SqliteException">The file cannot be read.</exception>
+    public Reader? Open()
+    {
+        if (!System.IO.File.Exists(File))
+            return null;
+        var settings = new SqliteConnectionStringBuilder
+        {
+            DataSource = Source(),
+            Mode = SqliteOpenMode.ReadOnly,
+            Pooling = false,
+            DefaultTimeout = BusySeconds,
+        };
+        var reader = new Reader(this, new SqliteConnection(settings.ToString()));
+        try
+        {
+            if (reader.Open())
+                return reader;
+        }
+        catch (SqliteException)
+        {
+            reader.Dispose();
+            throw;
+        }
+
+        reader.Dispose();
+        return null;
+    }
+
+    /// <summary>
+    /// A database without a write-ahead log is closed. Unless it is opened as immutable, SQLite creates that log even
+    /// for a reader, and leaves it behind.
+    /// </summary>
+    private string Source()
+    {
+        if (new FileInfo(File).LinkTarget is not null || System.IO.File.Exists(File + "-wal"))
+            return File;
+        var path = string.Join('/', File.Split(Path.DirectorySeparatorChar).Select(Uri.EscapeDataString));
+        return $"file:///{path.TrimStart('/').Replace("%3A", ":", StringComparison.Ordinal)}?immutable=1";
+    }
+
+    /// <summary>An open table.</summary>
+    public sealed class Reader(RecordTable table, SqliteConnection connection) : IDisposable
+    {
+        /// <summary>Opens the connection. Returns whether the table exists.</summary>
+        public bool Open()
+        {
+            connection.Open();
+            using var exists = connection.Prepare("SELECT 1 FROM sqlite_master WHERE name = @0 COLLATE NOCASE", 1);
+            return exists.With(table.Name).ExecuteScalar() is not null;
+        }
+
+        /// <summary>
+        /// The ids of the nodes that begin like those of a group, in any letter case. A thousand shards may share the
+        /// file, so this follows the index letter by letter, and reads no other id.
+        /// </summary>
+        /// <param name="group">The group, or null for all.</param>
+        public List<string> Ids(string? group)
+        {
+            using var next = connection.Prepare(
+                $"SELECT MIN(persistence_id) FROM \"{table.Name}\" WHERE persistence_id > @0", 1);
+            List<string> starts = [StoredNode.Prefix], ids = [];
+            foreach (var letter in group is null ? "" : $"{group}-")
+            {
+                char[] cases = [char.ToUpperInvariant(letter), char.ToLowerInvariant(letter)];
+                starts = [.. starts.SelectMany(start => cases.Distinct().Select(one => start + one))];
+                starts.RemoveAll(start => Next(start, start) is null);
+            }
+
+            foreach (var start in starts)
+            {
+                for (var id = Next(start, start); id is not null; id = Next(start, id))
+                    ids.Add(id);
+            }
+
+            // The others are a node's mark and the parts of its images.
+            return ids.FindAll(id => !id.Contains('/', StringComparison.Ordinal));
+
+            string? Next(string start, string after) =>
+                next.With(after).ExecuteScalar() is string id && id.StartsWith(start, StringComparison.Ordinal)
+                    ? id
+                    : null;
+        }
+
+        /// <summary>The records of a node. They are read only as far as the caller goes.</summary>
+        public IEnumerable<RaftEvent> Records(string id)
+        {
+            using var select = connection.Prepare(
+                $"SELECT manifest, payload FROM \"{table.Name}\" WHERE persistence_id = @0 AND {table.Selection}", 1);
+            using var rows = select.With(id).ExecuteReader();
+            while (rows.Read())
+                yield return (RaftEvent)RaftCodec.Decode(rows.GetString(0), rows.GetFieldValue<byte[]>(1));
+        }
+
+        public void Dispose() => connection.Dispose();
+    }
+}

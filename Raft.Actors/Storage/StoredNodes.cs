@@ -1,0 +1,107 @@
+using System.Runtime.Serialization;
+using System.Text;
+using Akka.Configuration;
+using Microsoft.Data.Sqlite;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Storage;
+
+/// <summary>
+/// Lists the nodes that have data in a folder. It only reads their databases, so the nodes may run meanwhile. A restore
+/// has no record until its image is whole, so it keeps a marker file in the folder while it works.
+/// </summary>
+internal sealed class StoredNodes
+{
+    private const string MarkerEnding = ".restoring";
+
+    private readonly IReadOnlyList<RecordTable> _tables;        // the snapshots first: they replace the first events
+
+    private StoredNodes(IReadOnlyList<RecordTable> tables) => _tables = tables;
+
+    /// <summary>The full path of the folder.</summary>
+    public string Folder => Path.GetDirectoryName(_tables[^1].File)!;
+
+    /// <summary>A folder with the usual files.</summary>
+    public static StoredNodes In(string folder) => new(
+    [
+        RecordTable.OfSnapshots(Path.GetFullPath(Path.Combine(folder, "snapshots.db")), Config.Empty),
+        RecordTable.OfEvents(Path.GetFullPath(Path.Combine(folder, "journal.db")), Config.Empty),
+    ]);
+
+    /// <summary>
+    /// The files of a node's plug-ins. Null if it has other plug-ins than ours, which cannot be listed.
+    /// </summary>
+    /// <param name="all">The configuration of the node's actor system.</param>
+    /// <param name="settings">The node's settings.</param>
+    public static StoredNodes? Of(Config all, NodeSettings settings)
+    {
+        RecordTable?[] tables =
+        [
+            Table<SqliteSnapshotStore>(settings.SnapshotPluginId, RecordTable.OfSnapshots),
+            Table<SqliteJournal>(settings.JournalPluginId, RecordTable.OfEvents),
+        ];
+        return tables.OfType<RecordTable>().ToList() is [_, ..] ours ? new StoredNodes(ours) : null;
+
+        RecordTable? Table<TPlugin>(string id, Func<string, Config, RecordTable> create) =>
+            all.GetConfig(id) is { } plugin
+            && plugin.GetString("class", "").StartsWith(typeof(TPlugin).FullName!, StringComparison.Ordinal)
+            && SqliteFile.FullPathOf(plugin, id) is { } file
+                ? create(file, plugin)
+                : null;
+    }
+
+    /// <summary>The nodes with data or with an unfinished restore.</summary>
+    /// <param name="group">Their group, in any letter case; null for all groups.</param>
+    public List<StoredNode> List(string? group = null)
+    {
+        var readers = new List<RecordTable.Reader>();
+        try
+        {
+            readers.AddRange(_tables.Select(table => table.Open()).OfType<RecordTable.Reader>());
+            var stored = readers.SelectMany(reader => reader.Ids(group)).Distinct().Order(StringComparer.Ordinal)
+                .Select(id => Read(id, readers)).OfType<StoredNode>().ToList();
+            return
+            [
+                .. stored.UnionBy(UnfinishedRestores(), one => one.Id).Where(one => group is null || one.IsOf(group)),
+            ];
+        }
+        catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
+        {
+            return [new StoredNode(e is SqliteException ? e.Message : "no access", null, StoredKind.Unreadable)];
+        }
+        finally
+        {
+            readers.ForEach(reader => reader.Dispose());
+        }
+    }
+
+    /// <summary>Whether a restore of a node has begun, and not ended.</summary>
+    public bool IsRestoring(string id) => File.Exists(MarkerOf(id));
+
+    /// <summary>Records that a restore begins, before it writes anything else.</summary>
+    public void BeginRestore(string id, NodeId node) =>
+        DurableFile.Write(MarkerOf(id), Encoding.UTF8.GetBytes(node.Value));
+
+    /// <summary>Records that the restored snapshot is durable.</summary>
+    public void EndRestore(string id) => DurableFile.Delete(MarkerOf(id));
+
+    private static StoredNode? Read(string id, List<RecordTable.Reader> readers)
+    {
+        try
+        {
+            return StoredNode.Of(id, readers.SelectMany(reader => reader.Records(id)));
+        }
+        catch (SerializationException)
+        {
+            return new StoredNode(id, null);    // a damaged record, or one of a newer version
+        }
+    }
+
+    private IEnumerable<StoredNode> UnfinishedRestores() =>
+        from file in Directory.Exists(Folder) ? Directory.GetFiles(Folder, $"{StoredNode.Prefix}*{MarkerEnding}") : []
+        select new StoredNode(
+            Path.GetFileNameWithoutExtension(file), File.ReadAllText(file), StoredKind.UnfinishedRestore);
+
+    private string MarkerOf(string id) => Path.Combine(Folder, id + MarkerEnding);
+}

@@ -1,0 +1,78 @@
+using System.Text.Json.Nodes;
+using Raft.Actors.Driver;
+using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
+using Raft.Host.Nodes;
+
+namespace Raft.Host.Cli;
+
+/// <summary>
+/// What a restore will do. A wrong folder, name, file or clock does not always show to the command, so it tells the
+/// operator all of them before it writes.
+/// </summary>
+/// <param name="Node">The node.</param>
+/// <param name="Members">The members of the new cluster.</param>
+/// <param name="Backup">The record of the backup.</param>
+/// <param name="Now">The time of the restore.</param>
+/// <param name="Numbering">Chooses the first position.</param>
+/// <param name="Label">The time of <c>--at</c>, or null.</param>
+internal sealed record RestorePlan(
+    StoppedNode Node, NewMembers Members, LedgerSnapshot Backup, DateTimeOffset Now, Numbering Numbering,
+    DateTimeOffset? Label)
+{
+    private static readonly TimeSpan UsualAge = TimeSpan.FromDays(365), UsualSkew = TimeSpan.FromMinutes(10);
+
+    /// <summary>The snapshot that the node starts with.</summary>
+    public LedgerSnapshot Snapshot { get; } =
+        RecoveryEvents.Restore(Backup, OfflineNode.NewDisk(Node.Raft), Members, Now, Label, Numbering);
+
+    /// <summary>Why the clock is evidently wrong, or null.</summary>
+    public string? ClockProblem => Numbering.ClockProblem(Backup.Snapshot.Configuration, Now);
+
+    private long First => Snapshot.Snapshot.Configuration.Base.Jump;
+
+    /// <summary>The plan, one fact on each line.</summary>
+    public IEnumerable<string> Lines() => new (string Name, object Value)[]
+    {
+        ("folder", Node.Folder),
+        ("node", Node.Store is null ? $"{Node.Name} of the group {Node.Group}" : Node.Name),
+        ("members", OfflineOptions.Describe(Members)),
+        ("time", Numbering.TextOf(Now)),
+        ($"first {Node.PositionWord}", First),
+    }.Select(fact => $"{fact.Name + ":",-16}{fact.Value}");
+
+    /// <summary>The plan as JSON.</summary>
+    /// <param name="index">The last index of the backup, or the revision of etcd.</param>
+    public JsonObject ToJson(long index) => new()
+    {
+        ["node"] = Node.Name,
+        ["index"] = index,
+        ["members"] = new JsonArray([.. Members.Members.Select(member => JsonValue.Create(member.Node.Value))]),
+        ["folder"] = Node.Folder,
+        ["time"] = Now.UtcDateTime,
+        ["firstRevision"] = First,
+    };
+
+    /// <summary>What may be a slip, and what the command cannot know.</summary>
+    /// <param name="written">The time at which the backup's file was last changed.</param>
+    public IEnumerable<string> Warnings(DateTimeOffset written)
+    {
+        var (own, word) = (StoredNode.IdOf(Node.Group, Node.Raft.Node), Node.PositionWord);
+        if (Node.Stored().Find(one => one.Id != own && one.Kind == StoredKind.Data) is { } other)
+            yield return $"the folder has the data of {other.Id}. Make sure that {Node.Name} is the node's name";
+        if (written > Now + UsualSkew || written < Now - UsualAge)
+            yield return $"the file is from {Numbering.TextOf(written)}. Make sure that it is the right one, and that "
+                + "this machine's clock is right";
+        if (Numbering.IsAheadOfClock(First, Now))
+            yield return $"the first {word} is ahead of the clock, so a later restore cannot know which ones this "
+                + "cluster has handed out. Give that restore --least-revision";
+        if (!Numbering.IsShort)
+            yield break;
+        if (First >= Numbering.ShortLimit)
+            yield return "the revisions have 15 digits or more, which clients in Lua round. migrate.md, \"Large "
+                + "revisions\", says how to bring them down";
+        else if (Numbering.Least == 0)
+            yield return "if an earlier version of this program has restored or recovered the cluster since this "
+                + "backup, clients have seen higher revisions. Then restore with --least-revision and the last of them";
+    }
+}

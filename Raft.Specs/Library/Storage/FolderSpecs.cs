@@ -1,0 +1,171 @@
+using Raft.Actors.Client;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
+using Raft.Host.Nodes;
+using Raft.Specs.Processes;
+
+namespace Raft.Specs.Library.Storage;
+
+/// <summary>What a node finds in its folder besides its own data, with real files.</summary>
+public sealed class FolderSpecs : IAsyncLifetime
+{
+    private readonly DiskNode _node = new();
+    private readonly TempFolder _folder = TempFolder.Create("folder #1 100%");
+
+    private string Own => Path.GetDirectoryName(_node.Journal)!;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync()
+    {
+        _folder.Dispose();
+        return _node.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_renamed_node_founds_nothing_beside_its_data_unless_it_is_told_to(bool hasSnapshot)
+    {
+        await Fill(hasSnapshot);
+
+        _node.Name = "n2";
+        _node.Start();
+        var problem = await Doubt();
+        await _node.Stop();
+        _node.Start("ignore-other-data = on");
+        await _node.Set("y", "2");
+        await _node.Stop();
+        _node.Name = "n1";
+        _node.Start();
+
+        Assert.Contains("its data folder has the data of the node n1", problem);
+        await _node.Set("z", "3");
+        Assert.Equal(("1", null), (await _node.Get("x"), await _node.Get("y")));
+    }
+
+    [Fact]
+    public async Task A_node_that_has_only_started_leaves_no_data()
+    {
+        _node.Start("join = on");
+        await _node.Group.Client.Status(DiskNode.MaxWait);
+        await _node.Stop();
+
+        Assert.Empty(StoredNodes.In(Own).List());
+        Assert.NotEmpty(_node.Rows("SELECT sequence_nr FROM event_journal"));
+    }
+
+    [Fact]
+    public async Task After_an_interrupted_restore_the_node_founds_nothing_and_the_restore_can_be_repeated()
+    {
+        await using var other = new DiskNode();
+        other.Start();
+        await other.Set("x", new string('b', 600_000));
+        using var backup = await other.Group.Client.Backup(DiskNode.MaxWait);
+        using var broken = new Backup(backup.Snapshot, new FailingStream());
+        await Assert.ThrowsAsync<IOException>(() => _node.Restore(broken));
+
+        _node.Start();
+        var problem = await Doubt();
+        await _node.Stop();
+        await _node.Restore(backup);
+
+        Assert.Contains("has an unfinished restore of the node n1", problem);
+        Assert.Empty(Directory.GetFiles(Own, "*.restoring"));
+        for (var life = 0; life < 2; life++)
+        {
+            _node.Start();
+            await _node.Set("y", "1");
+            Assert.Equal(600_000, (await _node.Get("x"))?.Length);
+            await _node.Snapshot();
+            await _node.Stop();
+        }
+    }
+
+    [Fact]
+    public async Task A_group_is_listed_in_any_letter_case_and_the_listing_changes_no_file()
+    {
+        await Fill(hasSnapshot: true);
+        var folder = CopyTo("n1");
+        var files = Directory.GetFiles(folder);
+
+        Assert.Equal([new StoredNode(DiskNode.PersistenceId, "n1")], StoredNodes.In(folder).List("DiSk"));
+        Assert.Empty(StoredNodes.In(folder).List("dis"));
+        Assert.Equal(files, Directory.GetFiles(folder));
+    }
+
+    [Fact]
+    public async Task A_folder_beside_that_of_a_store_counts_unless_its_node_runs()
+    {
+        await Fill(hasSnapshot: false);
+        var (sibling, own) = (CopyTo("n1"), Path.Combine(_folder, "n2"));
+
+        Assert.Equal("n1", Assert.Single(DataFolder.Beside(own, "n2", "disk")).Sibling);
+        Assert.Empty(DataFolder.Beside(own, "set-by-hand", "disk"));
+        using (DataFolder.Open(sibling))
+            Assert.Empty(DataFolder.Beside(own, "n2", "disk"));
+        await File.WriteAllTextAsync(Path.Combine(sibling, "journal.db"), new string('?', 10_000));
+        Assert.Equal(StoredKind.Unreadable, Assert.Single(DataFolder.Beside(own, "n2", "disk")).Kind);
+    }
+
+    [UnixFact]
+    public async Task A_linked_journal_is_locked_under_both_names_and_its_log_is_checked()
+    {
+        var target = Path.Combine(_folder, "journal.db");
+        File.CreateSymbolicLink(_node.Journal, target);
+        _node.Start();
+        for (var n = 0; n < 10; n++)
+            await _node.Set($"key-{n}", $"value-{n}");
+        var isLocked = FileLock.IsHeld(target + ".lock") && FileLock.IsHeld(_node.Journal + ".lock");
+        File.Copy(target + "-wal", target + ".crashed");
+        await _node.Stop();
+
+        File.Move(target + ".crashed", target + "-wal", overwrite: true);
+        DiskNode.FlipInFile(target + "-wal", "value-3");
+        _node.Start();
+
+        Assert.True(isLocked);
+        Assert.Contains("journal.db-wal is damaged", await _node.ReasonOfEnd());
+    }
+
+    private async Task Fill(bool hasSnapshot)
+    {
+        _node.Start();
+        await _node.Set("x", "1");
+        for (var n = 0; hasSnapshot && n < 3; n++)
+        {
+            await _node.Set("filler", $"{n}");
+            await _node.Snapshot();
+        }
+
+        await _node.Stop();
+    }
+
+    private string CopyTo(string name)
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(_folder, name)).FullName;
+        foreach (var file in new[] { _node.Journal, _node.Snapshots })
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+        return folder;
+    }
+
+    /// <summary>The problem of the running node, which must not lead even when it is told to.</summary>
+    private async Task<string?> Doubt()
+    {
+        await _node.Group.Client.Status(DiskNode.MaxWait);
+        _node.Group.Node.Tell(Actors.Consensus.CampaignNow.Instance, null);
+        var status = await _node.Group.Client.Status(DiskNode.MaxWait);
+        Assert.Equal((NodeRole.Follower, 0), (status.Role, status.Term));
+        return status.Problem();
+    }
+
+    private sealed class FailingStream : MemoryStream
+    {
+        public override void CopyTo(Stream destination, int bufferSize)
+        {
+            destination.Write(new byte[400_000]);
+            throw new IOException("the backup's disk has failed");
+        }
+    }
+}
