@@ -1,3 +1,4 @@
+using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
@@ -13,6 +14,7 @@ internal static class LifeMutants
     public static IEnumerable<Mutant> All =>
     [
         .. ForTheOperator.Select(mutant => mutant with { IsForOperator = true }),
+        .. ForTheSlips.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(SlipSpecs) }),
         .. ForSpecs.Select(mutant => mutant with
         {
             IsForSpecs = true,
@@ -26,8 +28,8 @@ internal static class LifeMutants
             "Quorum.Count(next.Voters, node => HasConfiguration(node)) != VoteResult.Won", "next.Voters.IsEmpty"),
         new("an empty voter takes a restored log for too short", nameof(Role),
             "IsTooShort(request.LastLogIndex, epoch)", "IsTooShort(request.LastLogIndex)"),
-        new("a second restore repeats positions and offsets", nameof(RecoveryEvents),
-            "PositionBase.OfTime(now)", "0"),
+        new("a second restore repeats positions and offsets", nameof(Numbering),
+            "var ofTime = OfTime(last, now);", "var ofTime = 0L;"),
         new("a restored node serves alone", nameof(RequestServer),
             "node.Ledger.Configuration.AwaitedVoters > 0", "node.Ledger.Configuration.AwaitedVoters < 0"),
         new("empty nodes found a cluster beside a member with data", nameof(Founding),
@@ -36,6 +38,18 @@ internal static class LifeMutants
             "when call.Rights != 0 && !node.Abilities.HasRights(call.Rights)", "when call.Rights < 0"),
         new("a read is served with old rights", nameof(RequestServer),
             "rights != 0 && !node.Abilities.HasRights(rights)", "rights < 0"),
+    ];
+
+    private static IEnumerable<Mutant> ForTheSlips =>
+    [
+        new("slip: renamed nodes found a cluster beside their data", nameof(FolderDoubt),
+            "one.Id != own", "one.Id == \"\""),
+        new("slip: an unfinished restore counts as an empty folder", nameof(FolderDoubt),
+            "Kind: StoredKind.UnfinishedRestore, Sibling: null", "Kind: StoredKind.Unreadable, Sibling: null"),
+        new("slip: only the restored node jumps", nameof(HistoryIdentity),
+            "var jump = members.Base.Jump;", "var jump = Ledger.Bootstrap!.FirstPosition > 0 ? members.Base.Jump : 0;"),
+        new("slip: a second restore beside running nodes is silent", nameof(PeerGate),
+            "Replica.History.IsRestored &&", "claim.Id == 0 &&"),
     ];
 
     private static IEnumerable<Mutant> ForSpecs =>
@@ -59,6 +73,12 @@ internal static class LifeMutants
         new("a repeated replacement of a disk never ends", nameof(MembershipChange), "node == added", "i < 0"),
         new("a node with a lost disk keeps its watches", nameof(ServingCheck),
             "replica.History.IsOnOtherDisk", "false"),
+        new("an objection does not stop a founding", nameof(Founding), "_objectors.Add(received.From);", ";")
+        { Spec = nameof(DoubtSpecs) },
+        new("a node with a doubt says that it is empty", nameof(Role),
+            "replica.Founding.Objects(received, turn)", "incarnation < 0") { Spec = nameof(DoubtSpecs) },
+        new("autopilot founds a group beside other data", nameof(AutopilotDriver),
+            "n.Answer?.Doubt is not null", "n.Unanswered < 0") { Spec = nameof(DoubtSpecs) },
         new("addresses are compared as text", nameof(Member), "HostNames.PlaceOf(Address)", "Address"),
     ];
 }

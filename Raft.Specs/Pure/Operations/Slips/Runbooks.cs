@@ -1,0 +1,125 @@
+using static Raft.Specs.Pure.Operations.Slip;
+
+namespace Raft.Specs.Pure.Operations;
+
+/// <summary>The runbooks of operate.md, step by step.</summary>
+internal static class Runbooks
+{
+    private const string Restart = "restart", Restore = "restore", Replace = "replace a disk", Recover = "recover";
+    private const string StartAll = "start all nodes", TakeBackup = "raft backup", RunRestore = "raft restore";
+    private const string StartFirst = "start the first node", RunRecover = "raft recover";
+
+    private static readonly Slip[] OfStart = [Interrupt, OtherNode, OtherName, OtherFolder, OtherFile];
+
+    /// <summary>The runbooks by their names.</summary>
+    public static IReadOnlyList<(string Name, RunbookStep[] Steps)> All { get; } =
+    [
+        (Restart,
+        [
+            new("stop all nodes", (shell, slip) => Each(shell.Three, slip, one => one.Stop()), [Interrupt]),
+            new(StartAll, StartThree, [Interrupt, OtherName, OtherFolder]),
+        ]),
+        ("restart one node",
+        [
+            new("stop it", (shell, slip) => shell.Three[slip == OtherNode ? 2 : 1].Stop(), [OtherNode]),
+            new("start it", (shell, slip) => shell.Start(shell.Three[1], slip), OfStart),
+        ]),
+        (Restore,
+        [
+            new(TakeBackup, (shell, slip) => shell.Backup(slip), [Interrupt, OtherNode]),
+            new("clients go on writing", (shell, _) => shell.Disaster(), null),
+            new("empty the first node", (shell, slip) => Empty(shell.Three[..1], slip), [OtherFolder]),
+            new("empty the others", (shell, slip) => Empty(shell.Three[1..], slip), [Interrupt, OtherFolder]),
+            new(RunRestore, (shell, slip) => shell.Restore(shell.Three[0], slip), [.. OfStart, OtherClock]),
+            .. StartOneByOne(),
+        ]),
+        (Replace,
+        [
+            new("a disk fails", (shell, _) => shell.Three[2].MoveFolderAside(), null),
+            new("start it empty", (shell, slip) => shell.Start(shell.Three[2], slip, joins: true), OfStart),
+            new("raft add", (shell, slip) => shell.Add(shell.Three[2], slip), [Interrupt, OtherNode, OtherName]),
+        ]),
+        (Recover,
+        [
+            new("two disks fail", (shell, _) => Empty(shell.Three[1..], None), null),
+            new("stop the survivor", (shell, _) => shell.Three[0].Stop(), []),
+            new(RunRecover, (shell, slip) => shell.Recover(shell.Three[0], slip),
+                [Interrupt, OtherNode, OtherName, OtherFolder, OtherClock]),
+            .. StartOneByOne(),
+        ]),
+        ("add a member",
+        [
+            new("a fourth machine arrives", (shell, _) => shell.Members.Add(shell.Spare), null),
+            new("start it", (shell, slip) => shell.Start(shell.Spare, slip, joins: true), [Interrupt, OtherFile]),
+            new("raft add", (shell, slip) => shell.Add(shell.Spare, slip), [Interrupt, OtherNode, OtherName]),
+        ]),
+        ("remove a member",
+        [
+            new("a machine is to go", (shell, _) => shell.Members.Remove(shell.Three[2]), null),
+            new("raft remove", (shell, slip) => shell.Remove(shell.Three[2], slip), [Interrupt, OtherNode]),
+            new("stop it", (shell, slip) => shell.Three[slip == OtherNode ? 1 : 2].Stop(), [OtherNode]),
+        ]),
+        ("all addresses change",
+        [
+            new("the machines move", (shell, _) => Array.ForEach(shell.Three, Relocate), null),
+            .. Enumerable.Range(0, 3).Select(i => new RunbookStep(
+                $"raft move on node {i + 1}", (shell, slip) => shell.Move(shell.Three[i], slip), OfStart)),
+            new(StartAll, StartThree, [Interrupt, OtherName]),
+        ]),
+    ];
+
+    /// <summary>Every slip of every step, and each runbook without one.</summary>
+    public static IReadOnlyList<SlipCase> Cases { get; } =
+    [
+        .. All.SelectMany(book => book.Steps.Where(step => step.Slips is not null)
+            .SelectMany(step => step.Slips!.Concat([Skip, Repeat])
+                .Select(slip => new SlipCase(book.Name, step.Name, slip)))
+            .Prepend(new SlipCase(book.Name, "", None))),
+    ];
+
+    /// <summary>
+    /// The slips after which the nodes may have no evidence that anything is wrong. operate.md lists them, with what
+    /// the operator can check instead.
+    /// </summary>
+    public static IReadOnlySet<SlipCase> Unnoticeable { get; } = new HashSet<SlipCase>
+    {
+        // All nodes see empty folders.
+        new(Restart, StartAll, OtherFolder), new(Restore, RunRestore, Skip), new(Restore, RunRestore, OtherFolder),
+        new(Restore, StartFirst, OtherFolder), new(Recover, StartFirst, OtherFolder),
+        // An older backup is restored.
+        new(Restore, TakeBackup, Skip), new(Restore, RunRestore, OtherFile),
+        // The clock is behind a restore that the backup does not know of.
+        new(Restore, RunRestore, OtherClock),
+    };
+
+    /// <summary>Whether the steps of a runbook are the same with autopilot.</summary>
+    public static bool AllowsAutopilot(string runbook) => runbook is Restart or Restore or Replace;
+
+    private static RunbookStep[] StartOneByOne() =>
+    [
+        new(StartFirst, (shell, slip) => shell.Start(shell.Three[0], slip), [.. OfStart.Except([OtherFile])]),
+        new("start the second empty", (shell, slip) => shell.Start(shell.Three[1], slip, joins: true), OfStart),
+        new("start the third empty", (shell, slip) => shell.Start(shell.Three[2], slip, joins: true), OfStart),
+    ];
+
+    private static void StartThree(Shell shell, Slip slip) => Each(
+        shell.Three, slip, one => shell.Start(one, slip == Interrupt ? None : slip, renamed: shell.Three));
+
+    /// <summary>Stops nodes and moves their folders aside. If that is another folder, their own one stays.</summary>
+    private static void Empty(Machine[] machines, Slip slip) => Each(machines, slip, one =>
+    {
+        one.Stop();
+        if (slip != OtherFolder)
+            one.MoveFolderAside();
+    });
+
+    private static void Relocate(Machine machine)
+    {
+        machine.Stop();
+        machine.Own.Port = machine.Renamed.Port = 2;
+    }
+
+    /// <summary>A loop over machines. An interrupted one misses the last.</summary>
+    private static void Each(Machine[] machines, Slip slip, Action<Machine> work) =>
+        Array.ForEach(slip == Interrupt ? machines[..^1] : machines, work);
+}

@@ -1,0 +1,51 @@
+namespace Raft.Specs.Pure.Operations;
+
+[LargeData]
+public sealed class SlipSpecs
+{
+    [Fact]
+    public void No_slip_in_a_runbook_looks_like_success()
+    {
+        var runs = Run(SpecRun.Size(1, SpecRun.NightlySize(10, 40)));
+
+        Assert.Contains(runs, run => run.Outcome == SlipOutcome.Noticed);
+    }
+
+    [Fact]
+    public void A_restore_survives_its_slips_after_any_past()
+    {
+        // What these slips do depends on earlier restores and on timing, so they get more seeds.
+        SlipCase[] delicate =
+            [new("restore", "start the first node", Slip.Interrupt), new("restore", "empty the others", Slip.Skip)];
+
+        Assert.Equal(48, Run(24, delicate.Contains).Count);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public void Each_slip_that_is_listed_as_unnoticeable_does_pass_unnoticed()
+    {
+        var runs = Run(40, Runbooks.Unnoticeable.Contains);
+
+        Assert.Empty(Runbooks.Unnoticeable.Except(
+            runs.Where(run => run.Outcome == SlipOutcome.Unnoticeable).Select(run => run.Case)));
+    }
+
+    private static List<SlipRun> Run(int rounds, Func<SlipCase, bool>? isWanted = null)
+    {
+        var cases = Runbooks.Cases;
+        List<SlipRun> runs = [];
+        foreach (var seed in Enumerable.Range(0, rounds * cases.Count))
+        {
+            if (isWanted?.Invoke(cases[seed % cases.Count]) == false)
+                continue;
+            var run = SlipRun.Of(seed);
+            Assert.True(
+                run.Outcome != SlipOutcome.Failed,
+                $"{run.Case}: {run.Message} (./raft simulate --slips --seed {seed} --trace)");
+            runs.Add(run);
+        }
+
+        return runs;
+    }
+}
