@@ -126,6 +126,10 @@ internal sealed class RequestServer(
                 return new Read(
                     Admit(call, caller), read.Consistency, TimeSpan.FromMilliseconds(read.MaxStalenessMs),
                     node.Applier.IndexOf(read.MinIndex ?? 0));
+            case ChangeMembership change when node.Gate.RefusalOf(change) is { } stranger:
+                // Its operator may just have emptied it, so the client tries again until its time is up.
+                requests.Answer(caller, new CommandAnswer.NotCommitted(stranger));
+                break;
             case ChangeMembership change:
                 return new ChangeMembers(Admit(call, caller), change);
             case TransferLeadership order: return new StartTransfer(Admit(call, caller), order.To);

@@ -1,4 +1,5 @@
 using Raft.Actors.Client;
+using Raft.Actors.Consensus;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
@@ -41,7 +42,7 @@ public sealed class RestoredNodesSpecs
     }
 
     [Fact]
-    public void A_second_restore_beside_the_running_nodes_raises_the_alarm_on_both_sides()
+    public void A_second_restore_beside_running_nodes_raises_the_alarm_and_cannot_be_added_until_it_is_emptied()
     {
         _three.ForEach(server => Restore(server, Monday));
         AwaitReady(_three);
@@ -53,6 +54,16 @@ public sealed class RestoredNodesSpecs
 
         Assert.Contains("another history", _three[0].Status.Problem());
         Assert.Equal([_three[0].Id], _site.Leader!.Status.OtherHistories);
+        Assert.Contains("another history", Assert.IsType<CommandAnswer.NotCommitted>(Add()).Reason);
+
+        _three[0].Wipe();
+        _three[0].Start();
+        _site.Cluster.Run(Site.Ms(1000));
+        Assert.IsNotType<CommandAnswer.NotCommitted>(Add());
+        AwaitReady(_three);
+
+        ClientAnswer? Add() => _site.Ask(
+            _site.Leader!, Reconfiguration.With(_site.Leader!.Ledger.Configuration, _three[0].Member, votes: true));
     }
 
     [Fact]
