@@ -199,7 +199,8 @@ public sealed class FeatureLevelSpecs
 
         var members = leader.Replica.Ledger.Configuration;
         Assert.Equal(new FeatureLevel(New, 1), members.Levels);
-        Assert.All(members.Members.Values, member => Assert.Equal(1, member.LibraryLevel));
+        Assert.Equal(
+            [FeatureLevel.KnownLibrary, 1, 1], members.Members.Values.Select(member => member.LibraryLevel));
     }
 
     [Fact]
