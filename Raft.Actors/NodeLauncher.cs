@@ -70,7 +70,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             setup.Peers);
         var group = new RaftGroup(system, setup.Group, settings, own, stopped.Task);
         link.Runner = (handlers, attempts) =>
-            EffectRunner.Props(group.Name, settings.Node, group.Client, handlers, attempts);
+            EffectRunner.Props(group.Name, settings.Node, group.Client, handlers, attempts, settings.HoldsEffects);
         link.Front = GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership);
         return group;
     }
@@ -101,6 +101,10 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
                     + "state. Override EstimatedBytes", group, machine.GetType().Name);
         }
 
+        if (settings.HoldsEffects && machine is RaftMachine)
+            system.Log.Warning(
+                "Group {0} runs no effects on {1}, because raft.hold-effects is on. They stay pending. Unless this is "
+                + "a drill, remove the setting and restart the node", group, settings.Node);
         if (Driver.ImageCheck.SkipsRestoreOf(machine))
             system.Log.Info(
                 "Group {0} does not check that {1} can restore its snapshots, before they replace the log. Override "

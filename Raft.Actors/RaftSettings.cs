@@ -18,6 +18,9 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>The time limit for a command or a query that is sent to the group as an actor.</summary>
     public TimeSpan AskTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Whether the node leaves all effects pending while it leads.</summary>
+    internal bool HoldsEffects { get; init; }
+
     /// <summary>The memory that all groups of the process share, in bytes.</summary>
     internal long MemoryBytes { get; init; } = MemoryPlans.HeapBytes;
 
@@ -76,6 +79,7 @@ public sealed record RaftSettings : NodeSettings
             ArchiveShare = read.Share("snapshot.archive-share", 0, 1),
             SessionIdleLimit = read.Span("session-idle-limit", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)),
             AskTimeout = read.Span("ask-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
+            HoldsEffects = read.Switch("hold-effects"),
             Warnings = read.Warnings,
         };
     }

@@ -11,11 +11,12 @@ namespace Raft.Actors.Client;
 
 /// <summary>
 /// Runs the effects during one term of a leader. It only proposes their results, and the state machine ignores one that
-/// comes twice. So two of these actors on different nodes do no harm.
+/// comes twice. So two of these actors on different nodes do no harm. With <c>raft.hold-effects</c> it only reports
+/// the pending ones.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and attempts outlive the actor")]
 internal sealed class EffectRunner(
-    string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts)
+    string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts, bool isHeld)
     : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(10);
@@ -33,9 +34,14 @@ internal sealed class EffectRunner(
 
     private long NowMs => (long)client.Time.GetElapsedTime(_begun).TotalMilliseconds;
 
+    private string? Problem =>
+        isHeld && _agenda.Effects.Count > 0 ? $"held effects: {_agenda.Effects.Count}, because raft.hold-effects is on"
+        : _effects.Problem is { } one ? $"failing effects: {_effects.Failing}. {one}"
+        : null;
+
     public static Props Props(
-        string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts) =>
-        Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers, attempts));
+        string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts, bool isHeld) =>
+        Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers, attempts, isHeld));
 
     protected override void PostStop()
     {
@@ -60,10 +66,10 @@ internal sealed class EffectRunner(
 
     private void Advance(long nowMs)
     {
-        foreach (var attempt in _effects.Take(_agenda, nowMs))
+        foreach (var attempt in _effects.Take(isHeld ? Agenda.Empty : _agenda, nowMs))
             _ = Run(attempt, Self);
         _metrics.Show(_agenda.TimerCount, _agenda.Effects.Count, _effects.Failing);
-        client.Link!.EffectProblem = _effects.Problem is { } one ? $"failing effects: {_effects.Failing}. {one}" : null;
+        client.Link!.EffectProblem = Problem;
         if (_effects.DueMs >= _wakeMs)
             return;
         _wakeMs = _effects.DueMs;
