@@ -110,7 +110,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
             CheckLevel(members);
             if (members.Base.Index == entry.Index && _rehearse is null)
                 abilities.BeginEpoch?.Invoke(members.Base.Position);
-            _members = members;
+            Adopt(members);
         }
 
         AppliedIndex = entry.Index;
@@ -241,7 +241,14 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
         Disk.Restore(image, since, members.PositionAt(index), lastChange);
         Disk.WhileOpen(() => Hashes.Restored(index, clockMs, hash));
         (AppliedIndex, ClockMs, _sessions) = (index, clockMs, sessions);
+        Adopt(members);
+    }
+
+    private void Adopt(ClusterConfiguration members)
+    {
         _members = members;
+        if (_rehearse is null)
+            abilities.Configure?.Invoke(members);
     }
 
     private static (long Index, long ClockMs, ulong Hash, Sessions Sessions) ReadHead(BinaryReader reader, byte format)

@@ -38,6 +38,9 @@ internal sealed record MachineAbilities
     /// <summary>The positions jump ahead to this one, after a restore or a recovery.</summary>
     public Action<long>? BeginEpoch { get; init; }
 
+    /// <summary>Gets the configuration under which the next commands apply, from an entry or a snapshot.</summary>
+    public Action<Protocol.ClusterConfiguration>? Configure { get; init; }
+
     // ---- the disk ----
 
     /// <summary>

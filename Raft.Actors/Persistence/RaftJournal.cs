@@ -22,8 +22,9 @@ internal sealed class RaftJournal : AsyncWriteJournal
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
-        var query = new JournalQuery(JournalRead.Highest, StoredName.Of(persistenceId));
-        var page = await _order.Run(persistenceId, _ => Client.Recover(query, cancellationToken)).ConfigureAwait(false);
+        var (actor, id) = (Writers.Caller, StoredName.Of(persistenceId));
+        var page = await _order.Run(persistenceId, _ => Client.Highest(id, cancellationToken)).ConfigureAwait(false);
+        _journal.Writers.Recovered(actor, persistenceId, page);
         if (page.End <= fromSequenceNr)         // no replay follows
             _journal.Recoveries.End(persistenceId);
         return page.End;
@@ -33,16 +34,17 @@ internal sealed class RaftJournal : AsyncWriteJournal
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback)
     {
-        var (id, reached) = (StoredName.Of(persistenceId), default(long?));
+        var (id, reached, position) = (StoredName.Of(persistenceId), default(long?), 0L);
         var newer = _journal.Recoveries.End(persistenceId);
         for (var next = max > 0 ? From(fromSequenceNr) : null; next is not null;)
         {
             var page = await next.ConfigureAwait(false);
-            if (reached is null ? await HasMissedSnapshot(page).ConfigureAwait(false) : page.DeletedTo > reached)
+            if (page.End < toSequenceNr
+                || (reached is null ? await HasMissedSnapshot(page).ConfigureAwait(false) : page.DeletedTo > reached))
                 throw new RaftJournalException(
                     JournalProblem.StaleWriter,
                     $"Another actor has deleted events of {persistenceId} during this recovery. It must begin again");
-            reached = page.Reached;
+            (reached, position) = (page.Reached, page.Position);
             // The node reads the next page while this one is deserialized.
             next = reached < Math.Min(toSequenceNr, page.End) && page.Items.Count < max
                 ? From(page.Reached + 1)
@@ -55,13 +57,13 @@ internal sealed class RaftJournal : AsyncWriteJournal
         async Task<bool> HasMissedSnapshot(JournalPage first) => first.DeletedTo >= fromSequenceNr
             && newer is { } query && (await Client.Read(query).ConfigureAwait(false)).Items.Count > 0;
 
-        // The first page shows all acknowledged deletes. Events never change, so later pages need only a node that has
-        // the last one.
+        // The first page shows all acknowledged deletes. A later one needs only a node that is as far as the page
+        // before it. A node that is behind could still have an earlier life of the id.
         async Task<JournalPage> From(long number)
         {
             var query = new JournalQuery(JournalRead.EventsOfId, id, Interval.Of(number, toSequenceNr));
             var near = reached is null ? null : await Client.Group.Peek(query).ConfigureAwait(false);
-            return near is { IsImporting: false } && near.End >= toSequenceNr
+            return near is { IsImporting: false } && near.Position >= position
                 ? near
                 : await Client.Read(query).ConfigureAwait(false);
         }
@@ -70,7 +72,8 @@ internal sealed class RaftJournal : AsyncWriteJournal
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
         messages.ToList() is [var first, ..] writes
-            ? _order.Run(first.PersistenceId, new WriteCall(writes, Client, _payloads).Run)
+            ? _order.Run(
+                first.PersistenceId, new WriteCall(writes, Client, _payloads, WriterOf(first.PersistenceId)).Run)
             : Task.FromResult<IImmutableList<Exception?>?>(null);
 
     // The first step hides all events from the actor, so its next write need not wait for the others.
@@ -78,7 +81,10 @@ internal sealed class RaftJournal : AsyncWriteJournal
         string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
     {
         var delete = new DeleteEvents(StoredName.Of(persistenceId), Math.Max(0, toSequenceNr));
-        var first = await _order.Run(persistenceId, since => Client.Run(delete, since)).ConfigureAwait(false);
-        await Client.Finish(first, upTo => delete with { UpTo = upTo }).ConfigureAwait(false);
+        var writer = WriterOf(persistenceId);
+        var first = await _order.Run(persistenceId, since => Client.Run(delete, since, writer)).ConfigureAwait(false);
+        await Client.FinishDelete(delete.Id, first).ConfigureAwait(false);
     }
+
+    private Writer? WriterOf(string id) => _journal.Writers.Of(Writers.Caller, id);
 }

@@ -6,7 +6,7 @@ public enum JournalProblem
     /// <summary>No majority has responded in time. A write may be stored all the same: a recovery shows it.</summary>
     Unavailable,
 
-    /// <summary>Another actor with the same persistence id has changed the journal. Recover again.</summary>
+    /// <summary>Another actor has changed or forgotten the persistence id, or a restore has. Recover again.</summary>
     StaleWriter,
 
     /// <summary>The journal is at its size limit. Recoveries, queries, snapshots and deletes still work.</summary>

@@ -16,7 +16,7 @@ namespace Raft.Persistence;
 
 /// <summary>
 /// A replicated journal in this process: its node, or its client if other processes have the nodes. Persistent actors
-/// do not need this class. It starts a journal without Akka.Hosting, and gives operators its group.
+/// need this class only to forget an id. It starts a journal without Akka.Hosting, and gives operators its group.
 /// </summary>
 public sealed class RaftPersistence
 {
@@ -63,6 +63,8 @@ public sealed class RaftPersistence
 
     internal Recoveries Recoveries { get; } = new();
 
+    internal Writers Writers { get; } = new();
+
     /// <summary>
     /// <see cref="Hocon"/> with the settings of the library. Without Akka.Hosting, make it the fallback of the
     /// configuration with which the actor system starts.
@@ -99,6 +101,32 @@ public sealed class RaftPersistence
         var name = JournalNode.PrepareOffline(options, group);
         await RaftOffline.Open(group, options, work).ConfigureAwait(false);
         name.Keep(options.Node!);
+    }
+
+    /// <summary>
+    /// Removes a persistence id with its events, its snapshots and its highest sequence number. A recovery sees all of
+    /// them or none, and a later actor with this id begins at number 1. Actors that have recovered the removed events
+    /// can no longer write, delete or save snapshots. The task completes when no query returns anything of the id.
+    /// </summary>
+    /// <param name="persistenceId">The id. If the journal does not have it, nothing happens.</param>
+    /// <param name="actor">
+    /// The persistent actor that ends its own life, or null to remove whatever the id has. An actor that has events
+    /// cannot remove a later life of the id.
+    /// </param>
+    /// <remarks>
+    /// All processes that use the journal must have version 0.5.0 or later. The first call rules out a return to an
+    /// earlier version.
+    /// </remarks>
+    /// <exception cref="RaftJournalException">
+    /// The actor is stale, a node has an earlier version, or the journal is not available. In the last case the id may
+    /// be forgotten all the same.
+    /// </exception>
+    public async Task Forget(string persistenceId, IActorRef? actor = null)
+    {
+        ArgumentNullException.ThrowIfNull(persistenceId);
+        var forget = new JournalOperation.Forget(StoredName.Of(persistenceId));
+        var first = await Journal.Run(forget, null, Writers.Of(actor, persistenceId)).ConfigureAwait(false);
+        await Journal.FinishDelete(forget.Id, first).ConfigureAwait(false);
     }
 
     /// <summary>Whether a majority responds to this process now.</summary>

@@ -43,7 +43,7 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
         _log = Logging.GetLogger(system, this);
     }
 
-    /// <summary>Each id that has had an event, also a deleted one, in the order of their first events.</summary>
+    /// <summary>Each id that has had an event and is not forgotten, in the order of their first events.</summary>
     public Source<string, NotUsed> PersistenceIds() => Ids(isLive: true);
 
     /// <inheritdoc cref="PersistenceIds"/>

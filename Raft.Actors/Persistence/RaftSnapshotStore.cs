@@ -22,12 +22,14 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
     protected override async Task<SelectedSnapshot?> LoadAsync(
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
+        var actor = Writers.Caller;
         var query = new JournalQuery(
             JournalRead.Snapshot, StoredName.Of(persistenceId), NumbersOf(criteria), TicksOf(criteria));
         var found = await _order
             .Run(persistenceId, _ => Client.Load(query, one => Client.Recover(one, cancellationToken)))
             .ConfigureAwait(false);
         _journal.Recoveries.Loaded(persistenceId, query, found?.Number ?? 0);
+        _journal.Writers.Loaded(actor, persistenceId, found);
         return found is null ? null : new SelectedSnapshot(
             new SnapshotMetadata(persistenceId, found.Number, new DateTime(found.Ticks, DateTimeKind.Utc)),
             _payloads.Read(Payload.Read(found.Bytes)));
@@ -37,7 +39,8 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
         SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
         _journal.Recoveries.End(metadata.PersistenceId);
-        return _order.Run(metadata.PersistenceId, since => Client.Save(Serialize, since));
+        var writer = _journal.Writers.Of(Writers.Caller, metadata.PersistenceId);
+        return _order.Run(metadata.PersistenceId, since => Client.Save(Serialize, since, writer));
 
         StoredSnapshot Serialize() => new(
             StoredName.Of(metadata.PersistenceId), metadata.SequenceNr, metadata.Timestamp.Ticks,
@@ -68,11 +71,15 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
     private static Interval TicksOf(SnapshotSelectionCriteria criteria) =>
         new(criteria.MinTimestamp?.Ticks ?? 0, criteria.MaxTimeStamp.Ticks);
 
-    private Task<JournalResult> Delete(string id, Interval numbers, Interval ticks) => _order.Run(id, async since =>
+    private Task<JournalResult> Delete(string id, Interval numbers, Interval ticks)
     {
-        var delete = new JournalOperation.DeleteSnapshots(StoredName.Of(id), numbers, ticks);
-        var first = await Client.Run(delete, since).ConfigureAwait(false);
-        return await Client.Finish(first, next => delete with { Numbers = new(next, numbers.Most) })
-            .ConfigureAwait(false);
-    });
+        var writer = _journal.Writers.Of(Writers.Caller, id);
+        return _order.Run(id, async since =>
+        {
+            var delete = new JournalOperation.DeleteSnapshots(StoredName.Of(id), numbers, ticks);
+            var first = await Client.Run(delete, since, writer).ConfigureAwait(false);
+            return await Client.Finish(first, next => delete with { Numbers = new(next, numbers.Most) }, writer)
+                .ConfigureAwait(false);
+        });
+    }
 }

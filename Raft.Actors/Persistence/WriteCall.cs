@@ -9,7 +9,7 @@ namespace Raft.Persistence;
 /// The atomic writes that an actor has given the journal at once. They can be any number, so they are serialized and
 /// stored in portions, each after the one before it.
 /// </summary>
-internal sealed class WriteCall(List<AtomicWrite> writes, JournalClient client, Payloads payloads)
+internal sealed class WriteCall(List<AtomicWrite> writes, JournalClient client, Payloads payloads, Writer? writer)
 {
     private Exception?[]? _rejections;
     private int _next;
@@ -20,11 +20,12 @@ internal sealed class WriteCall(List<AtomicWrite> writes, JournalClient client, 
         for (; _next < writes.Count; since = client.Group.Time.GetTimestamp())
         {
             var first = writes[_next];
-            var result = await client.Write(NextPortion, since).ConfigureAwait(false);
+            var result = await client.Write(NextPortion, since, writer).ConfigureAwait(false);
             // A failure, and no rejection: after that the actor would go on with its old state.
             if (result.Outcome == JournalOutcome.Fenced)
                 throw Stale(first.PersistenceId, first.LowestSequenceNr - 1, result.Number);
             JournalClient.Checked(result);
+            writer?.Wrote(result.Position);
         }
 
         return _rejections?.ToImmutableList();
@@ -34,7 +35,7 @@ internal sealed class WriteCall(List<AtomicWrite> writes, JournalClient client, 
         JournalProblem.StaleWriter,
         $"The actor {id} writes after number {known}, but its journal ends at {highest}. " + (highest > known
             ? "Another actor with this persistence id has written. This one must recover again"
-            : "The journal was restored from a backup, or the actor's snapshot belongs to another journal"));
+            : "The id was forgotten, the journal was restored, or the actor's snapshot belongs to another journal"));
 
     private JournalOperation.Append NextPortion()
     {

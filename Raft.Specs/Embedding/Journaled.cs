@@ -2,6 +2,7 @@ using System.Data.Common;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Akka.Persistence;
 using Microsoft.Extensions.Configuration;
 using Raft.Actors.Client;
 using Raft.Persistence;
@@ -42,5 +43,23 @@ public static class Journaled
         cluster.Crash(cluster.Nodes[0]);
         var balance = cluster.Wait(cluster.Nodes[1].System.ActorOf(account).Ask(getBalance));
         return balance;
+    }
+
+    public sealed record Close;
+
+    public sealed class Order : ReceivePersistentActor
+    {
+        public Order(string id)
+        {
+            PersistenceId = id;
+            RecoverAny(_ => { });
+            CommandAsync<Close>(async _ =>
+            {
+                await RaftPersistence.Get(Context.System).Forget(PersistenceId, Self);
+                Context.Stop(Self);
+            });
+        }
+
+        public override string PersistenceId { get; }
     }
 }

@@ -19,13 +19,14 @@ internal sealed class CommandLane(GroupCalls group, CommandKind kind)
 
     /// <param name="operation">The operation. It must fit into a command.</param>
     /// <param name="since">When its caller began to wait.</param>
-    public Task<JournalResult> Send(ReadOnlyMemory<byte> operation, long since)
+    /// <param name="writer">The actor that asks for it, or null.</param>
+    public Task<JournalResult> Send(ReadOnlyMemory<byte> operation, long since, Writer? writer = null)
     {
-        var waiting = new Waiting(operation, since);
+        var waiting = new Waiting(writer?.Guard is { } guard ? [guard.ToBytes(), operation] : [operation], since);
         lock (_waiting)
         {
             _waiting.Enqueue(waiting);
-            _waitingBytes += operation.Length;
+            _waitingBytes += waiting.Bytes;
         }
 
         SendNext(ended: 0);
@@ -44,11 +45,11 @@ internal sealed class CommandLane(GroupCalls group, CommandKind kind)
             {
                 if (group.IsLate(next.Since))
                     (late ??= []).Add(_waiting.Dequeue());
-                else if ((room -= next.Operation.Length + JournalCommand.Overhead) >= 0 || batch is null)
+                else if ((room -= next.Bytes) >= 0 || batch is null)
                     (batch ??= []).Add(_waiting.Dequeue());
                 else
                     break;
-                _waitingBytes -= next.Operation.Length;
+                _waitingBytes -= next.Bytes;
             }
 
             _inProgress += batch is null ? 0 : 1;
@@ -61,12 +62,13 @@ internal sealed class CommandLane(GroupCalls group, CommandKind kind)
 
     private async Task Run(List<Waiting> batch)
     {
-        var (results, failure) = (default(JournalResult[]), default(Exception));
+        var (results, position, failure) = (default(JournalResult[]), 0L, default(Exception));
         try
         {
-            var command = JournalCommand.Of(kind, batch.ConvertAll(one => one.Operation));
+            List<ReadOnlyMemory<byte>> operations = [.. batch.SelectMany(one => one.Operations)];
+            var command = JournalCommand.Of(kind, operations);
             var answer = await group.Execute(command, batch.Max(one => one.Since)).ConfigureAwait(false);
-            results = JournalResult.Read(answer, batch.Count);
+            (results, position) = (JournalResult.Read(answer.Result, operations.Count), answer.Index);
         }
         catch (Exception broken)
         {
@@ -74,21 +76,26 @@ internal sealed class CommandLane(GroupCalls group, CommandKind kind)
         }
 
         SendNext(ended: 1);
-        for (var i = 0; i < batch.Count; i++)
+        var last = -1;
+        foreach (var waiting in batch)
         {
+            last += waiting.Operations.Length;
             if (results is not null)
-                batch[i].SetResult(results[i]);
+                waiting.SetResult(results[last] with { Position = position });
             else                                // each gets its own, because an exception collects all its throws
-                batch[i].SetException(failure is RaftJournalException known
+                waiting.SetException(failure is RaftJournalException known
                     ? new RaftJournalException(known.Problem, known.Message)
                     : new InvalidOperationException(failure!.Message, failure));
         }
     }
 
     // Its caller continues on the lane's thread: it only tells its actor, which is cheaper than a change of threads.
-    private sealed class Waiting(ReadOnlyMemory<byte> operation, long since) : TaskCompletionSource<JournalResult>
+    private sealed class Waiting(ReadOnlyMemory<byte>[] operations, long since) : TaskCompletionSource<JournalResult>
     {
-        public ReadOnlyMemory<byte> Operation => operation;
+        /// <summary>The operation, after its guard if it has one.</summary>
+        public ReadOnlyMemory<byte>[] Operations => operations;
+
+        public int Bytes { get; } = operations.Sum(one => one.Length + JournalCommand.Overhead);
 
         public long Since => since;
     }

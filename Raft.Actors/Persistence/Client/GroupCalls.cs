@@ -42,8 +42,8 @@ internal sealed class GroupCalls(
     /// <summary>Waits a moment before the next try.</summary>
     public Task Rest() => Task.Delay(Pause, Time);
 
-    /// <summary>Replicates a command once, and returns its result.</summary>
-    public async Task<ReadOnlyMemory<byte>> Execute(ReadOnlyMemory<byte> command, long since)
+    /// <summary>Replicates a command once, and returns its result and its position.</summary>
+    public async Task<CommandAnswer.Committed> Execute(ReadOnlyMemory<byte> command, long since)
     {
         for (; ; await Rest().ConfigureAwait(false))
         {
@@ -54,7 +54,7 @@ internal sealed class GroupCalls(
                     _hasAnswered = true;
                     if (JournalCommand.KindOf(command) != CommandKind.Reserved)
                         FullBecause = null;
-                    return committed.Result;
+                    return committed;
                 case CommandAnswer.Busy when !IsLate(since):
                     break;
                 case CommandAnswer.StateFull full:
@@ -78,7 +78,7 @@ internal sealed class GroupCalls(
             if (answer is ReadAnswer.Value value)
             {
                 _hasAnswered = true;
-                return JournalPage.Read(value.Result);
+                return PageOf(value);
             }
 
             if (HasEnded || Left() <= Pause)
@@ -118,7 +118,10 @@ internal sealed class GroupCalls(
     public async Task<JournalPage?> Peek(JournalQuery query) =>
         client.Near is { Link: { Serving.IsLagging: false, CannotServe: false } } near
         && await near.Read(query.ToBytes(), ReadConsistency.Stale, TimeSpan.Zero).ConfigureAwait(false)
-            is ReadAnswer.Value value ? JournalPage.Read(value.Result) : null;
+            is ReadAnswer.Value value ? PageOf(value) : null;
+
+    private static JournalPage PageOf(ReadAnswer.Value value) =>
+        JournalPage.Read(value.Result) with { Position = value.AppliedIndex };
 
     private static TimeSpan AtLeastOnce(TimeSpan left) => left > Pause ? left : Pause;
 

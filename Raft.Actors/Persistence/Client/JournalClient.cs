@@ -5,7 +5,11 @@ using static Raft.Persistence.Machine.JournalOperation;
 namespace Raft.Persistence;
 
 /// <summary>A snapshot as bytes.</summary>
-internal sealed record StoredSnapshot(ReadOnlyMemory<byte> Id, long Number, long Ticks, ReadOnlyMemory<byte> Bytes);
+internal sealed record StoredSnapshot(ReadOnlyMemory<byte> Id, long Number, long Ticks, ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>The position at which it was loaded.</summary>
+    public long Position { get; init; }
+}
 
 /// <summary>
 /// The operations of a journal with data of any allowed size. What does not fit into a command is uploaded in parts.
@@ -17,7 +21,7 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     private const int FieldBytes = 64;
 
     private readonly CommandLane _writes = new(group, CommandKind.Writes), _deletes = new(group, CommandKind.Deletes),
-        _reserved = new(group, CommandKind.Reserved);
+        _reserved = new(group, CommandKind.Reserved), _forgets = new(group, CommandKind.Forgets);
 
     public GroupCalls Group => group;
 
@@ -34,8 +38,23 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     public async Task<JournalPage> Recover(JournalQuery query, CancellationToken cancel) =>
         Whole(await group.Recover(query, cancel).ConfigureAwait(false));
 
+    /// <summary>
+    /// Reads the highest number of an id for a recovery. If the id is forgotten and still has rows, this removes them
+    /// first, so the actor can begin its next life even if the caller of that delete has crashed.
+    /// </summary>
+    public async Task<JournalPage> Highest(ReadOnlyMemory<byte> id, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var page = await Recover(new(JournalRead.Highest, id), cancel).ConfigureAwait(false);
+            if (!page.IsEnding)
+                return page;
+            await FinishDelete(id, new(JournalOutcome.Unfinished)).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Creates an operation when there is room for its bytes, and carries it out.</summary>
-    public Task<JournalResult> Write(Func<JournalOperation> create, long since) => Pending.Use(
+    public Task<JournalResult> Write(Func<JournalOperation> create, long since, Writer? writer = null) => Pending.Use(
         () =>
         {
             var operation = group.IsLate(since) ? throw group.Overdue() : create();
@@ -43,33 +62,46 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
             return ((Lane: LaneOf(operation), Bytes: bytes), bytes.Length);
         },
         one => one.Bytes.Length <= PartBytes
-            ? one.Lane.Send(one.Bytes, since)
-            : Upload(one.Lane, one.Bytes, upload => new RunUpload(upload)));
+            ? one.Lane.Send(one.Bytes, since, writer)
+            : Upload(one.Lane, one.Bytes, upload => new RunUpload(upload), writer));
 
     /// <summary>The same for a snapshot. It replaces an older one only when all its parts are there.</summary>
-    public async Task<JournalResult> Save(Func<StoredSnapshot> create, long since) => Checked(await Pending.Use(
-        () =>
+    public async Task<JournalResult> Save(Func<StoredSnapshot> create, long since, Writer? writer = null)
+    {
+        return Checked(await Pending.Use(Create, Store).ConfigureAwait(false));
+
+        (StoredSnapshot, long) Create()
         {
             var one = group.IsLate(since) ? throw group.Overdue() : create();
             RaftJournalException.ThrowIfAbove(one.Bytes.Length, JournalLimits.SnapshotBytes, "A snapshot");
             return (one, one.Bytes.Length);
-        },
-        one => one.Bytes.Length <= PartBytes
-            ? Send(new SaveSnapshot(one.Id, one.Number, one.Ticks, 0, one.Bytes), since)
-            : Upload(_reserved, one.Bytes, upload => new SaveSnapshot(one.Id, one.Number, one.Ticks, upload, default)))
-        .ConfigureAwait(false));
+        }
+
+        Task<JournalResult> Store(StoredSnapshot one)
+        {
+            var save = new SaveSnapshot(one.Id, one.Number, one.Ticks, 0, one.Bytes);
+            return one.Bytes.Length <= PartBytes
+                ? Send(save, since, writer)
+                : Upload(_reserved, one.Bytes, upload => save with { Upload = upload, Bytes = default }, writer);
+        }
+    }
 
     /// <summary>Carries out a small operation, or one step of a delete.</summary>
-    public async Task<JournalResult> Run(JournalOperation operation, long? since = null) =>
-        Checked(await Send(operation, since).ConfigureAwait(false));
+    public async Task<JournalResult> Run(JournalOperation operation, long? since = null, Writer? writer = null) =>
+        Checked(await Send(operation, since, writer).ConfigureAwait(false));
 
     /// <summary>Carries out the remaining steps of a delete. Each has the whole timeout.</summary>
-    public async Task<JournalResult> Finish(JournalResult result, Func<long, JournalOperation> next)
+    public async Task<JournalResult> Finish(
+        JournalResult result, Func<long, JournalOperation> next, Writer? writer = null)
     {
         while (result.Outcome == JournalOutcome.Unfinished)
-            result = await Run(next(result.Number)).ConfigureAwait(false);
+            result = await Run(next(result.Number), null, writer).ConfigureAwait(false);
         return result;
     }
+
+    /// <summary>Removes the rows that a delete has hidden. It hides no more, so it cannot harm a later life.</summary>
+    public Task FinishDelete(ReadOnlyMemory<byte> id, JournalResult first) =>
+        Finish(first, _ => new DeleteEvents(id, 0));
 
     /// <summary>Loads the snapshot that a query selects, or returns null.</summary>
     public async Task<StoredSnapshot?> Load(JournalQuery query, Func<JournalQuery, Task<JournalPage>> read)
@@ -77,11 +109,11 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
         var since = group.Time.GetTimestamp();
         do
         {
-            if (await read(query).ConfigureAwait(false) is not { Items: [var found, var first] })
+            if (await read(query).ConfigureAwait(false) is not { Items: [var found, var first] } page)
                 return null;
             var entry = SnapshotEntry.Read(found.Bytes);
             if (await Join(entry.Parts, first.Bytes, read).ConfigureAwait(false) is { } bytes)
-                return new StoredSnapshot(query.Name, found.Number, entry.Ticks, bytes);
+                return new StoredSnapshot(query.Name, found.Number, entry.Ticks, bytes) { Position = page.Position };
         }
         while (!group.IsLate(since));
         throw new RaftJournalException(JournalProblem.StaleWriter, "Another actor keeps replacing the snapshot");
@@ -91,6 +123,13 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     public static JournalResult Checked(JournalResult result) => result.Outcome switch
     {
         JournalOutcome.Done or JournalOutcome.Unfinished => result,
+        JournalOutcome.Forgotten or JournalOutcome.Fenced => throw new RaftJournalException(
+            JournalProblem.StaleWriter,
+            "The persistence id was forgotten after this actor had recovered. The actor must stop, or recover again"),
+        JournalOutcome.Restored => throw new RaftJournalException(
+            JournalProblem.StaleWriter,
+            "The journal was restored or recovered while this actor ran, so the actor may know events that are lost. "
+            + "It must recover again"),
         JournalOutcome.Importing => throw RaftJournalException.Importing(),
         JournalOutcome.Expired => throw new RaftJournalException(
             JournalProblem.Unavailable, "A large write was interrupted for so long that the journal has dropped it"),
@@ -121,8 +160,8 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
         return whole.Written;
     }
 
-    private Task<JournalResult> Send(JournalOperation operation, long? since = null) =>
-        LaneOf(operation).Send(operation.ToBytes(), since ?? group.Time.GetTimestamp());
+    private Task<JournalResult> Send(JournalOperation operation, long? since = null, Writer? writer = null) =>
+        LaneOf(operation).Send(operation.ToBytes(), since ?? group.Time.GetTimestamp(), writer);
 
     /// <summary>
     /// Before an entity can delete events, Cluster.Sharding records its start, and the entity saves a snapshot. So both
@@ -130,6 +169,7 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     /// </summary>
     private CommandLane LaneOf(JournalOperation operation) => operation switch
     {
+        Forget => _forgets,
         { MayGrow: false } => _deletes,
         SaveSnapshot => _reserved,
         Append { Id.Span: var id } when id.StartsWith("/sharding/"u8) || id.StartsWith("/system/sharding/"u8) =>
@@ -138,7 +178,7 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     };
 
     private async Task<JournalResult> Upload(
-        CommandLane lane, ReadOnlyMemory<byte> bytes, Func<long, JournalOperation> use)
+        CommandLane lane, ReadOnlyMemory<byte> bytes, Func<long, JournalOperation> use, Writer? writer)
     {
         var (upload, count) = (0L, (bytes.Length + PartBytes - 1) / PartBytes);
         try
@@ -149,7 +189,7 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
                 upload = Checked(await Step(new AddPart(upload, count, part)).ConfigureAwait(false)).Number;
             }
 
-            return await Step(use(upload)).ConfigureAwait(false);
+            return await Step(use(upload), writer).ConfigureAwait(false);
         }
         catch (RaftJournalException refusal) when (refusal.Problem == JournalProblem.Full && upload != 0)
         {
@@ -158,6 +198,7 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
             throw;
         }
 
-        Task<JournalResult> Step(JournalOperation step) => lane.Send(step.ToBytes(), group.Time.GetTimestamp());
+        Task<JournalResult> Step(JournalOperation step, Writer? guarded = null) =>
+            lane.Send(step.ToBytes(), group.Time.GetTimestamp(), guarded);
     }
 }

@@ -67,10 +67,11 @@ internal sealed class JournalContents(RaftGroup group) : IJournalContents
             return item;
         }));
 
-    public string Describe(ReadOnlyMemory<byte> command) => JournalCommand.Read(command) is not { } all
-        ? "unreadable"
-        : string.Join("; ", all.Take(ShownOperations).Select(TextOf))
-            + (all.Count > ShownOperations ? $"; and {all.Count - ShownOperations} more" : "");
+    public string Describe(ReadOnlyMemory<byte> command) =>
+        JournalCommand.Read(command)?.FindAll(one => one is not JournalOperation.Guard) is not { } all
+            ? "unreadable"
+            : string.Join("; ", all.Take(ShownOperations).Select(TextOf))
+                + (all.Count > ShownOperations ? $"; and {all.Count - ShownOperations} more" : "");
 
     private static string TextOf(JournalOperation? operation) => operation switch
     {
@@ -78,6 +79,7 @@ internal sealed class JournalContents(RaftGroup group) : IJournalContents
         JournalOperation.DeleteEvents one => $"delete events of {StoredName.TextOf(one.Id)} up to {one.UpTo}",
         JournalOperation.SaveSnapshot one => $"save snapshot {one.Number} of {StoredName.TextOf(one.Id)}",
         JournalOperation.DeleteSnapshots one => $"delete snapshots of {StoredName.TextOf(one.Id)}",
+        JournalOperation.Forget one => $"forget {StoredName.TextOf(one.Id)}",
         _ => operation?.GetType().Name ?? "unreadable",
     };
 

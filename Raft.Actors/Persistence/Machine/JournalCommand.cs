@@ -13,11 +13,17 @@ internal enum CommandKind : byte
 
     /// <summary>Writes that must precede a delete. They may use <see cref="JournalLimits.ReserveBytes"/>.</summary>
     Reserved,
+
+    /// <summary>
+    /// It forgets ids, and needs <see cref="JournalLives.Level"/>. It has no writes, so the end of one life and the
+    /// beginning of the next never share a position.
+    /// </summary>
+    Forgets,
 }
 
 /// <summary>
-/// A command of a journal: its kind, and a list of operations. An operation of a later version needs another kind,
-/// with a feature level.
+/// A command of a journal: its kind, and a list of operations. An operation of a later version needs a feature level.
+/// Unless it may be ignored below that level, it also needs another kind.
 /// </summary>
 internal static class JournalCommand
 {
@@ -29,7 +35,11 @@ internal static class JournalCommand
 
     public static bool IsKnown(ReadOnlyMemory<byte> command) => Enum.IsDefined(KindOf(command));
 
-    public static bool MayGrow(ReadOnlyMemory<byte> command) => KindOf(command) != CommandKind.Deletes;
+    public static int LevelOf(ReadOnlyMemory<byte> command) =>
+        !IsKnown(command) ? int.MaxValue : KindOf(command) == CommandKind.Forgets ? JournalLives.Level : 0;
+
+    public static bool MayGrow(ReadOnlyMemory<byte> command) =>
+        KindOf(command) is not (CommandKind.Deletes or CommandKind.Forgets);
 
     public static ReadOnlyMemory<byte> Of(CommandKind kind, IReadOnlyList<ReadOnlyMemory<byte>> operations)
     {
@@ -47,9 +57,14 @@ internal static class JournalCommand
             return null;
         var (reader, all) = (new CompactReader(command[1..]), new List<JournalOperation?>());
         while (reader is { Complete: false, Broken: false })
-            all.Add(JournalOperation.Read(reader.Blob()) is { } one && (MayGrow(command) || !one.MayGrow) ? one : null);
+            all.Add(JournalOperation.Read(reader.Blob()) is { } one && Fits(one, command) ? one : null);
         return reader.Broken ? null : all;
     }
+
+    private static bool Fits(JournalOperation operation, ReadOnlyMemory<byte> command) =>
+        operation is JournalOperation.Forget
+            ? KindOf(command) == CommandKind.Forgets
+            : MayGrow(command) || !operation.MayGrow;
 }
 
 /// <summary>What became of an operation.</summary>
@@ -60,7 +75,7 @@ internal enum JournalOutcome : byte
     /// <summary>A delete has done one step.</summary>
     Unfinished,
 
-    /// <summary>The writer does not know the highest number, which the result has.</summary>
+    /// <summary>The writer does not know the highest number, which the result has, or its id is ending.</summary>
     Fenced,
 
     /// <summary>An import has not been confirmed.</summary>
@@ -73,11 +88,20 @@ internal enum JournalOutcome : byte
     Expired,
 
     Invalid,
+
+    /// <summary>The guard's life of the id has ended. Only clients that send guards know this and the next.</summary>
+    Forgotten,
+
+    /// <summary>The guard is from before a restore or a recovery.</summary>
+    Restored,
 }
 
 /// <summary>The result of an operation. The operation says what the number means.</summary>
 internal readonly record struct JournalResult(JournalOutcome Outcome, long Number = 0)
 {
+    /// <summary>For a client: the position of the command.</summary>
+    public long Position { get; init; }
+
     public static ReadOnlyMemory<byte> Write(List<JournalResult> results) => results
         .Aggregate(new CompactWriter(results.Count * 2), (to, one) => to.Byte((byte)one.Outcome).Number(one.Number))
         .Written;
@@ -87,7 +111,7 @@ internal readonly record struct JournalResult(JournalOutcome Outcome, long Numbe
     {
         var (reader, results) = (new CompactReader(bytes), new JournalResult[count]);
         for (var i = 0; i < count; i++)
-            results[i] = new((JournalOutcome)reader.UpTo((byte)JournalOutcome.Invalid), reader.Number());
+            results[i] = new((JournalOutcome)reader.UpTo((byte)JournalOutcome.Restored), reader.Number());
         return reader.Complete ? results : throw new InvalidDataException("The response is not that of a journal.");
     }
 }

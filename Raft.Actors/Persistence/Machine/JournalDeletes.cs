@@ -4,9 +4,10 @@ namespace Raft.Persistence.Machine;
 
 /// <summary>
 /// The deletes of one command. They share a budget, so that no command delays a heartbeat. A delete of events is still
-/// atomic for their actor: its head hides them at once, and the rows go in steps.
+/// atomic for their actor: its head hides them at once, and the rows go in steps. So is the end of an id, whose head
+/// goes last.
 /// </summary>
-internal sealed class JournalDeletes(RowStore rows, int budget)
+internal sealed class JournalDeletes(RowStore rows, JournalParts parts, int budget)
 {
     private const int BytesOfAStep = 16 << 10, TagsOfAStep = 8;
 
@@ -21,17 +22,22 @@ internal sealed class JournalDeletes(RowStore rows, int budget)
         if (upTo > head.DeletedTo)
         {
             rows.Put((head with { DeletedTo = upTo }).ToRow(delete.Id.ToArray()), old);
-            if (purge is null)
-            {
-                rows.Put(purge = new Row(RowTable.Purges, delete.Id, 0, JournalFields.ValueOf(head.DeletedTo)));
-                rows.Head.Chores++;
-            }
+            purge ??= BeginPurge(delete.Id, head);
         }
 
         return new(purge is null || Purge(purge) ? Done : Unfinished, upTo);
     }
 
-    public JournalResult Delete(JournalOperation.DeleteSnapshots delete, JournalParts parts)
+    public JournalResult Forget(ReadOnlyMemory<byte> id)
+    {
+        var old = rows.View.Find(RowTable.Entities, id);
+        var head = EntityHead.Of(old);
+        JournalIds.Remove(rows, id, head);
+        rows.Put(new EntityHead(head.Highest, head.Highest, IsListed: false) { IsEnding = true }.ToRow(id), old);
+        return new(Purge(rows.View.Find(RowTable.Purges, id) ?? BeginPurge(id, head)) ? Done : Unfinished);
+    }
+
+    public JournalResult Delete(JournalOperation.DeleteSnapshots delete)
     {
         foreach (var row in rows.View.Range(RowTable.Snapshots, delete.Id, delete.Numbers.Least, delete.Numbers.Most))
         {
@@ -48,21 +54,34 @@ internal sealed class JournalDeletes(RowStore rows, int budget)
         return new(Done);
     }
 
-    public JournalResult PurgeAny() => new(rows.View.From(Row.Key(RowTable.Purges)).All(Purge) ? Done : Unfinished);
+    public JournalResult PurgeAny() => new(
+        rows.View.From(Row.Key(RowTable.Purges)).Where(row => row.Number != JournalIds.SweepNumber).All(Purge)
+            ? Done
+            : Unfinished);
 
     /// <summary>Each command does a little, so a delete also ends if its caller has crashed.</summary>
     public void PurgeLittle()
     {
         _left = (_left + 15) / 16;
         PurgeAny();
+        JournalIds.Sweep(rows, _left);
     }
 
-    /// <summary>Returns whether all deleted events of the id are gone.</summary>
+    private Row BeginPurge(ReadOnlyMemory<byte> id, EntityHead before)
+    {
+        var purge = new Row(RowTable.Purges, id, 0, JournalFields.ValueOf(before.DeletedTo));
+        rows.Put(purge);
+        rows.Head.Chores++;
+        return purge;
+    }
+
+    /// <summary>Returns whether all deleted events of the id are gone, and all its rows if it is forgotten.</summary>
     private bool Purge(Row purge)
     {
         var (id, done) = (purge.Name, JournalFields.NumberIn(purge));
-        var deletedTo = EntityHead.Of(rows.View.Find(RowTable.Entities, id)).DeletedTo;
-        foreach (var number in rows.View.Range(RowTable.Numbers, id, done + 1, deletedTo))
+        var entity = rows.View.Find(RowTable.Entities, id);
+        var head = EntityHead.Of(entity);
+        foreach (var number in rows.View.Range(RowTable.Numbers, id, done + 1, head.DeletedTo))
         {
             if (_left <= 0)
             {
@@ -78,6 +97,13 @@ internal sealed class JournalDeletes(RowStore rows, int budget)
             rows.Remove(stored);
             rows.Remove(number);
             _left -= 1 + (stored.Value.Length / BytesOfAStep) + (tags.Length / TagsOfAStep);
+        }
+
+        if (head.IsEnding)
+        {
+            if (Delete(new JournalOperation.DeleteSnapshots(id, Interval.All, Interval.All)).Outcome != Done)
+                return false;
+            rows.Remove(entity!);
         }
 
         rows.Remove(purge);

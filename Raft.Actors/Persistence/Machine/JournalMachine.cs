@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Persistence.Machine;
@@ -12,6 +13,7 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
     private const long LoadStepBytes = 32 << 20;
 
     private RowStore _rows = new();
+    private ClusterConfiguration _members = ClusterConfiguration.Empty;
     private StateFolder<RowFile>? _folder;
     private StateOpener<RowFile>? _opener;
 
@@ -20,6 +22,8 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
 
     /// <inheritdoc cref="MachineAbilities.SupportedBytes"/>
     public long SupportedBytes { get; init; } = long.MaxValue;
+
+    public int Level => JournalLives.Level;
 
     public long StateBytes => _rows.Head.Rows.Bytes;
 
@@ -32,6 +36,7 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
         Hashed = this,
         IsBuiltIn = true,
         StopsWhenOutnumbered = true,            // actors on both sides would store different events under one number
+        Configure = members => _members = members,
         Scrub = Scrub,
         Shrink = () => _rows.File?.Shrink(),
         SupportedBytes = SupportedBytes,
@@ -42,14 +47,19 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
 
     public bool MayGrow(ReadOnlyMemory<byte> command) => JournalCommand.MayGrow(command);
 
-    public int LevelOf(ReadOnlyMemory<byte> command) => JournalCommand.IsKnown(command) ? 0 : int.MaxValue;
+    public int LevelOf(ReadOnlyMemory<byte> command) => JournalCommand.LevelOf(command);
+
+    /// <remarks>Only a restore and a forgotten id need guards. Other journals can still go back to 0.4.0.</remarks>
+    public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
+        JournalLives.EpochStartOf(_members) > 0 ? new(JournalLives.Level) : default;
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         var operations = JournalCommand.Read(command)
             ?? throw new CommandFailedException("the bytes are not a command of the journal");
+        var lives = JournalLives.Of(context, _members);
         lock (_rows.Gate)
-            return JournalResult.Write(new JournalWriter(_rows, context, Limits).Apply(operations));
+            return JournalResult.Write(new JournalWriter(_rows, context, lives, Limits).Apply(operations));
     }
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)

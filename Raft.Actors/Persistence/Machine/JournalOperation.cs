@@ -19,10 +19,19 @@ internal abstract record JournalOperation
         ImportHighest,
         EndImport,
         DropUpload,
+        Guard,
+        Forget,
+    }
+
+    /// <summary>An operation of a persistent actor, which a <see cref="Guard"/> can stop.</summary>
+    public interface IOfId
+    {
+        ReadOnlyMemory<byte> Id { get; }
     }
 
     /// <summary>Whether it can add data.</summary>
-    public bool MayGrow => this is not (DeleteEvents or DeleteSnapshots or Purge or EndImport or DropUpload);
+    public bool MayGrow =>
+        this is not (DeleteEvents or DeleteSnapshots or Purge or EndImport or DropUpload or Guard or Forget);
 
     /// <summary>Returns null if the bytes are not a valid operation.</summary>
     public static JournalOperation? Read(ReadOnlyMemory<byte> bytes)
@@ -43,6 +52,8 @@ internal abstract record JournalOperation
             Kind.ImportHighest => new ImportHighest(from.Name(), from.Bounded()),
             Kind.EndImport => new EndImport(from.Bounded()),
             Kind.DropUpload => new DropUpload(from.Number()),
+            Kind.Guard => new Guard(from.Number()),
+            Kind.Forget => new Forget(from.Name()),
             _ => null,
         };
         return from.Complete ? read : null;
@@ -66,6 +77,8 @@ internal abstract record JournalOperation
         ImportHighest one => Begin(Kind.ImportHighest).Blob(one.Id.Span).Number(one.Highest),
         EndImport one => Begin(Kind.EndImport).Number(one.LastOffset),
         DropUpload one => Begin(Kind.DropUpload).Number(one.Upload),
+        Guard one => Begin(Kind.Guard).Number(one.KnownAt),
+        Forget one => Begin(Kind.Forget).Blob(one.Id.Span),
         _ => throw new InvalidOperationException($"{GetType().Name} has no format"),
     }).Written;
 
@@ -108,23 +121,38 @@ internal abstract record JournalOperation
     /// <param name="Last">The highest number afterwards.</param>
     /// <param name="Events">The events, with ascending numbers between the two.</param>
     public sealed record Append(ReadOnlyMemory<byte> Id, long After, long Last, IReadOnlyList<JournalEvent> Events)
-        : JournalOperation;
+        : JournalOperation, IOfId;
 
     /// <summary>
-    /// Hides events from their id at once, and removes some of their rows. If it is unfinished, repeat it with the
-    /// number of the result.
+    /// Hides events from their id at once, and removes some of their rows. If it is unfinished, repeat it with 0,
+    /// which only removes more rows.
     /// </summary>
-    public sealed record DeleteEvents(ReadOnlyMemory<byte> Id, long UpTo) : JournalOperation;
+    public sealed record DeleteEvents(ReadOnlyMemory<byte> Id, long UpTo) : JournalOperation, IOfId;
 
-    /// <summary>Removes more rows of any deleted events.</summary>
+    /// <summary>
+    /// Lets the next operation pass only if its id has the same life as at a position, and no restore has come since.
+    /// Before <see cref="JournalLives"/> it is an invalid operation and changes nothing, in all versions. So a client
+    /// can always send it, and is fenced from the moment at which the level rises.
+    /// </summary>
+    public sealed record Guard(long KnownAt) : JournalOperation;
+
+    /// <summary>
+    /// Ends the life of an id, hides all its data from it at once, and removes some of its rows. If it is unfinished,
+    /// go on as for <see cref="DeleteEvents"/>.
+    /// </summary>
+    public sealed record Forget(ReadOnlyMemory<byte> Id) : JournalOperation, IOfId;
+
+    /// <summary>Removes more rows of any deleted events and forgotten ids.</summary>
     public sealed record Purge : JournalOperation;
 
     /// <summary>Stores a snapshot: the parts of an upload, or with the upload 0 these bytes.</summary>
     public sealed record SaveSnapshot(
-        ReadOnlyMemory<byte> Id, long Number, long Ticks, long Upload, ReadOnlyMemory<byte> Bytes) : JournalOperation;
+        ReadOnlyMemory<byte> Id, long Number, long Ticks, long Upload, ReadOnlyMemory<byte> Bytes)
+        : JournalOperation, IOfId;
 
     /// <summary>Deletes snapshots, the oldest first. If it is unfinished, go on at the number of the result.</summary>
-    public sealed record DeleteSnapshots(ReadOnlyMemory<byte> Id, Interval Numbers, Interval Ticks) : JournalOperation;
+    public sealed record DeleteSnapshots(ReadOnlyMemory<byte> Id, Interval Numbers, Interval Ticks)
+        : JournalOperation, IOfId;
 
     /// <summary>Adds the next part of an upload. With 0 it begins one, and the result has its number.</summary>
     public sealed record AddPart(long Upload, long Expected, ReadOnlyMemory<byte> Bytes) : JournalOperation;

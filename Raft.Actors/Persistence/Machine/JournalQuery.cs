@@ -86,6 +86,12 @@ internal sealed record JournalPage(IReadOnlyList<PageItem> Items, long Reached, 
     /// <summary>For an id: the number up to which its events are deleted.</summary>
     public long DeletedTo { get; init; }
 
+    /// <summary>For an id: whether it is forgotten and still has rows. Its next life must wait for their end.</summary>
+    public bool IsEnding => DeletedTo > End;
+
+    /// <summary>For a client: the page has all commands up to this position.</summary>
+    public long Position { get; init; }
+
     /// <summary>Whether an import has not been confirmed, so that the data may be incomplete.</summary>
     public bool IsImporting { get; init; }
 

@@ -19,7 +19,7 @@ internal sealed class JournalReader(RowView view, JournalLimits limits)
             JournalRead.EventsOfId => OfId(name, range),
             JournalRead.EventsOfTag => Page(Rows(RowTable.Tags, name, range), range, row => EventAt(row.Number)),
             JournalRead.AllEvents => Page(Rows(RowTable.Events, default, range), range, Whole),
-            JournalRead.Ids => Page(Rows(RowTable.Ids, default, range), range, Whole),
+            JournalRead.Ids => Page(JournalIds.Living(view, Rows(RowTable.Ids, default, range)), range, Whole),
             JournalRead.LastOfTag => Last(RowTable.Tags, name, range),
             JournalRead.LastOfAll => Last(RowTable.Events, default, range),
             JournalRead.Topics => Topics(range),
@@ -34,6 +34,8 @@ internal sealed class JournalReader(RowView view, JournalLimits limits)
     private JournalPage OfId(ReadOnlyMemory<byte> id, Interval range)
     {
         var head = EntityHead.Of(view.Find(RowTable.Entities, id));
+        if (head.IsEnding)
+            return new([], 0, 0) { DeletedTo = head.Highest + 1 };
         var numbers = Rows(RowTable.Numbers, id, range with { Least = Math.Max(range.Least, head.DeletedTo + 1) });
         var page = Page(numbers, range, row => EventAt(JournalFields.NumberIn(row)), head.Highest);
         return page with { DeletedTo = head.DeletedTo };
@@ -63,6 +65,8 @@ internal sealed class JournalReader(RowView view, JournalLimits limits)
 
     private JournalPage Snapshot(JournalQuery query)
     {
+        if (EntityHead.Of(view.Find(RowTable.Entities, query.Name)).IsEnding)
+            return new([], 0, 0);
         foreach (var row in Rows(RowTable.Snapshots, query.Name, query.Range, RowView.Backward))
         {
             if (SnapshotEntry.Read(row.Value) is var entry && query.Ticks.Has(entry.Ticks))

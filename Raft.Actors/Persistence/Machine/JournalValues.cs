@@ -45,20 +45,42 @@ internal sealed record JournalEvent(
     }
 }
 
-/// <summary>What the journal knows of a persistence id. It stays when all events are deleted.</summary>
+/// <summary>What the journal knows of a persistence id. It stays until the id is forgotten.</summary>
 /// <param name="Highest">The highest sequence number that was used up.</param>
 /// <param name="DeletedTo">The events up to this number are deleted.</param>
 /// <param name="IsListed">Whether it has ever had an event.</param>
 internal readonly record struct EntityHead(long Highest, long DeletedTo, bool IsListed)
 {
+    /// <summary>The position at which this life of the id has begun; 0 before <see cref="JournalLives"/>.</summary>
+    public long Born { get; init; }
+
+    /// <summary>The key of its row in the list of ids, or 0 if that is not known.</summary>
+    public long FirstOffset { get; init; }
+
+    /// <summary>Whether the id is forgotten, and only waits for the removal of its rows.</summary>
+    public bool IsEnding { get; init; }
+
     public static EntityHead Of(Row? row)
     {
-        var reader = new CompactReader(row?.Value ?? default);
-        return row is null ? default : new(reader.Number(), reader.Number(), reader.Flag());
+        if (row is null)
+            return default;
+        var reader = new CompactReader(row.Value);
+        var head = new EntityHead(reader.Number(), reader.Number(), reader.Flag());
+        return reader.Complete
+            ? head
+            : head with { Born = reader.Number(), FirstOffset = reader.Number(), IsEnding = reader.Flag() };
     }
 
-    public Row ToRow(ReadOnlyMemory<byte> id) =>
-        new(RowTable.Entities, id, 0, new CompactWriter(8).Number(Highest).Number(DeletedTo).Flag(IsListed).Written);
+    /// <summary>Whether the row of this id at an offset of the list belongs to this life.</summary>
+    public bool IsListedAt(long offset) => IsListed && (FirstOffset == 0 || FirstOffset == offset);
+
+    public Row ToRow(ReadOnlyMemory<byte> id)
+    {
+        var value = new CompactWriter(8).Number(Highest).Number(DeletedTo).Flag(IsListed);
+        if ((Born, FirstOffset, IsEnding) != default)
+            value.Number(Born).Number(FirstOffset).Flag(IsEnding);
+        return new(RowTable.Entities, id, 0, value.Written);
+    }
 }
 
 /// <summary>Parts with consecutive numbers. With their sum they can be removed without a read.</summary>

@@ -6,21 +6,23 @@ using static Raft.Persistence.Machine.JournalOutcome;
 namespace Raft.Persistence.Machine;
 
 /// <summary>Applies one command. It gives each event its offset, so none can appear behind a reader.</summary>
-internal sealed class JournalWriter(RowStore rows, CommandContext context, JournalLimits limits)
+internal sealed class JournalWriter(RowStore rows, CommandContext context, JournalLives? lives, JournalLimits limits)
 {
     private const int EpochShift = 40;
 
     private readonly JournalParts _parts = new(rows, context.ClockMs);
-    private readonly JournalDeletes _deletes = new(rows, limits.DeleteStep);
+
+    private JournalDeletes Deletes => field ??= new(rows, _parts, limits.DeleteStep);
 
     public List<JournalResult> Apply(List<JournalOperation?> operations)
     {
         EnterEpoch(ref rows.Head);
-        var results = operations.ConvertAll(Apply);
+        var results = operations
+            .Select((operation, i) => Apply(operation, i == 0 ? null : operations[i - 1] as Guard)).ToList();
         if (rows.Head.Chores > 0)
         {
             _parts.Expire(limits.UploadMs);
-            _deletes.PurgeLittle();
+            Deletes.PurgeLittle();
         }
 
         return results;
@@ -41,18 +43,22 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
             : PositionBase.After(counter, context.Index);
     }
 
-    private JournalResult Apply(JournalOperation? operation) => operation switch
+    private JournalResult Apply(JournalOperation? operation, Guard? guard) => operation switch
     {
-        Append or DeleteEvents or DeleteSnapshots when rows.Head.IsImporting => new(Importing),
+        Guard or Forget when lives is null => new(Invalid),
+        Guard => new(Done),
+        Append or DeleteEvents or DeleteSnapshots or Forget when rows.Head.IsImporting => new(Importing),
+        _ when Refusal(operation, guard) is { } refusal => Refuse(operation, refusal),
         ImportEvents or ImportHighest or EndImport when !rows.Head.IsImporting => new(InUse),
         Append append => Store(append),
-        DeleteEvents delete => _deletes.Delete(delete),
-        DeleteSnapshots delete => _deletes.Delete(delete, _parts),
-        Purge => _deletes.PurgeAny(),
+        DeleteEvents delete => Deletes.Delete(delete),
+        DeleteSnapshots delete => Deletes.Delete(delete),
+        Forget forget => Deletes.Forget(forget.Id),
+        Purge => Deletes.PurgeAny(),
         SaveSnapshot save => _parts.Save(save),
         AddPart part => _parts.Add(part),
         RunUpload run => _parts.Join(run.Upload) is not { } bytes ? new(Expired)
-            : Apply(Read(bytes) is (Append or ImportEvents) and var inner ? inner : null),
+            : Apply(Read(bytes) is (Append or ImportEvents) and var inner ? inner : null, guard),
         DropUpload drop => _parts.Drop(drop.Upload),
         BeginImport => Begin(ref rows.Head),
         ImportEvents import => Import(import),
@@ -60,6 +66,29 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
         EndImport end => End(ref rows.Head, end),
         _ => new(Invalid),
     };
+
+    /// <summary>Why an operation does not fit the present life of its id, or null.</summary>
+    private JournalOutcome? Refusal(JournalOperation? operation, Guard? guard)
+    {
+        if (lives is not { } rules || operation is not IOfId subject || (guard is null && rows.Head.Chores == 0))
+            return null;
+        var row = rows.View.Find(RowTable.Entities, subject.Id);
+        var head = EntityHead.Of(row);
+        if (guard is null)
+            return head.IsEnding && operation.MayGrow ? Fenced : null;
+        if (rules.IsLost(guard.KnownAt))
+            return Restored;
+        if (row is null || head.IsEnding)       // to forget an id twice does no harm
+            return operation is Forget ? null : Forgotten;
+        return head.Born > guard.KnownAt ? Forgotten : null;
+    }
+
+    private JournalResult Refuse(JournalOperation? operation, JournalOutcome refusal)
+    {
+        if (operation is SaveSnapshot { Upload: > 0 and var upload })
+            _parts.Drop(upload);
+        return new(refusal);
+    }
 
     private JournalResult Store(Append append)
     {
@@ -79,7 +108,7 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
         ReadOnlyMemory<byte> id, long highest, IReadOnlyList<JournalEvent> events, long? expected = null)
     {
         var old = rows.View.Find(RowTable.Entities, id);
-        var head = EntityHead.Of(old);
+        var head = old is null ? new EntityHead { Born = lives?.Position ?? 0 } : EntityHead.Of(old);
         if (expected is { } known && known != head.Highest)
             return new(Fenced, head.Highest);
         // The rows of an id share one copy of it. Otherwise each comparison in their tree would read another command.
@@ -87,7 +116,7 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
         if (!head.IsListed && events.Count > 0)
         {
             rows.Put(new Row(RowTable.Ids, default, rows.Head.LastOffset + 1, id));
-            head = head with { IsListed = true };
+            head = head with { IsListed = true, FirstOffset = lives is null ? 0 : rows.Head.LastOffset + 1 };
         }
 
         foreach (var one in events)

@@ -176,6 +176,18 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_order_of_the_manual_forgets_itself_and_stops()
+    {
+        var the = await Start(Settings("a"));
+        await the.Write("order", 1, "placed");
+        var order = the.System.ActorOf(Props.Create<Journaled.Order>("order"));
+
+        Assert.True(await order.GracefulStop(Wait.Limit, new Journaled.Close()));
+
+        Assert.Equal("/0", (await the.Replay("order")).Text);
+    }
+
+    [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task After_a_restore_a_projection_with_a_lost_offset_gets_the_new_events()
     {
@@ -194,6 +206,31 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         await the.Write("a", 2, "new");
         Assert.Equal(("state", "1:kept 2:new /2"), (await the.Load("a"), (await the.Replay("a")).Text));
         Assert.Equal("new", Assert.Single(await the.AllEvents(Offset.Sequence(3))).Event);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task An_actor_that_lives_through_a_restore_cannot_hide_the_event_that_has_replaced_its_own()
+    {
+        var (member, path) = ($"members:n=127.0.0.1:{FreePort.Next()}", Path.Combine(_folder, "backup"));
+        var node = await Start(Settings("a", "node=n", member));
+        var client = await Start(akka => Journaled.Add(akka.WithRemoting("127.0.0.1", 0), Settings(null, member)));
+        var survivor = Notebook.In(client.System, "a");
+        await survivor.Ask("kept ", Wait.Limit);
+        using (var backup = await RaftPersistence.Get(node.System).Client.Backup(Wait.Limit))
+        using (var file = File.Create(path))
+            await backup.WriteTo(file);
+        await survivor.Ask("lost ", Wait.Limit);
+        await _hosts[0].StopAsync();
+
+        await Journaled.Restore(Settings("b", "node=n", member), path);
+        node = await Start(Settings("b", "node=n", member));
+        await Notebook.In(node.System, "a").Ask("new ", Wait.Limit);
+        await client.Replay("other");           // the client has found the new history
+
+        Assert.Equal("failed: StaleWriter", await survivor.Ask(new Notebook.Save(), Wait.Limit));
+        Assert.Equal("failed: StaleWriter", await survivor.Ask("late", Wait.Limit));
+        Assert.Equal("kept new again", await Notebook.In(client.System, "a").Ask("again", Wait.Limit));
     }
 
     private IConfiguration Settings(string? folder, params string[] keys) => new ConfigurationBuilder().AddCommandLine(

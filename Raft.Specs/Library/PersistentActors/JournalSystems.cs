@@ -129,10 +129,13 @@ internal sealed class WordsAdapter : IEventAdapter
         EventSequence.Create([.. ((Words)evt).Text.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
 }
 
-/// <summary>An ordinary persistent actor. It persists each message but "?", and responds with its state.</summary>
+/// <summary>
+/// An ordinary persistent actor. It persists each message but "?" and its own orders, and responds with its state.
+/// </summary>
 internal sealed class Notebook(string id) : UntypedPersistentActor
 {
     private string _state = "";
+    private IActorRef _asker = ActorRefs.Nobody;
 
     public override string PersistenceId => id;
 
@@ -144,15 +147,32 @@ internal sealed class Notebook(string id) : UntypedPersistentActor
 
     protected override void OnCommand(object message)
     {
-        if (message is "?")
-            DeferAsync(message, _ => Sender.Tell(_state));
-        else
-            Persist(message, stored => Sender.Tell(_state += stored));
+        _asker = message is Save or DropSnapshots or DropEvents ? Sender : _asker;
+        switch (message)
+        {
+            case "?": DeferAsync(message, _ => Sender.Tell(_state)); break;
+            case Save: SaveSnapshot(_state); break;
+            case DropSnapshots: DeleteSnapshots(SnapshotSelectionCriteria.Latest); break;
+            case DropEvents: DeleteMessages(LastSequenceNr); break;
+            case SaveSnapshotSuccess or DeleteSnapshotsSuccess or DeleteMessagesSuccess: _asker.Tell("done"); break;
+            case SaveSnapshotFailure failure: _asker.Tell(TextOf(failure.Cause)); break;
+            case DeleteSnapshotsFailure failure: _asker.Tell(TextOf(failure.Cause)); break;
+            case DeleteMessagesFailure failure: _asker.Tell(TextOf(failure.Cause)); break;
+            default: Persist(message, stored => Sender.Tell(_state += stored)); break;
+        }
     }
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Sender.Tell($"rejected: {cause.Message}");
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Sender.Tell($"failed: {(cause as RaftJournalException)?.Problem}");
+        Sender.Tell(TextOf(cause));
+
+    private static string TextOf(Exception cause) => $"failed: {(cause as RaftJournalException)?.Problem}";
+
+    public sealed record Save;
+
+    public sealed record DropSnapshots;
+
+    public sealed record DropEvents;
 }

@@ -30,6 +30,9 @@ internal abstract class ReplicaOnFiles(
 
     protected IDurableStateMachine Machine => machine;
 
+    /// <summary>The configuration under which the next command is applied.</summary>
+    protected ClusterConfiguration Members { get; private set; } = ClusterConfiguration.Empty;
+
     private Moment Now => new(registers.Capture(), ExpectImage());
 
     long IDurableStateMachine.UncommittedBytes => machine.UncommittedBytes;
@@ -41,6 +44,11 @@ internal abstract class ReplicaOnFiles(
     {
         Hashed = this,
         HasRights = version => version == registers.Rights,
+        Configure = members =>
+        {
+            Members = members;
+            inner.Configure?.Invoke(members);
+        },
         Scrub = inner.Scrub,
         Shrink = inner.Shrink,
         LastChange = inner.LastChange,

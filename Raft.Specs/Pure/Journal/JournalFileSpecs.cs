@@ -154,7 +154,8 @@ public sealed class JournalFileSpecs : IDisposable
 
     private void Apply(ReadOnlyMemory<byte> command)
     {
-        var context = new CommandContext(++_index, 1, _index * 20);
-        _model = _model.After(context, command, _machine.Apply(context, command));
+        var context = new CommandContext(++_index, 1, _index * 20) { Level = JournalLives.Level };
+        var lives = JournalLives.Of(context, ClusterConfiguration.Empty);
+        _model = _model.After(context, lives, command, _machine.Apply(context, command));
     }
 }

@@ -150,7 +150,7 @@ public sealed class JournalMachineSpecs : IDisposable
             + $"{_machine.StateHash >> 32:x}");
     }
 
-    private static Append Write(byte[] id, long after, int count = 1) => new(
+    internal static Append Write(byte[] id, long after, int count = 1) => new(
         id, after, after + count,
         [.. Enumerable.Range(1, count).Select(i => JournalEvent.Of(id, after + i, [Red], A))]);
 

@@ -13,6 +13,8 @@ namespace Raft.Specs.Pure.Journal;
 /// </summary>
 internal sealed record JournalModel
 {
+    private const long Ending = long.MaxValue;
+
     /// <summary>Limits that a few small events reach.</summary>
     public static readonly JournalLimits Limits =
         new() { DeleteStep = 2, UploadMs = 500, PageItems = 7, PageBytes = 400 };
@@ -26,7 +28,16 @@ internal sealed record JournalModel
     public ImmutableSortedDictionary<long, (byte[] Bytes, long Missing, long ClockMs)> Uploads { get; private init; } =
         ImmutableSortedDictionary<long, (byte[], long, long)>.Empty;
 
+    /// <summary>The position of the last command.</summary>
+    public long Position { get; private init; }
+
+    /// <summary>It is <see cref="Ending"/> while a forgotten id may still have rows.</summary>
     private ImmutableArray<long> DeletedTo { get; init; } = [0, 0, 0];
+
+    /// <summary>The position at which the life of each id has begun, or null without one.</summary>
+    private ImmutableArray<long?> Born { get; init; } = [null, null, null];
+
+    private JournalLives? Lives { get; init; }
 
     private ImmutableList<(long Offset, JournalEvent Event)> Events { get; init; } = [];
 
@@ -39,12 +50,20 @@ internal sealed record JournalModel
     private int Epoch { get; init; }
 
     /// <summary>Checks the result of a command, and returns the state after it.</summary>
-    public JournalModel After(CommandContext context, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)
+    public JournalModel After(
+        CommandContext context, JournalLives? lives, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)
     {
         var operations = JournalCommand.Read(command)!;
-        return operations.Zip(JournalResult.Read(result, operations.Count)).Aggregate(
-            this with { LastOffset = Math.Max(LastOffset, FloorAt(context)), Epoch = context.Epoch },
-            (model, one) => model.After(one.First, one.Second, context.ClockMs));
+        var guards = operations.Select(one => lives is null ? null : one as Guard).Prepend(null);
+        var before = this with
+        {
+            LastOffset = Math.Max(LastOffset, FloorAt(context)),
+            Epoch = context.Epoch,
+            Position = context.Index,
+            Lives = lives,
+        };
+        return operations.Zip(guards, JournalResult.Read(result, operations.Count))
+            .Aggregate(before, (model, one) => model.After(one.First, one.Second, one.Third, context.ClockMs));
     }
 
     /// <summary>Reads everything, page by page.</summary>
@@ -121,7 +140,24 @@ internal sealed record JournalModel
             machine.Ask(new(JournalRead.Part, default, new(number, 0))).Items[0].Bytes.ToArray();
     }
 
-    private JournalModel After(JournalOperation? operation, JournalResult result, long clockMs)
+    /// <summary>Checks the life of an operation's id, and then the operation.</summary>
+    private JournalModel After(JournalOperation? operation, Guard? guard, JournalResult result, long clockMs)
+    {
+        if (operation is not IOfId { Id.Length: var id })
+            return Within(operation, guard, result, clockMs);
+        var isEnding = DeletedTo[id] == Ending;
+        JournalOutcome? refusal =
+            guard is null ? (isEnding && operation.MayGrow && result == new JournalResult(Fenced) ? Fenced : null)
+            : guard.KnownAt < Lives!.Value.EpochStart || guard.KnownAt > Position ? Restored
+            : Born[id] > guard.KnownAt || (Born[id] is null && operation is not Forget) ? Forgotten
+            : null;
+        if (refusal is null)
+            return (isEnding && operation.MayGrow ? Ended(id) : this).Within(operation, guard, result, clockMs);
+        Require(result.Outcome == refusal, "no refusal", (operation, guard, result));
+        return this with { Uploads = Uploads.Remove((operation as SaveSnapshot)?.Upload ?? 0) };
+    }
+
+    private JournalModel Within(JournalOperation? operation, Guard? guard, JournalResult result, long clockMs)
     {
         var number = (operation as AddPart)?.Upload ?? (operation as RunUpload)?.Upload
             ?? (operation as SaveSnapshot)?.Upload ?? 0;
@@ -134,6 +170,10 @@ internal sealed record JournalModel
             Append one when one.After != Highest[one.Id.Length] =>
                 If(result == new JournalResult(Fenced, Highest[one.Id.Length]), this),
             Append one => If(result.Outcome == Done, Store(one)),
+            Guard when Lives is not null => If(result.Outcome == Done, this),
+            Forget one => If(result.Outcome <= Unfinished, Without(one.Id.Length).EndedIf(one.Id.Length, result)),
+            DeleteEvents one when DeletedTo[one.Id.Length] == Ending =>
+                If(result.Outcome <= Unfinished, EndedIf(one.Id.Length, result)),
             DeleteEvents one => If(
                 result.Outcome <= Unfinished && result.Number == Math.Min(one.UpTo, Highest[one.Id.Length]),
                 Delete(one.Id.Length, result)),
@@ -157,7 +197,7 @@ internal sealed record JournalModel
                         result.Number, ([.. upload.Bytes ?? [], .. part.Bytes.Span], missing - 1, clockMs)),
                 }),
             DropUpload drop => If(result.Outcome == Done, this with { Uploads = Uploads.Remove(drop.Upload) }),
-            RunUpload => without.After(Read(upload.Bytes) as Append, result, clockMs),
+            RunUpload => without.After(Read(upload.Bytes) as Append, guard, result, clockMs),
             _ => If(result.Outcome == Invalid, this),
         };
 
@@ -171,11 +211,29 @@ internal sealed record JournalModel
     private JournalModel Store(Append append) => this with
     {
         Highest = Highest.SetItem(append.Id.Length, append.Last),
+        Born = Born.SetItem(append.Id.Length, Born[append.Id.Length] ?? Lives?.Position ?? 0),
         Events = Events.AddRange(append.Events.Select((one, i) => (LastOffset + 1 + i, one))),
         Ids = append.Events.Count == 0 || Ids.Exists(id => Same(id.Bytes, append.Id))
             ? Ids
             : Ids.Add(new PageItem(LastOffset + 1, append.Id)),
         LastOffset = LastOffset + append.Events.Count,
+    };
+
+    private JournalModel Without(int id) => this with
+    {
+        Highest = Highest.SetItem(id, 0),
+        DeletedTo = DeletedTo.SetItem(id, Ending),
+        Born = Born.SetItem(id, null),
+        Ids = Ids.RemoveAll(one => one.Bytes.Length == id),
+        Snapshots = Snapshots.RemoveAll(one => one.Id.Length == id),
+    };
+
+    private JournalModel EndedIf(int id, JournalResult result) => result.Outcome == Done ? Ended(id) : this;
+
+    private JournalModel Ended(int id) => this with
+    {
+        DeletedTo = DeletedTo.SetItem(id, 0),
+        Events = Events.RemoveAll(one => one.Event.Id.Length == id),
     };
 
     private JournalModel Delete(int id, JournalResult result) => this with

@@ -8,7 +8,9 @@ namespace Raft.Specs.Pure.Journal;
 internal static class JournalRequests
 {
     public static ReadOnlyMemory<byte> Command(params JournalOperation[] operations) => JournalCommand.Of(
-        operations.Any(one => one.MayGrow) ? CommandKind.Writes : CommandKind.Deletes,
+        operations.Any(one => one is Forget) ? CommandKind.Forgets
+        : operations.Any(one => one.MayGrow) ? CommandKind.Writes
+        : CommandKind.Deletes,
         [.. operations.Select(one => one.ToBytes())]);
 
     /// <summary>Asks as the node does.</summary>
@@ -16,8 +18,19 @@ internal static class JournalRequests
         JournalPage.Read(machine.QueryInBackground(query.ToBytes())?.Invoke() ?? machine.Query(query.ToBytes()));
 
     /// <summary>Mostly valid operations, with stale writers, rejected events and abandoned uploads.</summary>
-    public static ReadOnlyMemory<byte> Command(Random random, JournalModel known) =>
-        Command([.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Operation(random, known))]);
+    public static ReadOnlyMemory<byte> Command(Random random, JournalModel known)
+    {
+        return random.Next(25) == 0
+            ? Command(Guarded(new Forget(JournalModel.Names[random.Next(3)])))
+            : Command([.. Enumerable.Range(0, random.Next(1, 4)).SelectMany(_ => Guarded(Operation(random, known)))]);
+
+        JournalOperation[] Guarded(JournalOperation operation) => random.Next(8) switch
+        {
+            0 => [new Guard(random.NextInt64(known.Position + 1)), operation],
+            1 or 2 => [new Guard(Math.Max(0, known.Position - random.Next(3))), operation],
+            _ => [operation],
+        };
+    }
 
     public static JournalQuery Query(Random random) => new(
         JournalRead.EventsOfId + (byte)random.Next(4), JournalModel.Names[random.Next(3)],

@@ -18,7 +18,8 @@ public sealed class JournalSimulationSpecs
             Assert.True(failure is null, $"./raft simulate --journal --seed {seed}: {failure}");
         }
 
-        string[] always = ["a view of the disk", "a resumed state", "a restored state", "a page", "Fenced", "Expired"];
+        string[] always =
+            ["a view of the disk", "a resumed state", "a restored state", "a page", "Fenced", "Expired", "Forgotten"];
         Assert.Empty(SpecRun.NightlySize(always, [.. always, "Unfinished", "a repair"]).Except(seen));
     }
 

@@ -98,10 +98,11 @@ internal sealed class SimulatedJournal(int seed, ISet<string>? seen = null) : IM
         protected override void Applied(
             CommandContext context, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)
         {
-            _model = _model.After(context, command, result);
+            _model = _model.After(context, JournalLives.Of(context, Members), command, result);
             if (_journal._states.TryAdd(Name, _model))
                 _journal._latest = _model;
-            _journal.Saw($"{(JournalOutcome)result.Span[0]}");
+            foreach (var one in JournalResult.Read(result, JournalCommand.Read(command)!.Count))
+                _journal.Saw($"{one.Outcome}");
         }
 
         protected override void Restored(long index) => _model = _journal._states.GetValueOrDefault(Name)

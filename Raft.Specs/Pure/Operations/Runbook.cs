@@ -99,7 +99,8 @@ internal sealed class Runbook(Site site)
         backup.WriteTo(file).GetAwaiter().GetResult();
         using var machine = new RegisterMachine();
         backup.Image.Position = 0;
-        new Applier(machine).Restore(backup.Image, backup.Configuration);
+        // Only the registers are read. A machine beside them may have raised the level of the log.
+        new Applier(machine).Restore(backup.Image, backup.Configuration.At(default));
         return Server.HasWrongValue(machine)
             ? throw new CheckFailed($"the backup of {server.Id} has a state that was outvoted")
             : (file.ToArray(), site.Writes.Find(machine));

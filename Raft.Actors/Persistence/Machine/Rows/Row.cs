@@ -30,7 +30,10 @@ internal enum RowTable : byte
     /// <summary>An id and a sequence number: the <see cref="SnapshotEntry"/>.</summary>
     Snapshots,
 
-    /// <summary>An id whose deleted events still have rows: the number up to which they are gone.</summary>
+    /// <summary>
+    /// An id whose delete still has rows to remove: the number up to which its events are gone. It also has the place
+    /// of the sweep of <see cref="JournalIds"/>.
+    /// </summary>
     Purges,
 }
 

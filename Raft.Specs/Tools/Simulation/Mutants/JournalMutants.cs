@@ -7,7 +7,7 @@ namespace Raft.Specs.Simulation.Mutants;
 internal static class JournalMutants
 {
     private const string Simulated = nameof(JournalSimulationSpecs), Rules = nameof(JournalMachineSpecs);
-    private const string Files = nameof(JournalFileSpecs);
+    private const string Files = nameof(JournalFileSpecs), Lives = nameof(JournalLifeSpecs);
 
     public static readonly IReadOnlyList<Mutant> All =
     [
@@ -21,7 +21,15 @@ internal static class JournalMutants
         new("a persistent actor's offsets repeat after a restore", nameof(JournalWriter),
             "if (epochs > 0)", "if (epochs < 0)") { Spec = Simulated },
         new("a persistent actor writes during an import", nameof(JournalWriter),
-            "Append or DeleteEvents or DeleteSnapshots when", "DeleteEvents or DeleteSnapshots when") { Spec = Rules },
+            "Append or DeleteEvents or DeleteSnapshots or", "DeleteEvents or DeleteSnapshots or") { Spec = Rules },
+        new("a persistent actor writes into the next life of its id", nameof(JournalWriter),
+            "head.Born > guard.KnownAt", "head.Born < 0") { Spec = Lives },
+        new("a persistent actor survives a restore", nameof(JournalLives),
+            "knownAt < EpochStart", "knownAt < 0") { Spec = Lives },
+        new("a persistent actor's forgotten id keeps its snapshots", nameof(JournalDeletes),
+            "(id, Interval.All, Interval.All)", "(id, new(0, 1), Interval.All)") { Spec = Lives },
+        new("a persistent actor's forgotten id stays in the list", nameof(JournalIds),
+            "SweepIn(view) is null ?", "listed is not null ?") { Spec = Lives },
         new("a persistent actor's delete hides its later events", nameof(JournalDeletes),
             "Math.Min(delete.UpTo, head.Highest)", "Math.Min(delete.UpTo, head.Highest + 1)") { Spec = Simulated },
         new("a persistent actor's delete skips an event between two steps", nameof(JournalDeletes),

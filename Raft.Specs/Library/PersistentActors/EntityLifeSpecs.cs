@@ -1,0 +1,129 @@
+using Akka.Actor;
+using Raft.Persistence;
+using Raft.Persistence.Machine;
+using Raft.Testing;
+
+namespace Raft.Specs.Library.PersistentActors;
+
+/// <summary>Persistent actors whose id is forgotten, on three nodes in virtual time.</summary>
+public sealed class EntityLifeSpecs : IDisposable
+{
+    private const string Stale = "failed: StaleWriter";
+
+    private readonly RaftTestCluster _cluster = new(
+        node => RaftPersistence.Get(node.System), hocon: RaftPersistence.Hocon + JournalSystems.Types);
+
+    private TestNode Here => _cluster.Nodes[0];
+
+    private TestNode There => _cluster.Nodes[1];
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public void A_forgotten_id_is_in_no_query_and_begins_again_at_number_1()
+    {
+        var actor = Notebook.In(Here.System, "a");
+        Say(actor, "old");
+        Say(actor, new Notebook.Save());
+        Say(Notebook.In(Here.System, "b"), "other");
+
+        Forget("a");
+
+        Assert.Equal(["b"], Run(the => the.All(the.Query<RaftReadJournal>().CurrentPersistenceIds())));
+        Assert.Equal("other", Assert.Single(Run(the => the.AllEvents())).Event);
+        Assert.Equal("new", Say(Notebook.In(There.System, "a"), "new"));
+        Assert.Equal("1:new /1", Run(the => the.Replay("a")).Text);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public void An_actor_of_the_earlier_life_is_refused_although_its_numbers_fit(bool hasRecovered, bool isBeside)
+    {
+        var first = Notebook.In(Here.System, "a");
+        Say(first, "old");
+        var stale = hasRecovered ? Notebook.In(Here.System, "a") : first;
+        Say(stale, "?");
+        Forget("a");
+        var next = Notebook.In((isBeside ? Here : There).System, "a");
+        Say(next, "new");
+        Assert.Equal("done", Say(next, new Notebook.Save()));
+
+        object[] acts = [new Notebook.Save(), new Notebook.DropSnapshots(), new Notebook.DropEvents(), "late"];
+
+        Assert.Throws<RaftJournalException>(() => Forget("a", stale));
+        Assert.All(acts, act => Assert.Equal(Stale, Say(stale, act)));
+        Assert.Equal("newer", Say(next, "er"));
+        Assert.Equal("[new]er", Say(Notebook.In(There.System, "a"), "?"));
+        Assert.Equal("1:new 2:er /2", Run(the => the.Replay("a")).Text);
+    }
+
+    [Fact]
+    public void A_journal_with_a_steady_number_of_entities_has_a_steady_size()
+    {
+        List<long> sizes = [];
+        for (var order = 0; order < 30; order++)
+        {
+            var actor = Notebook.In(Here.System, $"order-{order}");
+            Say(actor, "placed");
+            Say(actor, new Notebook.Save());
+            Forget($"order-{order}", actor);
+            sizes.Add(_cluster.Wait(_cluster.WaitForLeader().Group().Link.Machine)!.StateBytes);
+        }
+
+        Assert.Equal(0, Assert.Single(sizes.Distinct()));
+    }
+
+    [Fact]
+    public void A_recovery_finishes_what_a_crashed_caller_has_begun_to_forget()
+    {
+        Run(the => the.TryWrite("a", 1, [.. Enumerable.Repeat<object>("old", 1000)]));
+        var begun = _cluster.Wait(_cluster.Start(
+            () => RaftPersistence.Get(Here.System).Journal.Run(new JournalOperation.Forget(StoredName.Of("a")))));
+        Assert.Equal(JournalOutcome.Unfinished, begun.Outcome);
+
+        Assert.Equal("new", Say(Notebook.In(There.System, "a"), "new"));
+
+        Assert.Single(Run(the => the.AllEvents()));
+    }
+
+    [Fact]
+    public void A_recovery_fails_if_its_id_is_forgotten_between_two_pages()
+    {
+        Run(the => the.TryWrite("a", 1, [.. Enumerable.Repeat<object>(new Note(new('x', 100_000)), 60)]));
+        // Without a node of its own, each page takes a round trip.
+        _cluster.Wait(_cluster.Start(() => Here.Group().Client.Members.Remove(new(There.Name), Wait.Limit)));
+        _cluster.Advance(TimeSpan.FromSeconds(10));
+        var (journal, forgotten) = (RaftPersistence.Get(_cluster.WaitForLeader().System), default(Task));
+        ((NoteSerializer)There.System.Serialization.FindSerializerFor(new Note(""))).BeforeRead =
+            () => forgotten ??= journal.Forget("a");
+
+        var failure = Assert.Throws<RaftJournalException>(() => Run(the => the.Replay("a")));
+
+        Assert.Equal(JournalProblem.StaleWriter, failure.Problem);
+    }
+
+    [Fact]
+    public void Only_the_first_forgotten_id_raises_the_level_of_the_log()
+    {
+        var actor = Notebook.In(Here.System, "a");
+        Say(actor, "a");
+        Say(actor, "b");
+        Assert.Equal(0, Level());
+
+        Forget("other");
+
+        Assert.Equal((JournalLives.Level, "abc"), (Level(), Say(actor, "c")));
+
+        int Level() => _cluster.WaitForLeader().Group().Link.Members!.Level;
+    }
+
+    private void Forget(string id, IActorRef? actor = null) =>
+        _cluster.Wait(_cluster.Start(() => RaftPersistence.Get(Here.System).Forget(id, actor)));
+
+    private string Say(IActorRef actor, object message) => _cluster.Wait(actor.Ask<string>(message));
+
+    private T Run<T>(Func<JournalProbe, Task<T>> call) =>
+        _cluster.Wait(_cluster.Start(() => call(new JournalProbe(There.System))));
+}
