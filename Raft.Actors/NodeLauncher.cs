@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Autopilot;
@@ -5,43 +7,43 @@ using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
+using Raft.Actors.Protocol;
 using Raft.Actors.Security;
 using Raft.Actors.Timing;
 
 namespace Raft.Actors;
 
-/// <summary>Creates the actors of a node and of its client.</summary>
+/// <summary>Creates the actors of a node, and the client that the nodes of its group share.</summary>
 internal sealed class NodeLauncher(ExtendedActorSystem system)
 {
+    private readonly ConcurrentDictionary<string, (RaftClient Client, StrongBox<OwnNode> Latest)> _clients =
+        new(StringComparer.Ordinal);
+
     public void StartAutopilot(RaftGroup group, AutopilotSettings settings)
     {
         _ = group.Leadership;                   // starts to observe the node
         group.ShutdownTransferLimit = RaftGroupsExtension.StopLimit;
         var actor = AutopilotActor.Props(
-            group.Name, group.Settings.Node, group.Node, group.Client,
+            group.Name, group.Settings.Node, group.Node, group.Local,
             MemberHealth.LimitOf(group.Settings.Consensus), settings with { Shard = group.Link.Shard?.Index },
             reason => group.Autopilot = reason);
         system.ActorOf(actor);
     }
 
-    /// <summary>Creates a client that prefers the latest node of a group, and otherwise uses other members.</summary>
-    public RaftClient StartDetour(Func<RaftGroup> latest)
+    /// <summary>Ends the client of a group that is gone. A later node gets a new one.</summary>
+    public void EndClient(string group)
     {
-        var first = latest();
-        var setup = GatewayOf(first.Name, first.Settings, first.Node, MachineClock.Of(system)) with
-        {
-            Own = () => latest().Own,
-        };
-        return new RaftClient(system.ActorOf(ClientGateway.Props(setup)), setup.Ended.Task)
-        {
-            Time = first.Time,
-            Own = setup.Own,
-            Group = first.Name,
-            Memory = first.Client.Memory,
-        };
+        if (_clients.TryRemove(group, out var ended))
+            ended.Client.Gateway.Tell(PoisonPill.Instance, ActorRefs.NoSender);
     }
 
-    public RaftGroup Start(NodeSetup setup, RaftSettings settings, BackgroundWork work)
+    /// <summary>Starts a node. No two calls run at the same time.</summary>
+    /// <param name="setup">Its dependencies.</param>
+    /// <param name="settings">Its settings.</param>
+    /// <param name="work">The work of the earlier nodes of its group.</param>
+    /// <param name="neighbours">See <see cref="OwnNode.Neighbours"/>.</param>
+    public RaftGroup Start(
+        NodeSetup setup, RaftSettings settings, BackgroundWork work, IEnumerable<ClusterConfiguration> neighbours)
     {
         Keyring.Of(system).Adopt(settings.Secret);
         foreach (var warning in settings.Warnings)
@@ -62,28 +64,40 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         };
         setup = setup with { Link = link, Machine = link.Create, Background = work.Counting(setup.Background) };
         var guardian = system.ActorOf(RaftGuardian.Props(setup, stopped), name);
-        var client = GatewayOf(setup.Group, setup.Settings, guardian, setup.Clock) with { NodeStopped = stopped.Task };
-        var gateway = system.ActorOf(ClientGateway.Props(client));
-        var own = new OwnNode(
-            settings.Node, guardian,
-            new RaftClient(gateway, client.Ended.Task) { Time = time, Link = link, Group = setup.Group, Memory = plan },
-            setup.Peers);
-        var group = new RaftGroup(system, setup.Group, settings, own, stopped.Task);
+        var own = new OwnNode(settings.Node, guardian, link, setup.Peers, stopped.Task) { Neighbours = neighbours };
+        var client = ClientWith(own, setup);
+        var group = new RaftGroup(system, setup.Group, settings, own, client, client.OnlyOf(own, plan));
         link.Runner = (handlers, attempts) =>
-            EffectRunner.Props(group.Name, settings.Node, group.Client, handlers, attempts, settings.HoldsEffects);
-        link.Front = GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership);
+            EffectRunner.Props(group.Name, settings.Node, group.Local, handlers, attempts, settings.HoldsEffects);
+        link.Front = GroupActor.Props(client, settings.AskTimeout, () => group.Leadership);
+        link.Around = request => Reach.Group.Covers(request) && own is { CannotServe: true, HasOthers: true }
+            ? Send(client, request, settings.AskTimeout)
+            : null;
         return group;
     }
 
-    private static GatewaySetup GatewayOf(
-        string group, Driver.NodeSettings settings, IActorRef guardian, Func<TimeSpan> clock) => new()
+    private static async Task<ClientAnswer> Send(RaftClient client, IClientRequest request, TimeSpan timeout) =>
+        request switch
         {
-            Nodes = [guardian],
-            Clock = clock,
-            Overdue = settings.Consensus.ElectionTimeoutMax * 2,
-            SessionIdleLimit = settings.SessionIdleLimit / 2,
-            Local = (group, settings.Node),
+            ClientRead read => await client.Read(read, timeout).ConfigureAwait(false),
+            ClientCommand command => await client.Execute(command, timeout).ConfigureAwait(false),
+            _ => await client.OpenSession(timeout).ConfigureAwait(false),
         };
+
+    /// <summary>The client of a group, which from now on prefers this node.</summary>
+    private RaftClient ClientWith(OwnNode node, NodeSetup setup)
+    {
+        if (_clients.TryGetValue(setup.Group, out var known))
+        {
+            known.Latest.Value = node;
+            return known.Client;
+        }
+
+        var latest = new StrongBox<OwnNode>(node);
+        var client = ClientFactory.OfNode(system, setup, () => latest.Value);
+        _clients[setup.Group] = (client, latest);
+        return client;
+    }
 
     // A method of its own, so that no other closure keeps the user's function, which can hold a state machine.
     private Func<IStateMachine> FactoryOf(string group, RaftSettings settings, Func<IStateMachine> create) =>

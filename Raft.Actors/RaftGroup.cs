@@ -14,19 +14,19 @@ public sealed class RaftGroup : IClientSource
     private static readonly ConditionalWeakTable<IActorRef, RaftGroup> Nodes = [];
 
     private readonly Lazy<Leadership> _leadership;
+    private volatile Task? _handOver;
 
-    internal RaftGroup(ActorSystem system, string name, RaftSettings settings, OwnNode own, Task stopped)
+    internal RaftGroup(
+        ActorSystem system, string name, RaftSettings settings, OwnNode own, RaftClient client, RaftClient local)
     {
-        var (node, client) = (own.Actor, own.Client);
         Own = own;
         System = system;
         Name = name;
         Settings = settings;
-        Node = node;
         Client = client;
-        Stopped = stopped;
-        _leadership = new Lazy<Leadership>(() => new Leadership(system, name, settings.Node, node, Link.Role));
-        Nodes.Add(node, this);
+        Local = local;
+        _leadership = new Lazy<Leadership>(() => new Leadership(system, name, settings.Node, Node, Link.Role));
+        Nodes.Add(Node, this);
     }
 
     /// <summary>The group's name, the same on all its nodes.</summary>
@@ -35,7 +35,10 @@ public sealed class RaftGroup : IClientSource
     /// <summary>The node's settings.</summary>
     public RaftSettings Settings { get; }
 
-    /// <summary>The client of the group.</summary>
+    /// <summary>
+    /// The client of the group. It outlives this node: while no node in this process can serve, its commands and
+    /// queries go to another member. Its barriers, stale reads and admin requests go to this process's latest node.
+    /// </summary>
     public RaftClient Client { get; }
 
     /// <summary>
@@ -48,7 +51,7 @@ public sealed class RaftGroup : IClientSource
     /// <see cref="SubscribeToChanges"/>, <see cref="SubscribeToLeadership"/> and <see cref="Protocol.IClientRequest"/>
     /// messages, and responds to the sender.
     /// </summary>
-    public IActorRef Node { get; }
+    public IActorRef Node => Own.Actor;
 
     /// <summary>
     /// The present action of autopilot, or what it waits for, as a sentence; null if <c>raft.autopilot</c> is off.
@@ -64,17 +67,20 @@ public sealed class RaftGroup : IClientSource
     /// </summary>
     public TimeProvider Time => Client.Time;
 
-    /// <summary>The client that prefers this process's node, and uses other members if that cannot serve.</summary>
-    internal RaftClient Detour => field ??= RaftGroups.Get(System).DetourOf(Name);
+    /// <summary>
+    /// The client whose requests never leave this node. It is for work that belongs to the node itself, and for servers
+    /// whose own clients fail over. <c>LocalWaySpecs</c> lists them.
+    /// </summary>
+    internal RaftClient Local { get; }
 
-    /// <summary>The node, for a client that may go around it.</summary>
+    /// <summary>The node, as the clients of its group see it.</summary>
     internal OwnNode Own { get; }
 
     /// <summary>The contents of a journal for persistent actors; null for any other group.</summary>
     internal Machines.IJournalContents? Journal { get; set; }
 
     /// <summary>What the node shows to this process.</summary>
-    internal Actors.Node.NodeLink Link => Client.Link!;
+    internal Actors.Node.NodeLink Link => Own.Link;
 
     /// <summary>
     /// The time limit for the transfer of leadership when the actor system stops. With zero the node does not transfer
@@ -83,7 +89,7 @@ public sealed class RaftGroup : IClientSource
     internal TimeSpan ShutdownTransferLimit { get; set; }
 
     /// <summary>Completes when the node stops. It fails with the reason if the node could not continue.</summary>
-    public Task Stopped { get; }
+    public Task Stopped => Own.Stopped;
 
     /// <summary>The group of a <see cref="Node"/>.</summary>
     internal static RaftGroup Of(IActorRef node) => Nodes.TryGetValue(node, out var group)
@@ -131,6 +137,16 @@ public sealed class RaftGroup : IClientSource
     }
 
     /// <summary>
+    /// The application has begun to stop, so its change feeds end and a leader hands over. The node goes on serving,
+    /// and can be elected again: the other members may be stopping too, and open requests need a leader.
+    /// </summary>
+    internal void BeginStop()
+    {
+        Link.States.Close();
+        _handOver ??= HandOver(ShutdownTransferLimit, default);
+    }
+
+    /// <summary>
     /// Transfers leadership to the most up-to-date voter, and waits until it leads. So the group has no election
     /// timeout. Call this before the node stops: it starts no election afterwards.
     /// </summary>
@@ -140,16 +156,24 @@ public sealed class RaftGroup : IClientSource
     internal async Task<TransferResult?> TransferLeadership(TimeSpan timeout, CancellationToken cancel = default)
     {
         Node.Tell(PrepareStop.Instance, ActorRefs.NoSender);
+        // A leader refuses a second transfer while the first is in progress.
+        if (_handOver is { } earlier)
+            await earlier.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await HandOver(timeout, cancel).ConfigureAwait(false);
+    }
+
+    private async Task<TransferResult?> HandOver(TimeSpan timeout, CancellationToken cancel)
+    {
         if (timeout <= TimeSpan.Zero || Stopped.IsCompleted || !Link.Role.IsLeader)
             return null;
         using var late = new CancellationTokenSource(timeout, Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
         try
         {
-            var status = await Client.Status(timeout, limit.Token).ConfigureAwait(false);
+            var status = await Local.Status(timeout, limit.Token).ConfigureAwait(false);
             if (status.Role != NodeRole.Leader || status.Configuration.Voters.All(voter => voter == status.Node))
                 return null;
-            var answer = await Client.Order(new TransferLeadership(null), timeout, limit.Token).ConfigureAwait(false);
+            var answer = await Local.Order(new TransferLeadership(null), timeout, limit.Token).ConfigureAwait(false);
             if (answer is CommandAnswer.Refused refused)
                 return new TransferResult(null, refused.Reason);
             return await Leadership.GetOtherLeader(timeout, limit.Token).ConfigureAwait(false) is { } next

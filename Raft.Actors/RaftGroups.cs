@@ -35,6 +35,9 @@ public sealed class RaftGroups : ExtensionIdProvider<RaftGroupsExtension>
 /// <summary>The Raft groups of an actor system. A system can run one node of each of several groups.</summary>
 public sealed class RaftGroupsExtension : IExtension
 {
+    /// <summary>The phase of CoordinatedShutdown in which the nodes of a hosted actor system stop.</summary>
+    internal const string StopPhase = "raft-stop-nodes";
+
     internal static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(3);
 
     private readonly ExtendedActorSystem _system;
@@ -43,7 +46,6 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _detours = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TaskCompletionSource<RaftGroup>> _starts = new(StringComparer.Ordinal);
 
     internal RaftGroupsExtension(ExtendedActorSystem system)
@@ -59,8 +61,10 @@ public sealed class RaftGroupsExtension : IExtension
             CoordinatedShutdown.PhaseBeforeClusterShutdown, "transfer-raft-leaderships",
             () => ForEachRunning(group => group.TransferLeadership(group.ShutdownTransferLimit)));
         // Before the actor system stops, so that no write is interrupted.
+        var hasPhase = system.Settings.Config.GetConfig("akka.coordinated-shutdown.phases")
+            .GetStringList("actor-system-terminate.depends-on", []).Contains(StopPhase);
         shutdown.AddTask(
-            CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "stop-raft-nodes",
+            hasPhase ? StopPhase : CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "stop-raft-nodes",
             () => ForEachRunning(group => group.Node.GracefulStop(StopLimit)));
     }
 
@@ -83,9 +87,12 @@ public sealed class RaftGroupsExtension : IExtension
     /// <summary>The last node of each group in this actor system.</summary>
     internal ICollection<RaftGroup> All => _groups.Values;
 
-    /// <summary>The client of a started group that does not depend on its node: see <see cref="Detour"/>.</summary>
-    internal RaftClient DetourOf(string group) => _detours.GetOrAdd(
-        group, static (name, all) => new(() => all._launcher.StartDetour(() => all._groups[name])), this).Value;
+    /// <summary>The last node of each shard with a common name, in their order.</summary>
+    internal List<RaftGroup> ShardsOf(string name) =>
+        [.. All.Where(group => group.Link.Shard?.Name == name).OrderBy(group => group.Link.Shard!.Index)];
+
+    /// <summary>The way of a typed client to a group that has been started.</summary>
+    internal ClientRoute RouteTo(string group) => ClientRoute.To(() => _groups[group].Client);
 
     /// <summary>Waits until this process's node of a group runs, and returns it.</summary>
     /// <param name="group">The group's name.</param>
@@ -104,13 +111,13 @@ public sealed class RaftGroupsExtension : IExtension
 
     /// <summary>
     /// Superseded by <c>AddRaftClient</c> and <see cref="RaftGroup.Client"/>. Returns a client that outlives this
-    /// process's node. You can get it before the node starts, and keep it when the node stops and starts again. Without
-    /// a node its requests wait until their timeouts.
+    /// process's node. You can get it before the node starts. Requests that no member can answer wait for a node in
+    /// this process, until their timeouts.
     /// </summary>
     /// <param name="group">The group's name.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public RaftClient ClientOf(string group) => _clients.GetOrAdd(group, name => new(() => RaftClient.Through(
-        _system, name, [_system.ActorOf(NodeRelay.Props(() => Find(name)?.Node))]))).Value;
+    public RaftClient ClientOf(string group) => _clients.GetOrAdd(
+        group, name => new(() => ClientFactory.AwaitingNode(_system, name, () => Latest(name)?.Own))).Value;
 
     /// <summary>
     /// Starts this process's node of a group with the settings below <c>raft</c> in the configuration of the actor
@@ -286,12 +293,22 @@ public sealed class RaftGroupsExtension : IExtension
         lock (_starts)
         {
             CheckIsFree(setup.Group);
-            var group = _launcher.Start(setup, settings, Latest(setup.Group)?.Link.Work ?? new());
+            var neighbours = NeighboursOf(setup.Settings.Shard, settings);
+            var group = _launcher.Start(setup, settings, Latest(setup.Group)?.Link.Work ?? new(), neighbours);
             _groups[setup.Group] = group;
             if (_starts.Remove(setup.Group, out var awaited))
                 awaited.SetResult(group);
             return group;
         }
+    }
+
+    private IEnumerable<ClusterConfiguration> NeighboursOf(ShardPlace? shard, RaftSettings settings)
+    {
+        if (shard is null)
+            yield break;
+        yield return settings.ListedMembers;
+        foreach (var group in ShardsOf(shard.Name))
+            yield return group.Link.Members ?? ClusterConfiguration.Empty;
     }
 
     private void CheckIsFree(string group)
@@ -330,6 +347,9 @@ public sealed class RaftGroupsExtension : IExtension
                 .ConfigureAwait(false);
             if (tombstone is not null && last?.Settings.Node == settings.Node)
                 last.Link.WasDeleted(tombstone);
+            // A host goes on serving the keys of a shard that it does not have.
+            if (ask is null && last is { Link.Shard: null })
+                _launcher.EndClient(group);
             return tombstone is not null;
         }
         finally

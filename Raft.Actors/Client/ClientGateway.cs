@@ -9,8 +9,8 @@ using Raft.Actors.Remoting;
 namespace Raft.Actors.Client;
 
 /// <summary>
-/// Sends the requests of one process to its node and receives the answers. <see cref="ClientCalls"/> makes the
-/// decisions.
+/// Sends the requests of one process to its group and receives the answers. <see cref="ClientCalls"/> makes the
+/// decisions. A process with a node has one gateway for the group, which outlives that node.
 /// </summary>
 internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects, IWaiter
 {
@@ -30,20 +30,22 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     private readonly HashSet<Address> _answered = [];   // the leader answers directly, also if it is not in the setup
     private IReadOnlyList<IActorRef> _nodes;
     private Address? _asked;
+    private NodeId? _reported;
     private bool _isLookDue;
+    private bool _mayLeave;                     // whether an open request may go to another member
 
     public ClientGateway(GatewaySetup setup)
     {
-        (_setup, _detour) = (setup, setup.Own is null ? null : new Detour(setup.Own));
+        (_setup, _detour) = (setup, setup.Own is null ? null : new Detour(setup.Own, _self, _transport));
         _sent = new((node, calls) => node.Tell(CallBatch.Of(calls), Self));
         _nodes = setup.Remote?.Nodes ?? setup.Nodes;
         _calls = new ClientCalls(
             new ClientCallSettings
             {
-                Nodes = _nodes.Count,
+                Nodes = _detour is null ? _nodes.Count : 1,
                 Overdue = setup.Overdue,
                 SessionIdleLimit = setup.SessionIdleLimit,
-                ReportsLeaderChanges = setup.Local is not null,
+                ReportsLeaderChanges = _detour is not null,
                 LastCall = setup.LastCall,
                 SequenceBase = SequenceBase,
                 FrameBytes = _transport.FrameBytes,
@@ -64,6 +66,9 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
         string? TraceParent = null, (int Number, int Count) Shard = default, long Rights = 0)
         : INoSerializationVerificationNeeded, IWaiter
     {
+        /// <summary>Whether another member may get it while the node of this process cannot serve.</summary>
+        public bool MayLeave { get; init; }
+
         /// <summary>Its number in <see cref="ClientCalls"/>. Only the gateway uses it.</summary>
         public long Number { get; set; }
 
@@ -86,8 +91,6 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
         Context.System.EventStream.Subscribe(Self, typeof(LeadershipChanged));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(BytesMoving));
-        if (_setup.NodeStopped is not null)
-            Context.Watch(_setup.Nodes[0]);
         if (_setup.Remote is not null)
             AskForMembers(_setup.Clock());
     }
@@ -95,12 +98,9 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
-        var reason = _setup.NodeStopped switch
-        {
-            { Exception: { } failure } => $"this node has stopped: {failure.GetBaseException().Message}",
-            { IsCompleted: true } => "this node has stopped",
-            _ => _setup.Ended.Task.IsCompleted ? _setup.Ended.Task.Result : "the actor system has stopped",
-        };
+        var reason = _setup.Ended.Task.IsCompleted
+            ? _setup.Ended.Task.Result
+            : _setup.Own?.Invoke()?.EndedBecause ?? "the actor system has stopped";
         _calls.Close(reason);
         _setup.Ended.TrySetResult(reason);
     }
@@ -119,10 +119,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
         var now = _setup.Clock();
         switch (message)
         {
-            case Submit submit:
-                Look(now);
-                submit.Number = _calls.Submit(submit.Request, submit, submit.Timeout, now, submit.TraceParent);
-                break;
+            case Submit submit: Accept(submit, now); break;
             case ClientReturn answer:
                 RecordSender(answer.ReadsBatches);
                 _calls.Receive(answer, Sender, now);
@@ -135,7 +132,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
             case AnswerPart part: _calls.Receive(part, Sender, now); break;
             case SendShared: _sent.Send(); break;
             case Cancel cancel: _calls.Cancel(cancel.Submitted.Number); break;
-            case LeadershipChanged changed when _setup.IsLocal(changed):
+            case LeadershipChanged changed when _detour is not null && changed.Group == _setup.Group:
+                Look(now);
                 _calls.LeaderChanged(changed.Leader is not null, now);
                 break;
             case LeadershipChanged: break;
@@ -144,16 +142,14 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
             case Tick: _calls.Tick(now); break;
             case LookDue:
                 _isLookDue = false;
-                if (_calls.Count > 0)
-                    Look(now);
+                _mayLeave &= _calls.Count > 0;
+                Look(now);
                 break;
-            case NodeStatus status when _detour is not null:
-                if (_detour.Heard(status))
-                    _calls.NodeChanged(now);
-                break;
+            case NodeStatus status when _detour is not null: Heard(status, now); break;
             case MembersDue: AskForMembers(now); break;
             case MembersTold told: Follow(told); break;
-            case Terminated: Context.Stop(Self); break;
+            case Terminated ended when ended.ActorRef.Equals(_detour?.Own?.Actor): EndCallsOf(_detour!.Own); break;
+            case Terminated: break;
             default: Unhandled(message); break;
         }
     }
@@ -162,14 +158,21 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     {
         if (_detour is not null)
         {
-            if (_detour.Send(call, Self, _transport) is { } refusal)
-                Self.Tell(new ClientReturn(call.Call, refusal), Self);
+            // A request for which there is no refusal to try again after waits for a node, as if it were lost.
+            if (_detour.Send(call, MayLeave(_calls[call.Call])) is not { } refusal || refusal is NoAnswer)
+                return;
+            _calls.NodeIsOut(_calls[call.Call], refusal);
+            Self.Tell(new ClientReturn(call.Call, refusal), Self);
             return;
         }
 
         var to = _setup.Remote?.Receiver(call.Request, _nodes[node], node) ?? _nodes[node];
         if (_setup.Remote is { } remote && call.Request is not GetStatus)
-            call = call with { History = remote.History };
+        {
+            // An earlier try may have reached a leader that cannot reach this process.
+            call = call with { History = remote.History, WantsRelay = _calls[call.Call].Unanswered > 1 };
+        }
+
         if (to.IsRemote() && _transport.RefusalOf(call, Self, to) is { } tooLarge)
         {
             Self.Tell(new ClientReturn(call.Call, tooLarge), Self);
@@ -194,15 +197,76 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
         Timers.StartSingleTimer(nameof(Tick), Tick.Instance, delay > TimeSpan.Zero ? delay : TimeSpan.Zero);
     }
 
-    private void Look(TimeSpan now)
+    // The session that the calls open for themselves belongs to all of them.
+    private static bool MayLeave(PendingCall call) => call.Waiter is not Submit { MayLeave: false };
+
+    private void Accept(Submit submit, TimeSpan now)
+    {
+        _mayLeave |= submit.MayLeave;
+        Look(now, isNeeded: true);
+        if (_setup.EndOf(_detour?.Own, submit.MayLeave) is { } reason)
+            submit.Complete(PendingCall.NotSent(submit.Request, reason));
+        else
+            submit.Number = _calls.Submit(submit.Request, submit, submit.Timeout, now, submit.TraceParent);
+    }
+
+    /// <summary>Follows the node of this process, and goes on doing so while open requests depend on it.</summary>
+    private void Look(TimeSpan now, bool isNeeded = false)
     {
         if (_detour is null)
             return;
-        if (_detour.Look(now, Self))
-            _calls.NodeChanged(now);
-        if (!_isLookDue)
-            Timers.StartSingleTimer(nameof(LookDue), new LookDue(), Detour.Interval);
+        var (former, history) = (_detour.Own, _detour.History);
+        var isRestarted = _detour.FollowRestart();
+        if (isRestarted)
+        {
+            EndCallsOf(former);
+            Context.Watch(_detour.Own!.Actor);
+            history = _detour.History;
+        }
+
+        Continue(history, _detour.Look(now, _mayLeave) || isRestarted, now);
+        if (_isLookDue || !(isNeeded || _calls.Count > 0) || !(_mayLeave || _detour.IsUnproven))
+            return;
+        Timers.StartSingleTimer(nameof(LookDue), new LookDue(), Detour.Interval);
         _isLookDue = true;
+    }
+
+    private void Heard(NodeStatus status, TimeSpan now)
+    {
+        var history = _detour!.History;
+        Continue(history, _detour.Heard(status), now);
+    }
+
+    /// <summary>Carries out a decision of the detour.</summary>
+    private void Continue(long history, bool hasChanged, TimeSpan now)
+    {
+        CheckHistory(history, _detour!.History);
+        if (hasChanged)
+            _calls.NodeChanged(now);
+        if (_detour.Member is { } member && member != _reported)
+            Context.GetLogger().Info(
+                "This process's node of group {0} cannot serve, so its requests go to {1}", _setup.Group, member);
+        _reported = _detour.Member;
+    }
+
+    /// <summary>In another history, another client can have a session with the same id.</summary>
+    private void CheckHistory(long before, long history)
+    {
+        if (before == 0 || before == history)
+            return;
+        _calls.Close(
+            "the group was restored or recovered meanwhile",
+            call => _detour is null || call.Request is ClientCommand { Session: not 0 });
+        Context.GetLogger().Warning(
+            "The group {0} was restored or recovered, and the client follows it. Check for lost writes", _setup.Group);
+    }
+
+    /// <summary>Answers the requests that depend on a node that has stopped, and gives up the session.</summary>
+    private void EndCallsOf(OwnNode? node)
+    {
+        var areOthers = _setup.EndOf(node, mayLeave: true) is null;
+        var reason = _setup.EndOf(node, mayLeave: false);
+        _calls.Close(reason ?? "", call => reason is not null && !(areOthers && MayLeave(call)));
     }
 
     private void ConnectionLost(Address address, TimeSpan now)
@@ -233,15 +297,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
     {
         var history = _setup.Remote!.History;
         var serves = _setup.Remote.Learn(told.Answer, told.By);
-        if (history != 0 && history != _setup.Remote.History)
-        {
-            // In the new history another client can have a session with the same id.
-            _calls.Close("the group was restored or recovered meanwhile");
-            Context.GetLogger().Warning(
-                "The group of {0} was restored or recovered, and the client follows it. Check for lost writes",
-                told.By.Path);
-        }
-
+        CheckHistory(history, _setup.Remote.History);
         var (present, nodes) = (_nodes[_calls.Node].Path.Address, _setup.Remote.Nodes.ToList());
         var place = nodes.FindIndex(node => node.Path.Address.Equals(present));
         var moves = place < 0 || (!serves && present.Equals(_asked));

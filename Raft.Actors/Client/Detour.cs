@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
@@ -7,27 +6,15 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Client;
 
-/// <summary>This process's latest node of a group.</summary>
-/// <param name="Id">Its name.</param>
-/// <param name="Actor">Its guardian.</param>
-/// <param name="Client">Its client, which never leaves it.</param>
-/// <param name="Peers">The network to the other members.</param>
-internal sealed record OwnNode(NodeId Id, IActorRef Actor, RaftClient Client, IPeers Peers)
-{
-    public NodeLink Link => Client.Link!;
-
-    /// <summary>Whether it knows a history, and another member that may have it.</summary>
-    public bool HasOthers =>
-        Link is { History: not null, Members: { } known } && known.Members.Keys.Any(one => one != Id);
-}
-
 /// <summary>
 /// Chooses the node for the requests of a process that has one of its own: that one while it serves, and otherwise a
-/// member that has just said that it serves the same history. A request never goes to a silent member, so its outcome
-/// stays known when the whole group is down. The session stays the same, so no command is applied twice.
+/// member that has just said that it serves. A request never goes to a silent member, so its outcome stays known when
+/// the whole group is down. The session stays the same, so no command is applied twice.
 /// </summary>
-/// <param name="latest">Returns the node. After a restart in this process it is another one.</param>
-internal sealed class Detour(Func<OwnNode> latest)
+/// <param name="latest">Returns the node, or null before its start. After a restart it is another one.</param>
+/// <param name="gateway">The actor that gets the answers.</param>
+/// <param name="transport">The limits of messages.</param>
+internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport transport)
 {
     /// <summary>How often the node is looked at, and the members are asked, while requests are open.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
@@ -35,51 +22,83 @@ internal sealed class Detour(Func<OwnNode> latest)
     /// <summary>A member that has left so many questions without a good answer is given up.</summary>
     private const int MostUnanswered = 6;
 
-    private const string Stopped = "this node has stopped";
-
-    private OwnNode _own = latest();
+    private readonly MemberSearch<NodeId> _search = new();
     private IPeers? _peers;
     private NodeStatus? _member;                // the last status of the chosen member
     private ClusterConfiguration? _heard;       // the members may change after the own node has stopped
+    private KnownHistory? _seen;
     private TimeSpan _askAt = TimeSpan.MinValue;
-    private long _history;
     private int _unanswered;
 
-    /// <summary>Looks at the own node, and asks the members if it cannot serve.</summary>
-    /// <returns>Whether the open requests must be sent again, because another node gets them now.</returns>
-    public bool Look(TimeSpan now, IActorRef gateway)
+    /// <summary>The node of this process, as of the last <see cref="FollowRestart"/>.</summary>
+    public OwnNode? Own { get; private set; }
+
+    /// <summary>The member that gets the requests in its place, or null.</summary>
+    public NodeId? Member => _member?.Node;
+
+    /// <summary>The history to which the sessions belong, or 0.</summary>
+    public long History => _search.History;
+
+    /// <summary>
+    /// Whether the node has replaced an earlier one, and has not shown its history yet. It gets no command until then:
+    /// in another history, the id of a session can be that of another client.
+    /// </summary>
+    public bool IsUnproven { get; private set; }
+
+    private bool GoesAround => IsUnproven || Own is { CannotServe: true };
+
+    /// <summary>Changes to the latest node. Returns whether that is another one.</summary>
+    public bool FollowRestart()
     {
-        var (own, member) = (_own, _member);
-        if (_own.Link.CannotServe && latest() is var next && next != _own)
-            (_own, _peers, _member, _heard) = (next, null, null, null);
-        if (!_own.Link.CannotServe)
+        if (latest() is not { } next || ReferenceEquals(next, Own))
+            return false;
+        ReadHistory();
+        (_heard, Own, _peers, _member) = (_heard ?? Own?.Link.Members, next, null, null);
+        IsUnproven = History != 0;
+        return true;
+    }
+
+    /// <summary>Looks at the own node, and asks the members if it cannot serve.</summary>
+    /// <param name="now">The time.</param>
+    /// <param name="asks">Whether a request may need another member.</param>
+    /// <returns>Whether the open requests must be sent again, because another node gets them now.</returns>
+    public bool Look(TimeSpan now, bool asks)
+    {
+        var before = (Member, IsUnproven);
+        ReadHistory();
+        if (!GoesAround)
             (_member, _heard) = (null, null);
-        else if (now >= _askAt && _own.HasOthers)
-            Ask(now, gateway);
-        return !ReferenceEquals(own, _own) || (member is not null && _member is null);
+        else if (asks && now >= _askAt && (IsUnproven || Own!.HasOthers))
+            Ask(now, Own!);
+        return before != (Member, IsUnproven);
     }
 
     /// <summary>Takes the status of a member.</summary>
     /// <returns>Whether the open requests must be sent again, because they have another node or leader now.</returns>
     public bool Heard(NodeStatus status)
     {
-        if (!_own.Link.CannotServe || _peers is null)
+        if (!GoesAround || _peers is null)
             return false;
-        var (before, isChosen) = (_member, _member?.Node == status.Node);
         // An empty disk belongs to any epoch of its history.
-        var name = _own.Link.History is var (id, epoch)
-            ? HistoryIdentity.NameOf(id, epoch ?? status.Configuration.Epoch)
-            : 0;
-        if (status.History != name.ToString("x16", CultureInfo.InvariantCulture) || status.Serving.IsStalled)
+        if (History == 0 && Own!.Link.History is var (id, _)
+            && HistoryIdentity.NameOf(id, status.Configuration.Epoch) is var name
+            && name == MemberSearch<NodeId>.HistoryOf(status))
+            _search.Expect(name);
+        var (before, isChosen) = (_member, Member == status.Node);
+        var fitness = _search.Judge(status, status.Node, [.. status.Configuration.Members.Keys], Own!.IsGuest);
+        if (fitness != Fitness.Foreign)
+            _peers.UpdateMembers(status.Configuration);
+        if (isChosen && fitness is Fitness.Foreign or Fitness.Stalled)
         {
-            _member = isChosen ? null : _member;
-            return isChosen;
+            _member = null;
+            return true;
         }
 
-        // The chosen member stays during an election, because it keeps the requests for the next leader.
-        if (status.Leader is null || !status.Configuration.IsMember(status.Node) || (before is not null && !isChosen))
+        // The chosen member stays during an election, because it keeps the requests for the next leader. It gives way
+        // to its leader, which saves two messages for each command.
+        if (fitness != Fitness.Serves || !(before is null || isChosen || before.Leader == status.Node))
             return false;
-        (_member, _history, _heard, _unanswered) = (status, name, status.Configuration, 0);
+        (_member, _heard, _unanswered) = (status, status.Configuration, 0);
         return before?.Term != status.Term;
     }
 
@@ -94,29 +113,58 @@ internal sealed class Detour(Func<OwnNode> latest)
     }
 
     /// <summary>Sends a request. Returns its refusal if no node can get it now.</summary>
-    public ClientAnswer? Send(ClientCall call, IActorRef gateway, Transport transport)
+    /// <param name="call">The request.</param>
+    /// <param name="mayLeave">Whether another member may get it.</param>
+    public ClientAnswer? Send(ClientCall call, bool mayLeave)
     {
-        if (_member is null && !_own.Link.Stopped.IsCompleted)
-            _own.Actor.Tell(call, gateway);
-        else if (_member is null)
-            return Requests.Refusal(call, $"no other member serves, and {_own.Client.EndedBecause ?? Stopped}");
-        else if (transport.FrameBytes > 0 && transport.RefusalOf(call, gateway, _own.Actor) is { } tooLarge)
-            return tooLarge;
-        else
-            _peers!.Send(_member.Node, call with { History = _history }, gateway);
+        if (mayLeave && _member is not null)
+            return SendAway(call, _member.Node);
+        if ((Own is null ? "this process has no node of the group" : Own.EndedBecause) is { } reason)
+            return Requests.Refusal(call, mayLeave ? $"no other member serves, and {reason}" : reason);
+        if (IsUnproven && call.Request is ClientCommand or OpenSession)
+            return Requests.Refusal(call, "this node has started again, and has not joined its group yet");
+        Own!.Actor.Tell(call, gateway);
         return null;
     }
 
-    private void Ask(TimeSpan now, IActorRef gateway)
+    private CommandAnswer.Refused? SendAway(ClientCall call, NodeId member)
+    {
+        if (transport.RefusalOf(call, gateway, Own!.Actor) is { } tooLarge)
+            return tooLarge;
+        if (call.Shards == 0 && Own.Link.Shard is { } shard)
+            call = call with { Shards = shard.Count, ShardNumber = shard.Index + 1 };
+        _peers!.Send(member, call with { History = History, WantsRelay = true }, gateway);
+        return null;
+    }
+
+    private void ReadHistory()
+    {
+        if (Own?.Link.History is not { Epoch: { } epoch } known || ReferenceEquals(known, _seen))
+            return;
+        var name = HistoryIdentity.NameOf(known.Id, epoch);
+        if (name != History)
+            (_member, _heard) = (null, null);
+        _search.Expect(name);
+        (_seen, IsUnproven) = (known, false);
+    }
+
+    private void Ask(TimeSpan now, OwnNode own)
     {
         _askAt = now + Interval;
         if (_member is not null && ++_unanswered > MostUnanswered)
             _member = null;
-        _peers ??= _own.Peers.ForClient();
-        ClusterConfiguration[] known = [_own.Link.Members!, _heard ?? ClusterConfiguration.Empty];
-        Array.ForEach(known, _peers.UpdateMembers);
-        var asked = _member is null ? known.SelectMany(one => one.Members.Keys).Distinct() : [_member.Node];
-        foreach (var member in asked.Where(member => member != _own.Id))
+        _peers ??= own.Peers.ForClient();
+        IEnumerable<NodeId> asked;
+        if (_member is { Leader: { } leader })
+            asked = [_member.Node, leader];
+        else
+        {
+            List<ClusterConfiguration> known = [.. own.Known, _heard ?? ClusterConfiguration.Empty];
+            known.ForEach(_peers.UpdateMembers);
+            asked = _search.Candidates(known.SelectMany(one => one.Members.Keys));
+        }
+
+        foreach (var member in asked.Distinct().Where(member => member != own.Id))
             _peers.Send(member, GetStatus.Instance, gateway);
     }
 }

@@ -1,22 +1,24 @@
 using Akka.Actor;
-using Raft.Actors.Node;
-using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Client;
 
 /// <summary>The dependencies and settings of a gateway.</summary>
 internal sealed record GatewaySetup
 {
-    /// <summary>
-    /// The nodes that can get requests: the local node, or several remote ones. The gateway uses one at a time.
-    /// </summary>
-    public required IReadOnlyList<IActorRef> Nodes { get; init; }
+    /// <summary>The nodes that can get requests, unless it has <see cref="Own"/>. It uses one at a time.</summary>
+    public IReadOnlyList<IActorRef> Nodes { get; init; } = [];
+
+    /// <summary>The group's name.</summary>
+    public string Group { get; init; } = "";
 
     /// <summary>Finds the nodes that replace <see cref="Nodes"/>, or null if they never change.</summary>
     public RemoteNodes? Remote { get; init; }
 
-    /// <summary>Returns the local node if requests may take a <see cref="Detour"/> around it; otherwise null.</summary>
-    public Func<OwnNode>? Own { get; init; }
+    /// <summary>Returns this process's latest node, for a <see cref="Detour"/>; null for a remote client.</summary>
+    public Func<OwnNode?>? Own { get; init; }
+
+    /// <summary>Whether requests that only that node can answer wait for the next one when it has stopped.</summary>
+    public bool AwaitsNode { get; init; }
 
     /// <summary>The monotonic clock.</summary>
     public required Func<TimeSpan> Clock { get; init; }
@@ -30,18 +32,6 @@ internal sealed record GatewaySetup
     /// </summary>
     public required TimeSpan SessionIdleLimit { get; init; }
 
-    /// <summary>
-    /// The local node and its group, or null for a remote client. The gateway sends requests again after a leader
-    /// change of this node.
-    /// </summary>
-    public (string Group, NodeId Node)? Local { get; init; }
-
-    /// <summary>
-    /// Completes when the local node has stopped, and has the reason; null for a remote client. The gateway stops after
-    /// its local node.
-    /// </summary>
-    public Task? NodeStopped { get; init; }
-
     /// <summary>Completes when the gateway has stopped. The result is the reason, as a sentence.</summary>
     public TaskCompletionSource<string> Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -51,6 +41,9 @@ internal sealed record GatewaySetup
     /// </summary>
     public long LastCall { get; set; }
 
-    /// <summary>Whether an event is from the local node.</summary>
-    public bool IsLocal(LeadershipChanged changed) => Local == (changed.Group, changed.Node);
+    /// <summary>Why no request can succeed after the stop of a node, as a sentence; null if one can.</summary>
+    /// <param name="node">The node in this process, or null.</param>
+    /// <param name="mayLeave">Whether another member may get the request.</param>
+    public string? EndOf(OwnNode? node, bool mayLeave) =>
+        node?.EndedBecause is { } reason && !AwaitsNode && !(mayLeave && node.HasOthers) ? reason : null;
 }

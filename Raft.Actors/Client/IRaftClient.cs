@@ -50,7 +50,7 @@ public static class RaftChanges
     /// Returns the present state, and then each successful command with the state after it. The first state includes
     /// all commands that were acknowledged before, so it waits for a leader. If 8,192 changes or 64 MiB of commands
     /// wait for the reader, the feed skips them and continues with the present state. The feed ends when this process's
-    /// node stops.
+    /// node stops, or when its host begins to stop.
     /// </summary>
     /// <exception cref="InvalidOperationException">This process has no node of the group.</exception>
     public static IAsyncEnumerable<RaftChange<TState>> Changes<TState>(

@@ -3,17 +3,17 @@ using System.Text.Json;
 using Akka.Actor;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
 
 /// <summary>The way of a typed client to its group, or to its shards.</summary>
-/// <param name="For">Returns the client for a request, and with true for a stale read.</param>
-/// <param name="Any">A client of the machine. If it has a node in this process, that has the JSON options.</param>
+/// <param name="For">Returns the client for a request.</param>
+/// <param name="Any">Returns a client of the machine. A node in this process has the JSON options.</param>
 /// <param name="HasFeed">Whether the changes of that node are all changes.</param>
-internal sealed record ClientRoute(Func<object, bool, RaftClient> For, RaftClient Any, bool HasFeed)
+internal sealed record ClientRoute(Func<object, RaftClient> For, Func<RaftClient> Any, bool HasFeed)
 {
-    public static ClientRoute To(RaftClient client) =>
-        new((_, isStale) => isStale ? client.Near : client, client, HasFeed: true);
+    public static ClientRoute To(Func<RaftClient> client) => new(_ => client(), client, HasFeed: true);
 }
 
 /// <summary>The client of a <see cref="RaftMachine{TState}"/>.</summary>
@@ -52,7 +52,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         var (route, calls) = await Connect(cancel).ConfigureAwait(false);
         return LacksName(command) is { } problem
             ? new(new CommandAnswer.Refused(problem), default)
-            : await calls.Execute<TReply>(route.For(command, false), command, command.GetType(), limit, cancel)
+            : await calls.Execute<TReply>(route.For(command), command, command.GetType(), limit, cancel)
                 .ConfigureAwait(false);
     }
 
@@ -71,7 +71,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     {
         ArgumentNullException.ThrowIfNull(query);
         var (route, calls) = await Connect(cancel).ConfigureAwait(false);
-        var client = route.For(query, options.Consistency == ReadConsistency.Stale);
+        var client = route.For(query);
         return LacksName(query) is { } problem
             ? new(new ReadAnswer.Unavailable(problem), default)
             : await calls.Read<TReply>(client, query, query.GetType(), options, limit, cancel).ConfigureAwait(false);
@@ -82,15 +82,10 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     public async IAsyncEnumerable<RaftChange<TState>> Changes<TState>([EnumeratorCancellation] CancellationToken cancel)
     {
         var (route, _) = await Connect(cancel).ConfigureAwait(false);
-        var client = route.Any.Near;
+        var client = route.Any();
         var feed = (route.HasFeed ? client.Link?.States : null) ?? throw NoFeed();
-        while (await client.Barrier(_timeout, cancel).ConfigureAwait(false) is not ReadAnswer.Value)
-        {
-            if (client.EndedBecause is not null)
-                yield break;
-            await Task.Delay(TimeSpan.FromSeconds(1), client.Time, cancel).ConfigureAwait(false);
-        }
-
+        if (!await CatchUp(client, feed.Ending, cancel).ConfigureAwait(false))
+            yield break;
         using var reader = feed.Open();
         while (await reader.Next<TState>(cancel).ConfigureAwait(false) is { } change)
             yield return change;
@@ -100,12 +95,30 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         ? $"{request.GetType().Name} has no name. Give it a [RaftType(\"its-name\")] and a handler"
         : null;
 
+    /// <summary>Waits until the node has all acknowledged commands. Returns false if its feed ends first.</summary>
+    private async Task<bool> CatchUp(RaftClient client, CancellationToken ending, CancellationToken cancel)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(ending, cancel);
+        try
+        {
+            while (await client.Barrier(_timeout, either.Token).ConfigureAwait(false) is not ReadAnswer.Value)
+                await Task.Delay(TimeSpan.FromSeconds(1), client.Time, either.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            await client.Time.Resume();
+            return false;
+        }
+    }
+
     private async ValueTask<Connection> Connect(CancellationToken cancel)
     {
         if (_connection is { } known)
             return known;
         var route = await connect().WaitAsync(cancel).ConfigureAwait(false);
-        var own = await TypedCalls.JsonOf(route.Any.Near, cancel).ConfigureAwait(false);
+        var own = await TypedCalls.JsonOf(route.Any(), cancel).ConfigureAwait(false);
         return _connection = new Connection(route, new TypedCalls(TypedBytes.ForStorable(json ?? own)));
     }
 

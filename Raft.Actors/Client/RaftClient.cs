@@ -5,7 +5,6 @@ using Raft.Actors.Machines;
 using Raft.Actors.Memory;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
-using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Timing;
 using Raft.Actors.Tracing;
 
@@ -16,14 +15,14 @@ namespace Raft.Actors.Client;
 /// applied twice, because it has a number in a session. The client is thread-safe. Commands that are in progress at the
 /// same time can be applied in any order: wait for the response to one before you send a command that depends on it.
 /// </summary>
+/// <remarks>
+/// While the node of this process cannot serve, commands and queries go to another member. Barriers, stale reads and
+/// admin requests always go to the node of this process.
+/// </remarks>
 public sealed class RaftClient : IDisposable
 {
-    private static readonly TimeSpan Overdue = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan SessionIdleLimit = TimeSpan.FromMinutes(10);
-
     private readonly Task<string> _ended;
     private readonly CancellationToken _ending;     // cancelled with _ended, and cheaper to wait for
-    private (int Number, int Count) _shard;
 
     /// <param name="gateway">A <see cref="ClientGateway"/>.</param>
     /// <param name="ended">Completes when the gateway has stopped. The result is the reason, as a sentence.</param>
@@ -32,6 +31,14 @@ public sealed class RaftClient : IDisposable
         var source = new CancellationTokenSource();
         (Gateway, _ended, _ending) = (gateway, ended, source.Token);
         ended.ContinueWith(_ => source.Cancel(), TaskScheduler.Default);
+        Members = new GroupMembers(CaughtUpStatus, Order, () => Time);
+    }
+
+    /// <summary>Another view of a client, with the same gateway and session.</summary>
+    private RaftClient(RaftClient other)
+    {
+        (Gateway, _ended, _ending, Shard) = (other.Gateway, other._ended, other._ending, other.Shard);
+        (Setup, Own, Reach, Time, Memory) = (other.Setup, other.Own, other.Reach, other.Time, other.Memory);
         Members = new GroupMembers(CaughtUpStatus, Order, () => Time);
     }
 
@@ -47,30 +54,31 @@ public sealed class RaftClient : IDisposable
     /// <summary>The memory plan in which its results count.</summary>
     internal MemoryPlan Memory { get; init; } = MemoryPlans.OfProcess;
 
-    /// <summary>The node in this process, or null for a remote client.</summary>
-    internal NodeLink? Link { get; init; }
+    /// <summary>The settings of the gateway, or null if they are not known.</summary>
+    internal GatewaySetup? Setup { get; init; }
 
-    /// <summary>Returns the node of this process if requests may take a <see cref="Detour"/> around it.</summary>
-    internal Func<OwnNode>? Own { get; init; }
+    /// <summary>Returns the node in this process; null for a remote client.</summary>
+    internal Func<OwnNode?>? Own { get; init; }
 
-    /// <summary>The client for what concerns one node: that of the node in this process, if there is one.</summary>
-    internal RaftClient Near => Own?.Invoke().Client ?? this;
+    /// <summary>What that node shows, or null if there is none.</summary>
+    internal NodeLink? Link => Own?.Invoke()?.Link;
+
+    /// <summary>This client, for a caller to whom any member will do: see <see cref="Reach.AnyMember"/>.</summary>
+    internal RaftClient AnyMember => field ??= new(this) { Reach = Reach.AnyMember };
 
     /// <summary>The group's name.</summary>
-    internal string Group { get; init; } = "";
+    internal string Group => Setup?.Group ?? "";
 
-    /// <summary>Ends a remote client; null for one that belongs to a group.</summary>
-    private TaskCompletionSource<string>? End { get; init; }
+    /// <summary>The reason if no command can succeed any more: the gateway or the only node has stopped.</summary>
+    internal string? EndedBecause => EndOf(mayLeave: Reach != Reach.OwnNode);
 
-    /// <summary>The reason if the gateway has stopped, or the only node that it could use; otherwise null.</summary>
-    internal string? EndedBecause => _ended.IsCompletedSuccessfully ? _ended.Result
-        : Own?.Invoke() is { Client.EndedBecause: { } reason, HasOthers: false } ? reason
-        : null;
+    private Reach Reach { get; init; } = Reach.Group;
 
-    /// <summary>The answer to a new request if the gateway has stopped, or null.</summary>
-    internal ClientAnswer? AnswerIfEnded(IClientRequest request) => EndedBecause is { } reason
-        ? new PendingCall(0, request, TimeSpan.Zero, null).FinalAnswer(reason)
-        : null;
+    private (int Number, int Count) Shard { get; init; }
+
+    /// <summary>The answer to a new request if it cannot succeed any more, or null.</summary>
+    internal ClientAnswer? AnswerIfEnded(IClientRequest request) =>
+        EndOf(Reach.Covers(request)) is { } reason ? PendingCall.NotSent(request, reason) : null;
 
     /// <summary>
     /// Creates a client, over Akka.Remote, of a group without a node in this actor system. One running node is enough:
@@ -87,7 +95,7 @@ public sealed class RaftClient : IDisposable
     {
         var given = nodes.ToList();
         return given.Count > 0
-            ? Through(system, group, [], new RemoteNodes(system, group, () => given))
+            ? ClientFactory.Remote(system, group, () => given)
             : throw new ArgumentException("a client needs the address of a node", nameof(nodes));
     }
 
@@ -101,17 +109,17 @@ public sealed class RaftClient : IDisposable
     public static RaftClient ConnectToRole(ActorSystem system, string group, string role = "raft")
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
-        return Through(system, group, [], new RemoteNodes(system, group, () =>
-            [.. cluster.State.Members.Where(member => member.HasRole(role)).Select(member => member.Address)]));
+        return ClientFactory.Remote(system, group, () =>
+            [.. cluster.State.Members.Where(member => member.HasRole(role)).Select(member => member.Address)]);
     }
 
     /// <summary>
     /// Ends a client of <see cref="Connect"/> or <see cref="ConnectToRole"/>. The outcome of its open commands is
-    /// unknown. The client of a node in this process ends with that node, and ignores this call.
+    /// unknown. The client of a group in this process ends with the actor system, and ignores this call.
     /// </summary>
     public void Dispose()
     {
-        if (End?.TrySetResult("the client is disposed") == true)
+        if (Setup?.Remote is not null && Setup.Ended.TrySetResult("the client is disposed"))
             Gateway.Tell(PoisonPill.Instance);
     }
 
@@ -124,37 +132,12 @@ public sealed class RaftClient : IDisposable
     public override int GetHashCode() => _ended.GetHashCode();
 
     /// <summary>This client, for requests that a shard refuses unless it has this number of so many.</summary>
-    internal RaftClient AsShard(int number, int count)
-    {
-        if (Link is not null && Link.Shard?.DoubtOf(number, count) is null)
-            return this;
-        var copy = (RaftClient)MemberwiseClone();
-        copy._shard = (number, count);
-        return copy;
-    }
+    internal RaftClient AsShard(int number, int count) =>
+        Link is { } own && own.Shard?.DoubtOf(number, count) is null ? this : new(this) { Shard = (number, count) };
 
-    /// <summary>Creates a client that sends its requests to these actors.</summary>
-    internal static RaftClient Through(
-        ActorSystem system, string group, IReadOnlyList<IActorRef> nodes, RemoteNodes? remote = null)
-    {
-        SystemDefaults.AddTo(system);
-        Remoting.ConnectionCheck.Start(system);
-        var setup = new GatewaySetup
-        {
-            Nodes = nodes,
-            Remote = remote,
-            Clock = MachineClock.Of(system),
-            Overdue = Overdue,
-            SessionIdleLimit = SessionIdleLimit,
-        };
-        return new RaftClient(system.ActorOf(ClientGateway.Props(setup)), setup.Ended.Task)
-        {
-            Time = SystemTime.Of(system),
-            Memory = Transport.Of(system).Memory,
-            Group = group,
-            End = remote is null ? null : setup.Ended,
-        };
-    }
+    /// <summary>This client, for requests that must not leave a node, and that end with it.</summary>
+    internal RaftClient OnlyOf(OwnNode node, MemoryPlan memory) =>
+        new(this) { Reach = Reach.OwnNode, Own = () => node, Memory = memory };
 
     /// <summary>Returns a client with the commands and queries of a <see cref="RaftMachine{TState}"/>.</summary>
     /// <typeparam name="TMachine">The group's state machine.</typeparam>
@@ -162,7 +145,7 @@ public sealed class RaftClient : IDisposable
     /// <param name="json">In a process without a node: the options of the state machine, if it has some.</param>
     public IRaftClient<TMachine> For<TMachine>(TimeSpan? timeout = null, JsonSerializerOptions? json = null)
         where TMachine : RaftMachine =>
-        new MachineClient<TMachine>(() => Task.FromResult(ClientRoute.To(this)), timeout, json);
+        new MachineClient<TMachine>(() => Task.FromResult(ClientRoute.To(() => this)), timeout, json);
 
     /// <summary>Replicates a command. The state machine applies it once.</summary>
     /// <param name="command">The command as bytes, in the format of the state machine.</param>
@@ -283,7 +266,7 @@ public sealed class RaftClient : IDisposable
 
     private async Task<(NodeStatus? Status, string? Problem)> CaughtUpStatus(TimeSpan timeout, CancellationToken cancel)
     {
-        if (Link?.Serving.Has(Hindrances.OtherDisk) == true)
+        if (Reach != Reach.AnyMember && Link?.Serving.Has(Hindrances.OtherDisk) == true)
             return (null, "this node has lost its disk, and does not know the members: ask another node");
         try
         {
@@ -317,7 +300,10 @@ public sealed class RaftClient : IDisposable
         var waiting = Time.NewSource<ClientAnswer>();
         using var traced = RaftTracing.HasListeners ? RaftTracing.StartRequest(request.GetType().Name) : null;
         var submit = new ClientGateway.Submit(
-            request, timeout, waiting, RaftTracing.ParentOf(traced), _shard, rights?.Version ?? 0);
+            request, timeout, waiting, RaftTracing.ParentOf(traced), Shard, rights?.Version ?? 0)
+        {
+            MayLeave = Reach.Covers(request),
+        };
         Gateway.Tell(submit, ActorRefs.NoSender);
         // Ends the wait if the gateway stops or the caller cancels.
         using var ended = _ending.UnsafeRegister(static s => ((ClientGateway.Submit)s!).Abandon(), submit);
@@ -352,14 +338,17 @@ public sealed class RaftClient : IDisposable
     {
         var behind = await CatchUp(new Freshness(ReadConsistency.Linearizable), Left(), cancel).ConfigureAwait(false);
         if (behind is not null || (timeout != Timeout.InfiniteTimeSpan && Left() == TimeSpan.Zero))
-            return Expect(request, Requests.Refusal(
-                new ClientCall(0, request, 0), "this node is behind, and does not have the present rights of clients"));
+            return Expect(request, PendingCall.NotSent(
+                request, "this node is behind, and does not have the present rights of clients"));
         rights.CheckAgain();
         return await Submit(request, Left(), cancel).ConfigureAwait(false);
 
         TimeSpan Left() => timeout == Timeout.InfiniteTimeSpan ? timeout
             : timeout - Time.GetElapsedTime(begun) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
     }
+
+    private string? EndOf(bool mayLeave) =>
+        Setup?.EndOf(Own?.Invoke(), mayLeave) ?? (_ended.IsCompletedSuccessfully ? _ended.Result : null);
 
     private static T Expect<T>(IClientRequest<T> request, ClientAnswer answer)
         where T : ClientAnswer =>

@@ -14,7 +14,7 @@ internal abstract class TypedRequests
         return machine is ITypedMachine typed
             ? typed.Accept(new Factory(system, json))
             : client => new MachineRequests(
-                new MachineClient(() => Task.FromResult(ClientRoute.To(client)), null, json));
+                new MachineClient(() => Task.FromResult(ClientRoute.To(() => client)), null, json));
     }
 
     /// <summary>The command or the query in an envelope, or else the message itself.</summary>

@@ -70,11 +70,12 @@ internal sealed class HostedGroup(
     };
 
     /// <summary>Whether the node can serve requests.</summary>
-    public HealthCheckResult Ready() => Live() is { Status: not HealthStatus.Healthy } dead ? dead : Ready(_group!);
+    public HealthCheckResult Ready() => _group is { } group ? Ready(group) : Live();
 
-    /// <summary>Whether a running node can serve requests.</summary>
+    /// <summary>Whether a node that has been started can serve requests.</summary>
     public static HealthCheckResult Ready(RaftGroup group) => (group.Link.Serving, group.Link) switch
     {
+        _ when group.Stopped.IsCompleted => Live(group),
         ({ IsReady: false } serving, var link) => HealthCheckResult.Unhealthy(
             serving.Problem(link.Divergence, link.OtherHistories)
             + (serving.Has(Hindrances.NoLeader) && group.Autopilot is { } doing ? $" Autopilot: {doing}" : "")),

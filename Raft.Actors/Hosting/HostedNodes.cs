@@ -13,6 +13,7 @@ internal sealed class HostedNodes : Setup
 {
     private readonly List<RaftGroupOptions> _options = [];
     private readonly Dictionary<string, Func<ActorSystem, ClientRoute>> _starts = new(StringComparer.Ordinal);
+    private bool _isPortChecked;
 
     /// <summary>Adds a group or shards, with the settings that the actor system needs when it starts.</summary>
     /// <param name="akka">The configuration of the actor system.</param>
@@ -34,12 +35,13 @@ internal sealed class HostedNodes : Setup
     public static AkkaConfigurationBuilder Configure(
         AkkaConfigurationBuilder akka, RaftGroupOptions options, bool isFirst)
     {
-        Of(akka);
-        return akka
-            .AddHocon(options.ToSystemConfig(isFirst), HoconAddMode.Prepend)
+        var all = Of(akka);
+        akka.AddHocon(options.ToSystemConfig(isFirst), HoconAddMode.Prepend)
             .AddHocon(options.ToRemoteConfig(), HoconAddMode.Append)
             .AddHocon(new RaftLeaseOption().ToConfig(), HoconAddMode.Append)
             .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append);
+        all._isPortChecked = all._isPortChecked || PeerPort.Check(akka, options);
+        return akka;
     }
 
     /// <summary>The way to what the host has added under a name, which this starts; or null.</summary>
@@ -52,8 +54,8 @@ internal sealed class HostedNodes : Setup
     private static HostedNodes Of(AkkaConfigurationBuilder akka)
     {
         if (akka.Setups.OfType<HostedNodes>().FirstOrDefault() is not { } all)
-            akka.AddSetup(all = new HostedNodes()).AddHocon(RequestDrain.Hocon, HoconAddMode.Append)
-                .WithActors((system, _) => RequestDrain.AddTo(system, RaftAkkaHosting.ServicesOf(system)));
+            akka.AddSetup(all = new HostedNodes()).AddHocon(HostStop.Hocon, HoconAddMode.Append)
+                .WithActors((system, _) => HostStop.AddTo(system, RaftAkkaHosting.ServicesOf(system)));
         return all;
     }
 }

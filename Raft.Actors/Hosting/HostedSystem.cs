@@ -17,6 +17,8 @@ namespace Raft.Actors.Hosting;
 internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory loggers)
     : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
+    private static readonly TimeSpan LongestStop = TimeSpan.FromSeconds(30);
+
     private readonly Lock _gate = new();
     private readonly List<HostedGroup> _started = [];
     private ActorSystem? _own;
@@ -26,6 +28,10 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
     public RaftGroup Start(HostedGroup node)
     {
         var theirs = provider.GetService<ActorSystem>();
+        // A group without a name for its node inherits the options of the first, whichever a service asks for.
+        if (theirs is null && node.Group is null && !node.Options.ToConfig().HasPath("raft.node")
+            && provider.GetServices<HostedGroup>().First() is var first && first != node)
+            Start(first);
         lock (_gate)
         {
             if (!_started.Contains(node))
@@ -39,7 +45,9 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
     public Task StartAsync(CancellationToken cancellationToken)
     {
         var nodes = provider.GetServices<HostedGroup>().ToList();
-        nodes.ForEach(node => Start(node));
+        var groups = nodes.ConvertAll(Start);
+        provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping
+            .Register(() => groups.ForEach(group => Latest(group).BeginStop()));
         return Task.WhenAll(nodes.Select(node => node.WhenRecovered())).WaitAsync(cancellationToken);
     }
 
@@ -57,15 +65,30 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
 
     /// <summary>
     /// A node in an Akka.Cluster only hands over. Singletons and shards release their leases when the process leaves
-    /// the cluster, and autopilot needs the node until then.
+    /// the cluster, and autopilot needs the node until then. The host's time may be used up by now, so these steps have
+    /// their own.
     /// </summary>
     public Task StoppedAsync(CancellationToken cancellationToken) => End(group => group.System.HasExtension<Cluster>()
-        ? group.TransferLeadership(group.ShutdownTransferLimit, cancellationToken)
-        : group.Stop(group.ShutdownTransferLimit, cancellationToken)).WaitAsync(cancellationToken);
+        ? group.TransferLeadership(group.ShutdownTransferLimit, CancellationToken.None)
+        : Stop(group));
 
-    public ValueTask DisposeAsync() => new(End(group => group.Stop(group.ShutdownTransferLimit, default)));
+    public ValueTask DisposeAsync() => new(End(Stop));
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    private static RaftGroup Latest(RaftGroup first) => RaftGroups.Get(first.System).Latest(first.Name)!;
+
+    /// <summary>A node whose disk or state machine hangs must not keep the process from ending.</summary>
+    private static async Task Stop(RaftGroup group)
+    {
+        await group.TransferLeadership(group.ShutdownTransferLimit).ConfigureAwait(false);
+        await group.Stop(TimeSpan.Zero, default).WaitAsync(LongestStop)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!group.Stopped.IsCompleted)
+            group.System.Log.Warning(
+                "The node of group {0} has not stopped within {1} s, and the host goes on without it. Check whether "
+                + "its disk or its state machine hangs", group.Name, LongestStop.TotalSeconds);
+    }
 
     private static ActorSystem Adopt(ActorSystem system, HostedGroup node)
     {
@@ -98,6 +121,7 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
         if (!AkkaTls.Searches(options.ToConfig().GetConfig($"{AkkaTls.Section}.certificate")))
             akka.WithRaftTransport();
         HostedNodes.Configure(akka, options, isFirst: true);
+        PeerPort.Check(akka.Configuration.Value, options);
         var system = ActorSystem.Create("raft", akka.Configuration.Value);
         system.EventStream.Subscribe(
             system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log"), typeof(LogEvent));

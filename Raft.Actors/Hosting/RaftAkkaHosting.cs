@@ -40,8 +40,8 @@ public static class RaftAkkaHosting
 
     /// <summary>
     /// Adds this process's node of a group to the actor system. The node starts before the actors that are added after
-    /// it, or earlier if a client needs it. When the host has drained its requests, a leader hands over and the node
-    /// stops.
+    /// it, or earlier if a client needs it. A leader hands over when the application begins to stop, and the node
+    /// stops when the host has drained its requests.
     /// </summary>
     /// <remarks>
     /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>: your settings there override the group's defaults
@@ -82,7 +82,7 @@ public static class RaftAkkaHosting
         where TMachine : class, IStateMachine
     {
         var node = new HostedGroup(group, options, ServicesOf, MachineServices.Create<TMachine>);
-        return akka.With<TMachine>(node).WithChecks(group, node.Live, node.Ready);
+        return akka.With<TMachine>(node).WithChecks(group, node.Live, () => Task.FromResult(node.Ready()));
     }
 
     /// <summary>
@@ -126,7 +126,7 @@ public static class RaftAkkaHosting
     /// <summary>Adds a node, and the settings that it needs when the actor system starts.</summary>
     internal static AkkaConfigurationBuilder With<TMachine>(this AkkaConfigurationBuilder akka, HostedGroup node)
         where TMachine : class, IStateMachine => HostedNodes
-            .Add(akka, node.Name, node, system => ClientRoute.To(node.StartIn(system).Detour))
+            .Add(akka, node.Name, node, system => RaftGroups.Get(system).RouteTo(node.StartIn(system).Name))
             // Of several groups with the same state machine, the first one is in the registry.
             .WithActors((system, registry) => registry.TryRegister<TMachine>(node.StartIn(system).Node))
             .AddStartup((_, _) => node.WhenRecovered());
@@ -135,7 +135,8 @@ public static class RaftAkkaHosting
         Akka.DependencyInjection.DependencyResolver.For(system).Resolver.GetService<IServiceProvider>();
 
     internal static AkkaConfigurationBuilder WithChecks(
-        this AkkaConfigurationBuilder akka, string name, Func<HealthCheckResult> live, Func<HealthCheckResult> ready) =>
+        this AkkaConfigurationBuilder akka, string name, Func<HealthCheckResult> live,
+        Func<Task<HealthCheckResult>> ready) =>
         akka.WithHealthCheck($"raft-{name}-live", (_, _, _) => Task.FromResult(live()), tags: ["live"])
-            .WithHealthCheck($"raft-{name}-ready", (_, _, _) => Task.FromResult(ready()), tags: ["ready"]);
+            .WithHealthCheck($"raft-{name}-ready", (_, _, _) => ready(), tags: ["ready"]);
 }

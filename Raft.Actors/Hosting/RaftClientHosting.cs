@@ -33,10 +33,10 @@ public static class RaftClientHosting
         services.AddKeyedSingleton<IRaftClient<TMachine>>(group, (provider, _) =>
         {
             // Not before the first request: the actor system can need a service that has this client.
-            var remote = new Lazy<ClientRoute>(
-                () => ClientRoute.To(RaftClient.Connect(SystemOf(provider, group), group, addresses!)));
+            var remote = new Lazy<RaftClient>(() => RaftClient.Connect(SystemOf(provider, group), group, addresses!));
+            var route = ClientRoute.To(() => remote.Value);
             return new MachineClient<TMachine>(
-                () => addresses is null ? RouteTo(provider, group) : Task.FromResult(remote.Value), timeout, json);
+                () => addresses is null ? RouteTo(provider, group) : Task.FromResult(route), timeout, json);
         });
         // The client that the application names first stays the one without a key, whatever groups it has added.
         if (services.FirstOrDefault(one => one is DefaultClient && one.ServiceType == typeof(IRaftClient<TMachine>))
@@ -58,7 +58,7 @@ public static class RaftClientHosting
     private static async Task<ClientRoute> RouteTo(IServiceProvider provider, string group)
     {
         if (provider.GetKeyedService<RaftGroup>(group) is { } added)
-            return ClientRoute.To(added.Detour);
+            return RaftGroups.Get(added.System).RouteTo(group);
         var system = SystemOf(provider, group);
         if (HostedNodes.RouteTo(system, group) is { } hosted)
             return hosted;
@@ -68,7 +68,7 @@ public static class RaftClientHosting
             var groups = RaftGroups.Get(system);
             var node = groups.Latest(group)
                 ?? await groups.WhenStarted(group).WaitAsync(MachineClient.DefaultTimeout).ConfigureAwait(false);
-            return ClientRoute.To(node.Detour);
+            return groups.RouteTo(node.Name);
         }
         catch (TimeoutException)
         {

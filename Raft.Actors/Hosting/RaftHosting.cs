@@ -88,18 +88,29 @@ public static class RaftHosting
     /// <param name="checks">The health checks.</param>
     /// <param name="group">The group's name.</param>
     public static IHealthChecksBuilder AddRaftLeader(this IHealthChecksBuilder checks, string group) =>
-        checks.Add(Check(group, "leader", provider => StartedGroup(provider, group)?.Link.Role.IsLeader == true
+        checks.Add(Check(group, "leader", provider => GroupsOf(provider, group)?.Find(group)?.Link.Role.IsLeader == true
             ? HealthCheckResult.Healthy()
             : HealthCheckResult.Unhealthy("this node is not the leader")));
+
+    /// <summary>
+    /// Adds the health check <c>raft-NAME-serving</c> with the tag "serving", for a load balancer. It is healthy while
+    /// this process's node is ready, degraded while other members serve in its place, and otherwise unhealthy. In the
+    /// last two cases it asks a majority, and can take 2 s.
+    /// </summary>
+    /// <param name="checks">The health checks.</param>
+    /// <param name="group">The name of a group, shards or a journal with a node in this process.</param>
+    public static IHealthChecksBuilder AddRaftServing(this IHealthChecksBuilder checks, string group) => checks.Add(new(
+        $"raft-{group}-serving", provider => new NodeCheck(() => ServingHealth.Of(GroupsOf(provider, group), group)),
+        null, ["serving"]));
 
     private static HostedGroup NodeOf(IServiceProvider provider, string group) =>
         provider.GetRequiredKeyedService<HostedGroup>(group);
 
     // WithRaftGroup has no services.
-    private static RaftGroup? StartedGroup(IServiceProvider provider, string group) =>
-        provider.GetKeyedService<HostedGroup>(group) is { } node
-            ? node.Group
-            : provider.GetService<ActorSystem>() is { } system ? RaftGroups.Get(system).Find(group) : null;
+    private static RaftGroupsExtension? GroupsOf(IServiceProvider provider, string group) =>
+        (provider.GetKeyedService<HostedGroup>(group) is { } node
+            ? node.Group?.System
+            : provider.GetService<ActorSystem>()) is { } system ? RaftGroups.Get(system) : null;
 
     /// <summary>
     /// Lets the actor system of <c>AddAkka</c> start with the group's settings. Akka.Hosting configures it when a
@@ -120,11 +131,11 @@ public static class RaftHosting
 
     private static HealthCheckRegistration Check(
         string group, string what, Func<IServiceProvider, HealthCheckResult> ask) =>
-        new($"raft-{group}-{what}", provider => new NodeCheck(() => ask(provider)), null, [what]);
+        new($"raft-{group}-{what}", provider => new NodeCheck(() => Task.FromResult(ask(provider))), null, [what]);
 
-    private sealed class NodeCheck(Func<HealthCheckResult> ask) : IHealthCheck
+    private sealed class NodeCheck(Func<Task<HealthCheckResult>> ask) : IHealthCheck
     {
         public Task<HealthCheckResult> CheckHealthAsync(
-            HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(ask());
+            HealthCheckContext context, CancellationToken cancellationToken = default) => ask();
     }
 }

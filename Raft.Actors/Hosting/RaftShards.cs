@@ -14,7 +14,7 @@ public sealed class RaftShards
     internal RaftShards(ActorSystem system, IReadOnlyList<HostedGroup> nodes, Func<object, string> keyOf)
     {
         _keyOf = keyOf;
-        Routes = [.. nodes.Select(node => new ShardRoute(node, () => Groups))];
+        Routes = [.. nodes.Select(node => new ShardRoute(node))];
         Routers.Add(Router = system.ActorOf(ShardRouter.Props(this)), this);
     }
 
@@ -28,7 +28,7 @@ public sealed class RaftShards
     /// </summary>
     public IActorRef Router { get; }
 
-    internal IReadOnlyList<ShardRoute> Routes { get; }
+    private IReadOnlyList<ShardRoute> Routes { get; }
 
     /// <summary>This process's node of the shard that owns a key.</summary>
     public RaftGroup For(string key) => RouteOf(key).Group;
@@ -40,9 +40,8 @@ public sealed class RaftShards
     public RaftClient ClientFor(string key) => RouteOf(key).Client;
 
     /// <summary>The way of a typed client to the shard of each request.</summary>
-    internal ClientRoute ToRoute() => new(
-        (request, isStale) => isStale ? ForRequest(request).Client : ForRequest(request).Detour,
-        Routes[0].Group.Client, HasFeed: false);
+    internal ClientRoute ToRoute() =>
+        new(request => ForRequest(request).Client, () => Routes[0].Group.Client, HasFeed: false);
 
     internal static RaftShards Of(IActorRef router) => Routers.TryGetValue(router, out var shards)
         ? shards

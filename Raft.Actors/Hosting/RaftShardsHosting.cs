@@ -45,9 +45,10 @@ public static class RaftShardsHosting
             }).ToList();
         RaftShards? shards = null;
         return HostedNodes.Add(akka, name, nodes[0], system => Start(system).ToRoute())
-            .WithActors((system, registry) => registry.Register<TMachine>(Start(system).Router))
+            .WithActors((system, registry) => registry.TryRegister<TMachine>(Start(system).Router))
             .AddStartup((_, _) => Task.WhenAll(nodes.Select(node => node.WhenRecovered())))
-            .WithChecks(name, () => ShardsHealth.Live(shards), () => ShardsHealth.Ready(shards));
+            .WithChecks(
+                name, () => ShardsHealth.Live(shards?.Groups ?? []), () => ShardsHealth.Ready(shards?.Groups ?? []));
 
         RaftShards Start(ActorSystem system)
         {

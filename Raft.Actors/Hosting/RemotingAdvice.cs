@@ -17,7 +17,7 @@ internal static class RemotingAdvice
         if (!Told.TryAdd(system, ""))
             return;
         var config = system.Settings.Config;
-        if (config.GetBoolean("akka.coordinated-shutdown.run-by-clr-shutdown-hook"))
+        if (config.GetBoolean(HostStop.Hook))
             system.Log.Info(
                 "Akka.NET handles SIGTERM in this actor system, so its Raft nodes stop before the host has drained its "
                 + "requests. Set akka.coordinated-shutdown.run-by-clr-shutdown-hook = off");

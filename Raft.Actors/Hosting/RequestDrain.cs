@@ -1,6 +1,4 @@
 using Akka.Actor;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Raft.Actors.Hosting;
@@ -11,19 +9,8 @@ namespace Raft.Actors.Hosting;
 /// </summary>
 internal static class RequestDrain
 {
-    /// <summary>
-    /// Akka's handler of SIGTERM would not wait for the host at all. The new first phase is limited by the host's
-    /// <c>ShutdownTimeout</c>, and not by its own time.
-    /// </summary>
-    public const string Hocon = $$"""
-        akka.coordinated-shutdown {
-          run-by-clr-shutdown-hook = off
-          phases.{{Phase}}.timeout = 1h
-          phases.before-service-unbind.depends-on = [{{Phase}}]
-        }
-        """;
-
-    private const string Phase = "raft-drain-requests";
+    /// <summary>The first phase of CoordinatedShutdown.</summary>
+    public const string Phase = "raft-drain-requests";
 
     // This package needs neither ASP.NET Core nor the generic host.
     private const string Settings = "Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting";
@@ -32,21 +19,24 @@ internal static class RequestDrain
     private const string Server =
         "Microsoft.AspNetCore.Hosting.Server.IServer, Microsoft.AspNetCore.Hosting.Server.Abstractions";
 
-    public static void AddTo(ActorSystem system, IServiceProvider services)
+    /// <summary>The host's <c>ShutdownTimeout</c>.</summary>
+    public static TimeSpan LimitOf(IServiceProvider services) =>
+        (Type.GetType(Options) is { } options && services.GetService(options) is IOptions<object> host
+            ? Type.GetType(Settings)?.GetProperty("ShutdownTimeout")?.GetValue(host.Value) as TimeSpan?
+            : null) ?? TimeSpan.FromSeconds(30);
+
+    public static void AddTo(CoordinatedShutdown shutdown, IServiceProvider services, CancellationToken stopping)
     {
-        if (Type.GetType(Server) is not { } type || services.GetService(type) is not { } server
-            || services.GetService<IHostApplicationLifetime>()?.ApplicationStopping is not { } stopping)
+        if (Type.GetType(Server) is not { } type || services.GetService(type) is not { } server)
             return;
         var stop = type.GetMethod("StopAsync")!.CreateDelegate<Func<CancellationToken, Task>>(server);
-        var limit = Type.GetType(Options) is { } options && services.GetService(options) is IOptions<object> host
-            ? Type.GetType(Settings)?.GetProperty("ShutdownTimeout")?.GetValue(host.Value) as TimeSpan?
-            : null;
-        CoordinatedShutdown.Get(system).AddTask(Phase, "stop-the-web-server", async () =>
+        var limit = LimitOf(services);
+        shutdown.AddTask(Phase, "stop-the-web-server", async () =>
         {
             // A member that the cluster has downed must stop at once.
             if (stopping.IsCancellationRequested)
             {
-                using var late = new CancellationTokenSource(limit ?? TimeSpan.FromSeconds(30));
+                using var late = new CancellationTokenSource(limit);
                 await stop(late.Token).ConfigureAwait(false);
             }
 

@@ -10,31 +10,37 @@ internal static class ShardsHealth
 {
     private const int MostNamed = 3;
 
-    /// <summary>Whether the members in this process run. The shards are null before their start.</summary>
-    public static HealthCheckResult Live(RaftShards? shards) =>
-        Combine(shards, route => route.IsElsewhere ? HealthCheckResult.Healthy() : HostedGroup.Live(route.Group));
+    /// <summary>Whether the members in this process run. There are no shards before their start.</summary>
+    public static HealthCheckResult Live(IReadOnlyList<RaftGroup> shards) => Combine(
+        shards, shards.Select(shard => shard.Own.IsElsewhere ? HealthCheckResult.Healthy() : HostedGroup.Live(shard)));
 
-    /// <summary>Whether this process can serve all keys. The shards are null before their start.</summary>
-    public static HealthCheckResult Ready(RaftShards? shards) => Combine(shards, route => route switch
-    {
-        { IsElsewhere: false, Group: var own } =>
-            own.Stopped.IsCompleted ? HostedGroup.Live(own) : HostedGroup.Ready(own),
-        { IsReachable: true } => HealthCheckResult.Healthy(),
-        _ => HealthCheckResult.Unhealthy("this host is no member, and reaches none that has a leader"),
-    });
+    /// <summary>Whether this process can serve all keys, each with its own member if it has one.</summary>
+    public static async Task<HealthCheckResult> Ready(IReadOnlyList<RaftGroup> shards) =>
+        Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
 
-    private static HealthCheckResult Combine(RaftShards? shards, Func<ShardRoute, HealthCheckResult> check)
+    /// <summary>Whether this process can serve all keys, in whatever way.</summary>
+    public static async Task<HealthCheckResult> Serving(IReadOnlyList<RaftGroup> shards) => Combine(
+        shards,
+        await Task.WhenAll(shards.Select(shard => shard.Own.IsElsewhere ? Ready(shard) : ServingHealth.Of(shard)))
+            .ConfigureAwait(false));
+
+    private static async Task<HealthCheckResult> Ready(RaftGroup shard) =>
+        !shard.Own.IsElsewhere ? HostedGroup.Ready(shard)
+        : await ServingHealth.ReachesMajority(shard).ConfigureAwait(false) ? HealthCheckResult.Healthy()
+        : HealthCheckResult.Unhealthy("this host is no member, and reaches none that has a leader");
+
+    private static HealthCheckResult Combine(IReadOnlyList<RaftGroup> shards, IEnumerable<HealthCheckResult> results)
     {
-        if (shards?.Routes is not { } routes)
+        if (shards.Count == 0)
             return HostedGroup.Live(null);
-        var problems = routes.Select(route => (Route: route, Result: check(route)))
+        var problems = shards.Zip(results, (shard, result) => (Shard: shard, Result: result))
             .Where(one => one.Result.Status != HealthStatus.Healthy).OrderBy(one => one.Result.Status).ToList();
         var failed = problems.FindAll(one => one.Result.Status == HealthStatus.Unhealthy);
-        var isUnhealthy = failed.Count == routes.Count
-            || failed.Exists(one => one.Route is { IsElsewhere: false, Group.Stopped.IsCompleted: false });
-        var named = problems.Take(MostNamed).Select(one => $"{one.Route.Group.Name}: {one.Result.Description}");
+        var isUnhealthy = failed.Count == shards.Count
+            || failed.Exists(one => one.Shard.Own is { IsElsewhere: false, Stopped.IsCompleted: false });
+        var named = problems.Take(MostNamed).Select(one => $"{one.Shard.Name}: {one.Result.Description}");
         return new HealthCheckResult(
             isUnhealthy ? HealthStatus.Unhealthy : problems.Count > 0 ? HealthStatus.Degraded : HealthStatus.Healthy,
-            string.Join("; ", named.Prepend($"{routes.Count - problems.Count} of {routes.Count} shards are healthy")));
+            string.Join("; ", named.Prepend($"{shards.Count - problems.Count} of {shards.Count} shards are healthy")));
     }
 }

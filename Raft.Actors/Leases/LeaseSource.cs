@@ -30,13 +30,13 @@ internal sealed record LeaseSource(string Group, IReadOnlyList<Address> Nodes, d
     /// The client of the group. All leases of the actor system use the same one, so that they are renewed together.
     /// </summary>
     /// <exception cref="LeaseException">
-    /// The group does not run in this actor system, and the configuration has no addresses of its nodes.
+    /// The group has never run in this actor system, and the configuration has no addresses of its nodes.
     /// </exception>
     public RaftClient Client(ActorSystem system)
     {
         if (Nodes.Count > 0)
             return Clients.Get(system).Connect(this);
-        return RaftGroups.For(system).Find(Group)?.Client
+        return RaftGroups.Get(system).Latest(Group)?.Client
             ?? throw new LeaseException(
                 $"the group {Group} does not run in this actor system: start it with RaftGroups.Get(system).Start, or "
                 + $"set the addresses of its nodes in {NodesKey}");

@@ -53,7 +53,7 @@ internal sealed class NodeLink(TimeProvider time)
         set => _history = value;
     }
 
-    /// <summary>Whether requests should go to other members, if there are any that serve.</summary>
+    /// <summary>Whether the node gets no more changes.</summary>
     public bool CannotServe => _hasEnded || Serving.IsStalled;
 
     /// <summary>Whether the replica has a tombstone.</summary>
@@ -127,6 +127,11 @@ internal sealed class NodeLink(TimeProvider time)
 
     /// <summary>The actor for the messages of the application, or null before the group exists.</summary>
     public Props? Front { get; set; }
+
+    /// <summary>
+    /// Sends a plain request of the application to another member if this node cannot serve; otherwise returns null.
+    /// </summary>
+    public Func<Protocol.IClientRequest, Task<Protocol.ClientAnswer>?>? Around { get; set; }
 
     /// <summary>Called when the node has stopped, or null.</summary>
     public Action? Release { get; set; }

@@ -75,6 +75,9 @@ internal sealed class RaftGuardian : UntypedActor
             case DisassociatedEvent gone: ReportPeerLost(gone.RemoteAddress); break;
             case BytesMoving slow when _setup.Peers.At(slow.Remote) is { } at: _node.Tell(new PeerActive(at)); break;
             case BytesMoving: break;
+            case IClientRequest request when _setup.Link.Around?.Invoke(request) is { } answer:
+                answer.PipeTo(Sender, Self);
+                break;
             case IClientRequest: _node.Forward(message); break;
             default: ToFront(message); break;
         }

@@ -55,7 +55,10 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     public void Forward(NodeId leader, ClientCall call, ICaller caller)
     {
         var sender = (NodeAnswers.Caller)caller;
-        if (_transport.RefusalOf(call, sender.Who, Self) is { } tooLarge)
+        var answerTo = call.WantsRelay ? _relays.For(sender.Who) : sender.Who;
+        if (call.WantsRelay)
+            call = call with { WantsRelay = false, FrameBytes = Math.Min(call.FrameBytes, _transport.FrameBytes) };
+        if (_transport.RefusalOf(call, answerTo, Self) is { } tooLarge)
         {
             sender.Answer(tooLarge);
             return;
@@ -64,14 +67,14 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         sender.Forwarded();
         if (!CallerVersion.MayForwardInBatch(call, _driver.Role.Replica.Levels.Of(leader).Machine))
         {
-            _setup.Peers.Send(leader, call, sender.Who);
+            _setup.Peers.Send(leader, call, answerTo);
             return;
         }
 
         // More calls may wait in the mailbox, before this message.
         if (_forwarded.IsEmpty)
             Self.Tell(SendShared.Instance);
-        _forwarded.Add((leader, sender.Who), call, call.PayloadBytes());
+        _forwarded.Add((leader, answerTo), call, call.PayloadBytes());
     }
 
     public void Write(IReadOnlyList<RaftEvent> events)

@@ -26,6 +26,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly NodeOutlet _outlet;
     private readonly Transport _transport = Transport.Of(Context.System);
     private readonly NodeAnswers _answers;
+    private readonly AnswerRelays _relays;
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
     private JournalReplay? _replay;                   // null after recovery
     private NodeLock? _lock;
@@ -39,7 +40,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         JournalPluginId = setup.Settings.JournalPluginId;
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
         (_telemetry, _outlet) = (new(setup, Context.GetLogger()), new(setup, Context, BecomeRole));
-        _answers = new NodeAnswers(Self, setup, _transport);
+        (_answers, _relays) = (new(Self, setup, _transport), new(Context, setup.Clock));
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
         _shortTimer = (_ownTimers ?? setup.ShortTimers).CreateTimer(
             self => ((IActorRef)self!).Tell(Due.Instance, ActorRefs.NoSender), Self, Never, Never);

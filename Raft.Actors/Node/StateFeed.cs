@@ -7,6 +7,7 @@ namespace Raft.Actors.Node;
 /// Passes the steps of a <see cref="RaftMachine{TState}"/> to readers, which take them at their own pace. The node
 /// never waits: a reader that is too far behind continues with the present state.
 /// </summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "The source has no timer.")]
 internal sealed class StateFeed(TimeProvider time)
 {
     /// <summary>The most changes that wait for one reader.</summary>
@@ -16,9 +17,13 @@ internal sealed class StateFeed(TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly TimeProvider _time = time;
+    private readonly CancellationTokenSource _ending = new();
     private Reader[] _readers = [];
     private (long Index, MachineStep? Step) _now;
     private bool _hasEnded;
+
+    /// <summary>Is cancelled when the feed ends.</summary>
+    public CancellationToken Ending => _ending.Token;
 
     /// <summary>Whether new readers get a state. Only the node's thread reads it.</summary>
     public bool HasState => _now.Step is not null;
@@ -43,19 +48,27 @@ internal sealed class StateFeed(TimeProvider time)
             // A node that starts again from its snapshot must not take its readers back in time.
             follows &= _now.Step is not null;
             _now = index < _now.Index ? (_now.Index, null) : (index, step);
-            foreach (var reader in _readers)
+            foreach (var reader in _hasEnded && step is not null ? [] : _readers)
                 reader.Add(index, follows ? step : null);
         }
 
         Array.ForEach(_readers, static reader => reader.Wake());
     }
 
-    /// <summary>The node has stopped.</summary>
-    public void End()
+    /// <summary>Ends each reader after the changes that wait for it now.</summary>
+    public void Close()
     {
         lock (_gate)
             _hasEnded = true;
+        Array.ForEach(_readers, static reader => reader.Wake());
+        _time.CancelSoon(_ending);
+    }
+
+    /// <summary>The node has stopped.</summary>
+    public void End()
+    {
         Publish(0, null, follows: false);
+        Close();
     }
 
     internal sealed class Reader(StateFeed feed) : IDisposable
@@ -65,7 +78,7 @@ internal sealed class StateFeed(TimeProvider time)
         private long _bytes;
         private bool _needsState = true;
 
-        /// <summary>Waits for the next change. Returns null if the node has stopped.</summary>
+        /// <summary>Waits for the next change. Returns null if the feed has ended.</summary>
         public async ValueTask<RaftChange<TState>?> Next<TState>(CancellationToken cancel)
         {
             while (true)

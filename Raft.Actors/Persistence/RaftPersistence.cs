@@ -38,7 +38,7 @@ public sealed class RaftPersistence
         var (pendingBytes, commandBytes) = (member.Plugin.Size("max-pending-size", 1, 1 << 30), member.CommandBytes);
         Node = member.StartNode();
         var group = new GroupCalls(
-            Group?.Detour ?? member.Connect(), timeout, commandBytes, Logging.GetLogger(system, this),
+            Group?.Client.AnyMember ?? member.Connect(), timeout, commandBytes, Logging.GetLogger(system, this),
             () => Group?.Autopilot is { } autopilot ? $"Autopilot: {autopilot}" : member.Advice);
         (Journal, Tail) = (new JournalClient(group, pendingBytes), new JournalTail(group, member.LongestWait));
     }
@@ -53,7 +53,7 @@ public sealed class RaftPersistence
     public RaftGroup? Group => Node?.Group;
 
     /// <summary>The client of the journal's group, for its members, its status and backups.</summary>
-    public RaftClient Client => Journal.Group.Client.Near;
+    public RaftClient Client => Group?.Client ?? Journal.Group.Client;
 
     internal HostedGroup? Node { get; }
 

@@ -99,6 +99,12 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
     /// <see cref="RightsChanged"/>.
     /// </summary>
     public long Rights { get; init; }
+
+    /// <summary>
+    /// Whether a node that forwards the request should also pass the answer on, because the leader may be unable to
+    /// reach the caller. A node of version 0.4.0 or earlier ignores it.
+    /// </summary>
+    public bool WantsRelay { get; init; }
 }
 
 /// <summary>The state has other rights than those that were checked, so this try had no effect.</summary>

@@ -76,7 +76,7 @@ internal sealed class NodeMonitor : IDisposable
     /// <summary>Reads the state of this running node from now on.</summary>
     public void Attach(RaftGroup group)
     {
-        Picture = cancel => GroupNode.PictureOf(group.Client, cancel);
+        Picture = cancel => GroupNode.PictureOf(group.Local, cancel);
         Feed.Autopilot = () => group.Autopilot;
         if (Network is not null)
             Network.TimeOut = group.Campaign;

@@ -12,7 +12,7 @@ namespace Raft.Host.Nodes;
 /// <param name="group">The node's group.</param>
 /// <param name="monitor">Knows its leader.</param>
 internal sealed class NodeOperations(RaftGroup group, NodeMonitor monitor)
-    : GroupNode(group, group.Client), INodeOperations
+    : GroupNode(group, group.Local), INodeOperations
 {
     public override NodeId? LastLeader => monitor.LastLeader;
 

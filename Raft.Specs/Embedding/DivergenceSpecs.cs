@@ -136,7 +136,8 @@ public sealed class DivergenceSpecs
         cluster.Advance(Limit);
 
         Assert.Equal(stops, Status(cluster, odd).Divergence!.StopsServing);
-        Assert.Equal(stops, cluster.Wait(odd.Group().Client.Execute(new byte[1], Limit)) is CommandAnswer.NotCommitted);
+        Assert.Equal(stops, cluster.Wait(odd.Group().Local.Execute(new byte[1], Limit)) is CommandAnswer.NotCommitted);
+        Assert.IsType<CommandAnswer.Committed>(cluster.Wait(odd.Group().Client.Execute(new byte[1], Limit)));
     }
 
     [Theory]

@@ -64,9 +64,9 @@ public static class Calls
     public static void Checks(WebApplicationBuilder builder)
     {
         builder.Services.AddRaftGroup<Bank>("bank", builder.Configuration.GetSection("raft"));
-        builder.Services.AddHealthChecks().AddRaftLeader("bank");
+        builder.Services.AddHealthChecks().AddRaftServing("bank").AddRaftLeader("bank");
         var app = builder.Build();
-        foreach (var tag in (string[])["live", "ready", "leader"])
+        foreach (var tag in (string[])["live", "ready", "serving", "leader"])
             app.MapHealthChecks($"/health/{tag}", new() { Predicate = check => check.Tags.Contains(tag) });
     }
 

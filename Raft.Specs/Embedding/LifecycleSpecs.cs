@@ -208,15 +208,4 @@ public sealed class LifecycleSpecs : IDisposable
             services.AddRaftGroup<Bank>("bank", raft);
         return builder.Build();
     }
-
-    private sealed class LastWords : IHostedService
-    {
-        public Func<Task<long>> Say { get; set; } = null!;
-
-        public long Result { get; private set; }
-
-        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public async Task StopAsync(CancellationToken cancellationToken) => Result = await Say();
-    }
 }

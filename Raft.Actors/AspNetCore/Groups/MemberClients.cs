@@ -43,7 +43,7 @@ internal sealed class MemberClients
             }
 
             if (!_byAddress.TryGetValue(member.Address, out var client))
-                _byAddress[member.Address] = client = RaftClient.Through(_group.System, _group.Name, [NodeAt(member)]);
+                _byAddress[member.Address] = client = ClientFactory.Through(_group.System, _group.Name, NodeAt(member));
             return client;
         }
     }

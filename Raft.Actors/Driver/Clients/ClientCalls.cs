@@ -57,6 +57,9 @@ internal sealed partial class ClientCalls(
     /// <summary>The number of the node that gets the next request.</summary>
     public int Node => _node;
 
+    /// <summary>The open request with a number.</summary>
+    public PendingCall this[long number] => _calls[number];
+
     /// <summary>The list of nodes has changed. The session and all open requests stay.</summary>
     public void UseNodes(int count, int next) => (_nodes, _node) = (count, next);
 
@@ -169,6 +172,13 @@ internal sealed partial class ClientCalls(
         SendAgain(_ => true, now);
     }
 
+    /// <summary>A node will never open a session. The commands that wait for it take over its refusal.</summary>
+    public void NodeIsOut(PendingCall refused, ClientAnswer refusal)
+    {
+        foreach (var waiting in refused.Waiter is null ? _inOrder.Where(other => other.NeedsNumber) : [])
+            waiting.Refused(refusal);
+    }
+
     /// <summary>The connection to a node broke: sends its requests to another node.</summary>
     public void ConnectionLost(int node, TimeSpan now)
     {
@@ -218,12 +228,11 @@ internal sealed partial class ClientCalls(
             WakeAt(next);
     }
 
-    /// <summary>Answers all callers and gives up the session: the client or its history has ended.</summary>
-    /// <param name="reason">The reason, as a sentence.</param>
-    public void Close(string reason)
+    /// <summary>Answers all or some callers, and gives up the session: the client or its history has ended.</summary>
+    public void Close(string reason, Func<PendingCall, bool>? which = null)
     {
-        while (_inOrder.First is { } first)
-            Complete(first.Value, first.Value.FinalAnswer(reason));
+        foreach (var call in _inOrder.Where(which ?? (_ => true)).ToList())
+            Complete(call, call.FinalAnswer(reason));
         _session.Lost(_session.Id);
     }
 
@@ -315,12 +324,8 @@ internal sealed partial class ClientCalls(
             call.MayBeApplied();
         else
             call.Refused(answer);
-        if (call.Waiter is null && answer is CommandAnswer.NotCommitted { Code: RefusalCode.Removed })
-        {
-            foreach (var waiting in _inOrder.Where(other => other.NeedsNumber))
-                waiting.Refused(answer);        // no leader will ever open their session through this node
-        }
-
+        if (answer is CommandAnswer.NotCommitted { Code: RefusalCode.Removed })
+            NodeIsOut(call, answer);
         if (answer is CommandAnswer.NotCommitted or ReadAnswer.Unavailable)
             SkipNode(call.Node);
         if (call.MayBeSent && next < call.Until)

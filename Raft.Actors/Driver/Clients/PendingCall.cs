@@ -107,6 +107,10 @@ internal sealed class PendingCall
         _ => OutcomeUnknown(Request, reason),
     };
 
+    /// <summary>The answer to a request that has never left its client.</summary>
+    public static ClientAnswer NotSent(IClientRequest request, string reason) =>
+        Requests.Refusal(new ClientCall(0, request, 0), reason);
+
     /// <summary>The answer to a request with an unknown outcome.</summary>
     public static ClientAnswer OutcomeUnknown(IClientRequest request, string reason) => request switch
     {

@@ -116,8 +116,8 @@ internal sealed class GroupCalls(
     /// Reads what this process's node has now, without a round trip. Null if it has none, or is busy.
     /// </summary>
     public async Task<JournalPage?> Peek(JournalQuery query) =>
-        client.Near is { Link: { Serving.IsLagging: false, CannotServe: false } } near
-        && await near.Read(query.ToBytes(), ReadConsistency.Stale, TimeSpan.Zero).ConfigureAwait(false)
+        client.Own?.Invoke() is { CannotServe: false, Link.Serving.IsLagging: false }
+        && await client.Read(query.ToBytes(), ReadConsistency.Stale, TimeSpan.Zero).ConfigureAwait(false)
             is ReadAnswer.Value value ? PageOf(value) : null;
 
     private static JournalPage PageOf(ReadAnswer.Value value) =>

@@ -103,6 +103,7 @@ internal static class ClientCodec
         to.Fixed64(9, call.History);
         to.Number(10, call.Shards);
         to.Number(11, call.ShardNumber);
+        to.Number(12, call.WantsRelay ? 1 : 0);
         to.Fixed64(40, call.Rights);
     }
 
@@ -110,7 +111,7 @@ internal static class ClientCodec
     {
         long call = 0, history = 0, rights = 0;
         var (timeoutMs, version, frameBytes, shards, shardNumber) = (0, 0, 0, 0, 0);
-        var isForwarded = false;
+        var (isForwarded, wantsRelay) = (false, false);
         string? traceParent = null;
         var manifest = "";
         var body = default(WireReader);
@@ -127,6 +128,7 @@ internal static class ClientCodec
                 case 9: history = from.Fixed64(); break;
                 case 10: shards = from.SmallNumber(); break;
                 case 11: shardNumber = from.SmallNumber(); break;
+                case 12: wantsRelay = from.Flag(); break;
                 case 40: rights = from.Fixed64(); break;
                 case 4: manifest = from.Text(); break;
                 case 5: body = from.Message(); break;
@@ -143,6 +145,7 @@ internal static class ClientCodec
             History = history,
             Shards = shards,
             ShardNumber = shardNumber,
+            WantsRelay = wantsRelay,
             Rights = rights,
         };
     }

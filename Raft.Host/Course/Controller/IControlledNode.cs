@@ -70,7 +70,7 @@ internal sealed class ControlledNode(RaftGroup group, CourseStore store, TimeSpa
     {
         // After a linearizable read the node leads or follows a leader, and has applied all entries that were committed
         // before.
-        if (await group.Client.Read(AnyQuery, ReadConsistency.Linearizable, timeout) is not ReadAnswer.Value)
+        if (await group.Local.Read(AnyQuery, ReadConsistency.Linearizable, timeout) is not ReadAnswer.Value)
             return null;
         var (first, commit) = await Bounds();
         var found = new List<ControllerEntry>();
@@ -105,7 +105,7 @@ internal sealed class ControlledNode(RaftGroup group, CourseStore store, TimeSpa
 
     private async Task<(long First, long Commit)> Bounds()
     {
-        var page = await group.Client.ReadLog(1, 1, timeout);
+        var page = await group.Local.ReadLog(1, 1, timeout);
         return (page.FirstIndex, page.CommitIndex);
     }
 
@@ -114,7 +114,7 @@ internal sealed class ControlledNode(RaftGroup group, CourseStore store, TimeSpa
         var part = new List<ControllerEntry>();
         while (from <= to)
         {
-            var page = await group.Client.ReadLog(from, (int)(to - from + 1), timeout);
+            var page = await group.Local.ReadLog(from, (int)(to - from + 1), timeout);
             var entries = page.Entries.Where(entry => entry.Index >= from && entry.Index <= to).ToList();
             if (entries.Count == 0)
                 break;

@@ -37,7 +37,7 @@ internal sealed class RaftosMirror(RaftGroup group, string folder, Func<NodeId, 
         await _updating.WaitAsync(cancel);
         try
         {
-            var status = await group.Client.Status(RequestTimeout, cancel);
+            var status = await group.Local.Status(RequestTimeout, cancel);
             var now = (status.Term, status.VotedFor, status.LastIndex, status.CommitIndex);
             if (now == _written)
                 return;
@@ -70,7 +70,7 @@ internal sealed class RaftosMirror(RaftGroup group, string folder, Func<NodeId, 
         var writes = new List<(long, long, string, string)>();
         for (var from = 1L; from <= last;)
         {
-            var page = await group.Client.ReadLog(from, PageEntries, RequestTimeout, cancel);
+            var page = await group.Local.ReadLog(from, PageEntries, RequestTimeout, cancel);
             foreach (var entry in page.Entries)
             {
                 if (ValueWrite.Of(entry) is { } write)

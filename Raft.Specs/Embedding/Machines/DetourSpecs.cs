@@ -1,5 +1,9 @@
+using Akka.Actor;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.Library.Groups;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
@@ -7,7 +11,7 @@ using static Raft.Specs.Pure.Typed.Diary;
 
 namespace Raft.Specs.Embedding.Machines;
 
-/// <summary>The injected client of a process whose own node cannot serve, in virtual time.</summary>
+/// <summary>The client of a process whose own node cannot serve, in virtual time.</summary>
 public sealed class DetourSpecs : IDisposable
 {
     private readonly RaftTestCluster _cluster = DiaryCluster.Of(() => new Diary());
@@ -141,7 +145,98 @@ public sealed class DetourSpecs : IDisposable
         Assert.Equal(new CommandAnswer.NotCommitted("this node has stopped"), answer.Outcome);
     }
 
+    [Fact]
+    public void Requests_about_the_own_node_and_those_of_its_local_client_end_with_it()
+    {
+        var own = _cluster.Follower();
+        var (group, limit) = (own.Group(), DiaryCluster.Limit);
+        _cluster.Wait(Send(ClientOf(own), "a"));
+        _cluster.Isolate(own);
+        var open = group.Client.Barrier(TimeSpan.FromHours(1));
+        _cluster.Wait(_cluster.Start(() => group.Stop()));
+        _cluster.Heal();
+
+        Assert.Equal(2, _cluster.Wait(Send(ClientOf(own), "b")));
+
+        Assert.IsType<ReadAnswer.Unavailable>(_cluster.Wait(open));
+        Assert.Equal(new ReadAnswer.Unavailable("this node has stopped"), _cluster.Wait(group.Client.Barrier(limit)));
+        Assert.False(_cluster.Wait(ClientOf(own).TryRead(new Texts(), ReadConsistency.Stale)).IsAnswered);
+        Assert.Throws<TimeoutException>(() => _cluster.Wait(group.Client.Status(limit)));
+        Assert.Throws<TimeoutException>(() => _cluster.Wait(group.Client.Backup(limit)));
+        Assert.False(_cluster.Wait(group.Local.For<Diary>().TrySend(new Write("c"))).IsCommitted);
+    }
+
+    [Fact]
+    public void The_local_client_of_a_removed_node_stays_there_while_the_other_one_goes_around_it()
+    {
+        var (own, leader) = (_cluster.Follower(), _cluster.WaitForLeader());
+        _cluster.Wait(_cluster.Start(() => leader.Group().Client.Members.Remove(new(own.Name), DiaryCluster.Limit)));
+        _cluster.Pass(5);
+
+        var local = own.Group().Local.For<Diary>().TrySend(new Write("local"));
+
+        Assert.Equal(1, _cluster.Wait(Send(ClientOf(own), "a")));
+        Assert.Equal(RefusalCode.Removed, Assert.IsType<CommandAnswer.NotCommitted>(_cluster.Wait(local).Outcome).Code);
+    }
+
+    [Fact]
+    public void The_actor_of_a_removed_node_sends_plain_commands_and_queries_away()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("bytes", Ballast.Create));
+        var (own, leader) = (cluster.Follower(), cluster.WaitForLeader());
+        cluster.Wait(cluster.Start(() => leader.Group().Client.Members.Remove(new(own.Name), DiaryCluster.Limit)));
+        cluster.Pass(5);
+        var (actor, seven) = (own.Group().Node, BitConverter.GetBytes(7));
+
+        Assert.IsType<CommandAnswer.Committed>(cluster.Wait(actor.Ask(new ClientCommand(seven))));
+
+        var read = cluster.Wait(actor.Ask<ReadAnswer.Value>(new ClientRead(seven, ReadConsistency.Linearizable)));
+        Assert.Equal(seven, read.Result.ToArray());
+    }
+
+    /// <summary>In the new history another client has a session with that id, and has used its numbers.</summary>
+    [Fact]
+    public void The_session_of_an_earlier_history_is_not_used_with_a_node_that_starts_with_another()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("diary", () => new Diary()), nodes: 1);
+        var node = cluster.WaitForLeader();
+        var client = Actors.RaftGroups.Get(node.System).ClientOf("diary").For<Diary>();
+        cluster.Wait(Send(client, "a"));
+        cluster.Wait(cluster.Start(() => node.Group().Stop()));
+        cluster.World.Disk.Erase($"raft-diary-{node.Name}");
+        cluster.Wait(cluster.Start(() => Task.FromResult(node.Start("diary", () => new Diary()))));
+
+        Assert.Equal(1, cluster.Wait(Send(ClientOf(node), "b")));
+        Assert.Equal(2, cluster.Wait(Send(ClientOf(node), "c")));
+        Assert.Equal(3, cluster.Wait(Send(client, "d")));
+
+        Assert.Equal("b c d", cluster.Agreed());
+    }
+
+    [Fact]
+    public void The_serving_check_tells_a_process_that_goes_around_its_node_from_one_that_is_cut_off()
+    {
+        var (own, leader) = (_cluster.Follower(), _cluster.WaitForLeader());
+        _cluster.Pass(1);
+        Assert.Equal((HealthStatus.Healthy, HealthStatus.Healthy), ReadyAndServing());
+
+        _cluster.World.Network.Cut(own.Name, leader.Name);
+        _cluster.Pass(5);
+        Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Degraded), ReadyAndServing());
+
+        _cluster.Isolate(own);
+        Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Unhealthy), ReadyAndServing());
+
+        _cluster.Heal();
+        _cluster.Wait(_cluster.Start(() => own.Group().Stop()));
+        Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Degraded), ReadyAndServing());
+
+        (HealthStatus, HealthStatus) ReadyAndServing() => (
+            HostedGroup.Ready(own.Group()).Status,
+            _cluster.Wait(_cluster.Start(() => ServingHealth.Of(own.Group()))).Status);
+    }
+
     private static Task<int> Send(IRaftClient<Diary> client, string text) => client.Send(new Write(text));
 
-    private static IRaftClient<Diary> ClientOf(TestNode node) => node.Group().Detour.For<Diary>();
+    private static IRaftClient<Diary> ClientOf(TestNode node) => node.Client();
 }

@@ -33,8 +33,10 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
         Assert.IsType<CommandAnswer.Committed>(
             await leader.Client.Order(new ChangeMembership(members, [members[0].Node]), MaxWait));
         var remote = RaftClient.Connect(c, "big", AddressOf(b));
+        var node = ((ExtendedActorSystem)c).Provider.ResolveActorRef($"{AddressOf(b)}/user/raft-big/node");
+        var relayed = GatewaySpecs.ClientOf(c, c.ActorOf(Props.Create(() => new AsksForRelay(node))));
 
-        foreach (var client in new[] { follower.Client, remote })
+        foreach (var client in new[] { follower.Client, remote, relayed })
         {
             var done = Assert.IsType<CommandAnswer.Committed>(await client.Execute(Command(Size), MaxWait));
             var read = Assert.IsType<ReadAnswer.Value>(await client.Read(Read(Size), MaxWait));
@@ -42,11 +44,16 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
             Assert.True(done.Result.Span.SequenceEqual(ResultOf(Size).Span));
             Assert.True(read.Result.Span.SequenceEqual(ResultOf(Size).Span));
             Assert.Equal(5_000_000, failed.Reason.Length);
-            Assert.Contains("maximum-frame-size", Assert.IsType<CommandAnswer.Refused>(
-                await client.Execute(new byte[5 << 20], MaxWait)).Reason);
         }
 
-        var node = ((ExtendedActorSystem)c).Provider.ResolveActorRef($"{AddressOf(b)}/user/raft-big/node");
+        foreach (var client in new[] { follower.Client, remote })
+            Assert.Contains("maximum-frame-size", Assert.IsType<CommandAnswer.Refused>(
+                await client.Execute(new byte[5 << 20], MaxWait)).Reason);
+
+        var probe = CreateTestProbe(c);
+        probe.Send(node, new ClientCall(1, Command(1), 60_000) { WantsRelay = true });
+        await probe.ExpectMsgAsync<ClientReturn>(MaxWait);
+        Assert.Equal(AddressOf(b), probe.LastSender.Path.Address);
         Assert.Contains("was applied", Assert.IsType<CommandAnswer.Unknown>(
             await node.Ask<CommandAnswer>(Command(Size), MaxWait)).Reason);
         Assert.IsType<ReadAnswer.Unavailable>(await node.Ask<ReadAnswer>(Read(Size), MaxWait));
@@ -93,6 +100,12 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
             }
             """).WithFallback(RaftSettings.DefaultConfig())));
         return _systems[^1];
+    }
+
+    private sealed class AsksForRelay(IActorRef node) : UntypedActor
+    {
+        protected override void OnReceive(object message) =>
+            node.Forward((ClientCall)message with { WantsRelay = true });
     }
 
     /// <summary>Answers as in <see cref="LargeAnswerWorld"/>. A negative size is that of a failure's reason.</summary>

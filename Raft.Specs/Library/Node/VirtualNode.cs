@@ -147,7 +147,7 @@ internal sealed class VirtualNode
             new ClientGateway.Submit(request, timeout ?? TimeSpan.FromSeconds(5), waiting, traceParent),
             ActorRefs.NoSender);
         _world.Queue.Drain();
-        if (Group.Client.AnswerIfEnded(request) is { } last)
+        if (Group.Local.AnswerIfEnded(request) is { } last)
             waiting.TrySetResult(last);         // as RaftClient does
         return waiting.Task;
     }

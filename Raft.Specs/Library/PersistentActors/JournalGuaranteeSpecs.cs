@@ -93,7 +93,7 @@ public sealed class JournalGuaranteeSpecs : IDisposable
 
         Assert.Equal(("ab", "abc"), (Say(actor, "b"), Say(Notebook.In(_third.System, "a"), "c")));
         _cluster.AdvanceUntil(() => seen.Count == 3);
-        Assert.True(_third.Group().Link.CannotServe);
+        Assert.True(_third.Group().Own.CannotServe);
     }
 
     [Fact]

@@ -65,12 +65,12 @@ internal sealed class DiskGroup : IPeers, IAsyncLifetime
 
     /// <summary>Writes a value and waits until it is committed.</summary>
     public async Task Set(int node, string key, string value) => Assert.IsType<CommandAnswer.Committed>(
-        await this[node].Client.Execute(Node.KeyValues.Put(key, value), DiskNode.MaxWait));
+        await this[node].Local.Execute(Node.KeyValues.Put(key, value), DiskNode.MaxWait));
 
     /// <summary>Reads a key on a node. Fails if the node stops.</summary>
     public async Task<string?> Get(int node, string key, ReadConsistency consistency = ReadConsistency.Linearizable)
     {
-        var read = this[node].Client.Read(Node.KeyValues.Get(key).Query, consistency, DiskNode.MaxWait);
+        var read = this[node].Local.Read(Node.KeyValues.Get(key).Query, consistency, DiskNode.MaxWait);
         if (await read is not ReadAnswer.Value && this[node].Stopped is var stopped)
             await Task.WhenAny(stopped, Task.Delay(TimeSpan.FromSeconds(1))).Unwrap();
         return Node.KeyValues.ValueOf(Assert.IsType<ReadAnswer.Value>(await read));

@@ -119,6 +119,7 @@ internal sealed class Samples(int seed)
             ShardNumber = s._random.Next(40),
             Rights = s.Number(),
             Shards = s._random.Next(40),
+            WantsRelay = s.Coin(),
         },
         [typeof(AnswerOffer)] = s => new AnswerOffer(s.Number(), s.Text(), s.Bytes(), s.Number(), s._random.Next()),
         [typeof(FetchPart)] = s => new FetchPart(s.Number(), s.Coin() ? s.Number() : null),

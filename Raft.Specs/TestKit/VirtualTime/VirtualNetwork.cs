@@ -150,7 +150,13 @@ internal sealed class VirtualNetwork
 
         Delivered++;
         Note(from, "->", to, message);
-        var answersTo = sender is null ? ActorRefs.NoSender : new ReturnAddress(this, letter, sender, receiver.System);
+        var answersTo = sender switch
+        {
+            null => ActorRefs.NoSender,
+            // As over Akka.Remote, the answer to a forwarded message goes straight to its first sender.
+            ReturnAddress first => new ReturnAddress(this, to, first.Endpoint, first.Asker, receiver.System),
+            _ => new ReturnAddress(this, to, from, sender, receiver.System),
+        };
         var actor = letter.Receiver ?? receiver.Actor
             ?? ((ExtendedActorSystem)receiver.System).Provider.RootGuardian.GetChild(letter.Path!.Split('/')[1..]);
         actor.Tell(frozen is null ? message : frozen.Thaw(receiver.System), answersTo);
@@ -185,14 +191,18 @@ internal sealed class VirtualNetwork
     }
 
     /// <summary>The sender of a message, as its receiver sees it.</summary>
-    private sealed class ReturnAddress(VirtualNetwork network, Letter letter, IActorRef asker, ActorSystem here)
-        : MinimalActorRef
+    private sealed class ReturnAddress(
+        VirtualNetwork network, string receiver, string endpoint, IActorRef asker, ActorSystem here) : MinimalActorRef
     {
+        public string Endpoint => endpoint;
+
+        public IActorRef Asker => asker;
+
         public override ActorPath Path => asker.Path;
 
         public override IActorRefProvider Provider => ((ExtendedActorSystem)here).Provider;
 
         protected override void TellInternal(object message, IActorRef sender) =>
-            network.Post(new Letter(letter.To, letter.From, message, null) { Receiver = asker });
+            network.Post(new Letter(receiver, endpoint, message, null) { Receiver = asker });
     }
 }

@@ -26,7 +26,7 @@ internal sealed class RemoteClients : IAsyncDisposable
         _ofEach =
         [
             .. addresses.Select(node =>
-                RaftClient.Through(_system, group, [provider.ResolveActorRef(node + RemotePeers.LocalPath(group))])),
+                ClientFactory.Through(_system, group, provider.ResolveActorRef(node + RemotePeers.LocalPath(group)))),
         ];
         OfAll = RaftClient.Connect(_system, group, addresses);
     }

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Hosting;
+
+/// <summary>Whether the requests of a process get answers, from its own node or from other members.</summary>
+internal static class ServingHealth
+{
+    private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(2);
+
+    /// <summary>The health of the group or the shards with a name.</summary>
+    public static Task<HealthCheckResult> Of(RaftGroupsExtension? groups, string name) =>
+        groups?.Latest(name) is { } group ? Of(group) : ShardsHealth.Serving(groups?.ShardsOf(name) ?? []);
+
+    /// <summary>Healthy while the own node is ready, and degraded while other members serve in its place.</summary>
+    public static async Task<HealthCheckResult> Of(RaftGroup group)
+    {
+        var own = HostedGroup.Ready(group);
+        if (own.Status != HealthStatus.Unhealthy)
+            return HealthCheckResult.Healthy(own.Description);
+        return group.Own.CannotServe && await ReachesMajority(group).ConfigureAwait(false)
+            ? HealthCheckResult.Degraded($"Another member serves in place of this process's node: {own.Description}")
+            : own;
+    }
+
+    /// <summary>Whether a majority confirms a read now, on the way that the commands of this process take.</summary>
+    public static async Task<bool> ReachesMajority(RaftGroup group) =>
+        await group.Client.AnyMember.Barrier(ProbeLimit).ConfigureAwait(false) is ReadAnswer.Value;
+}
