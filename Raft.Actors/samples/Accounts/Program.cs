@@ -9,47 +9,69 @@ using Akka.Remote.Hosting;
 using Akka.Streams.Dsl;
 using Microsoft.AspNetCore.Authentication;
 using Raft.Actors.Hosting;
+using Raft.Actors.Replicated;
 using Raft.Persistence;
 
 var builder = WebApplication.CreateBuilder(args);
 var configuration = builder.Configuration;
-builder.Services.AddAkka("accounts", akka => akka
-    .ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
-    .WithRemoting(
-        configuration["listen"] ?? configuration["host"], configuration.GetValue<int>("port"), configuration["host"])
-    .WithRaftRemoting()
-    .WithClustering(new ClusterOptions
-    {
-        SeedNodes = [.. configuration["seeds"]!.Split(',').Select(seed => $"akka.tcp://accounts@{seed}")],
-        // The members with a disk keep the journal. After a split, the side with most of them goes on.
-        Roles = configuration["raft:dataFolder"] is null ? [] : ["raft"],
-        SplitBrainResolver = new KeepMajorityOption { Role = "raft" },
-    })
-    .WithRaftPersistence(
-        configuration.GetSection("raft"),
-        journal => journal.AddWriteEventAdapter<DepositTagger>("deposits", [typeof(Deposited)]))
-    .WithShardRegion<Account>(
-        "accounts", id => Props.Create(() => new Account(id)), HashCodeMessageExtractor.Create(50, _ => null),
-        new ShardOptions
+var (host, port) = (configuration["host"], configuration.GetValue<int>("port"));
+string[] seeds = [.. configuration["seeds"]!.Split(',').Select(seed => $"akka.tcp://accounts@{seed}")];
+// The members with a disk keep the journal and the leases. The others are their clients.
+var (raft, hasDisk) = (configuration.GetSection("raft"), configuration["raft:dataFolder"] is not null);
+var lease = new RaftLeaseOption();
+builder.Services.AddAkka("accounts", akka =>
+{
+    akka.ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
+        .WithRemoting(configuration["listen"] ?? host, port, host)
+        .WithRaftRemoting()
+        .WithClustering(new ClusterOptions
         {
-            StateStoreMode = StateStoreMode.DData,
-            RememberEntities = true,
-            RememberEntitiesStore = RememberEntitiesStore.Eventsourced,
-            HandOffStopMessage = new Close(),
-        }));
+            SeedNodes = seeds,
+            Roles = hasDisk ? ["raft"] : [],
+            // After a split, only the side with most of those members can get the lease, and goes on.
+            SplitBrainResolver = new LeaseMajorityOption { Role = "raft", LeaseImplementation = lease },
+        })
+        .WithRaftPersistence(
+            raft, journal => journal.AddWriteEventAdapter<DepositTagger>("deposits", [typeof(Deposited)]));
+    if (hasDisk)
+        akka.WithRaftGroup<ContainerMachine>(lease.Group, raft, options =>
+        {
+            options.Node ??= $"{host}-{port}";
+            options.Hocon += "\nraft.autopilot { enabled = on, wait-for-seeds = on }";
+        });
+    else
+        Array.ForEach(seeds, lease.Nodes.Add);
+    akka.WithRaftLease(lease)
+        .WithShardRegion<Account>(
+            "accounts", id => Props.Create(() => new Account(id)), HashCodeMessageExtractor.Create(50, _ => null),
+            new ShardOptions
+            {
+                StateStoreMode = StateStoreMode.DData,
+                RememberEntities = true,
+                RememberEntitiesStore = RememberEntitiesStore.Eventsourced,
+                HandOffStopMessage = new Close(),
+                LeaseImplementation = lease,
+            })
+        .WithSingleton<Auditor>(
+            "auditor", Props.Create<Auditor>(), new ClusterSingletonOptions { LeaseImplementation = lease });
+});
 builder.Services.AddSingleton<Statement>().AddHostedService(all => all.GetRequiredService<Statement>());
-builder.Services.AddHealthChecks();
+var checks = builder.Services.AddHealthChecks();
+if (hasDisk)
+    checks.AddRaftServing("journal").AddRaftServing(lease.Group);
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
 builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
 
 var app = builder.Build();
-foreach (var tag in (string[])["live", "ready"])
+foreach (var tag in (string[])["live", "ready", "serving"])
     app.MapHealthChecks($"/health/{tag}", new() { Predicate = check => check.Tags.Contains(tag) });
 app.MapPost("/accounts/{id}", async (string id, Deposit deposit) => string.IsNullOrEmpty(deposit.Reference)
     ? Results.BadRequest("A deposit needs a reference.")
     : await Ask(id, deposit));
 app.MapGet("/accounts/{id}", (string id) => Ask(id, new GetBalance()));
 app.MapGet("/statement", (Statement statement) => statement.Lines);
+app.MapGet("/audit", async (IRequiredActor<Auditor> auditor) =>
+    await (await auditor.GetAsync()).Ask<Audit>(new GetAudit(), TimeSpan.FromSeconds(5)));
 app.MapGet("/events", (ActorSystem system) => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
     .CurrentAllEvents().Where(stored => stored.Event is Deposited).Select(Line.Of).RunWith(Sink.Seq<Line>(), system));
 app.MapRaft("/raft").RequireAuthorization("operators");

@@ -69,7 +69,10 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
 
         await _stop.CancelAsync();
         await writers;
-        Check(await Settled());
+        var stored = await Settled();
+        Check(stored);
+        await Until("the singleton has counted each event once", async () =>
+            await Get<Audit>(0, "audit") == new Audit(stored.Length, stored.Length));
     }
 
     private void Check(Line[] stored)
@@ -197,6 +200,8 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         ]);
 
     private sealed record Balance(long Number, long Sum);
+
+    private sealed record Audit(long Deposits, long Sum);
 
     private sealed record Receipt(string Account, long Number, string Reference, bool IsRepeated);
 
