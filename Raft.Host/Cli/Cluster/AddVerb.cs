@@ -94,6 +94,11 @@ internal sealed class AddVerb : MembershipVerb
             _ when leader.OtherHistories?.Contains(node) == true =>
                 $"{node} has the data of another history, so {leader.Node} ignores it. Stop it, move its data folder "
                 + $"aside, and start it with {join}. To undo the change: {CommandLine.ProgramName} remove {node}",
+            { LastHeardMs: null } peer when before is null && leader.Peers.FirstOrDefault(one => one.Node != node
+                && HostNames.PlaceOf(one.Address) == HostNames.PlaceOf(peer.Address)) is { } other =>
+                $"{node} is a {peer.Role} now, but does not respond at {peer.Address}, which is the address of "
+                + $"{other.Node}. If you meant that member: {CommandLine.ProgramName} remove {node}, and then "
+                + $"{CommandLine.ProgramName} add {other.Node} {other.Address}",
             { LastHeardMs: null } peer when before is not null
                 && (before.Role != "learner" || HostNames.PlaceOf(before.Address) != HostNames.PlaceOf(peer.Address)) =>
                 $"{node} has the address {peer.Address} now, but {leader.Node} cannot reach it there. "
