@@ -51,8 +51,9 @@ internal static class FolderDoubt
         { Kind: StoredKind.UnfinishedRestore } => "Stop that node, and repeat the restore",
         { Kind: StoredKind.Unreadable } => "Check that file, and start the node again",
         { Group: { } stored } when stored != group => $"Call the group {stored} again",
-        { Sibling: not null } => "If that node is a member, start it. If the nodes were renamed, give them their "
-            + "former names again (raft.node and raft.members)",
+        { Sibling: not null } => "If the nodes were renamed, give them their former names again (raft.node and "
+            + "raft.members). If a backup was restored under the wrong name, repeat the restore under the right one. "
+            + "If that node belongs on this machine, start it",
         _ => "If this node was renamed, give it that name again (raft.node and raft.members). If a backup was "
             + "restored under the wrong name, move the folder aside and repeat the restore",
     };

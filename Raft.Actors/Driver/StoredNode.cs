@@ -63,8 +63,11 @@ internal sealed record StoredNode(string Id, string? Node, StoredKind Kind = Sto
         || (Group?.Equals(group, StringComparison.OrdinalIgnoreCase)
             ?? Id.StartsWith($"{Prefix}{group}-", StringComparison.OrdinalIgnoreCase));
 
-    // The first versions stored neither an identity nor a commit index, so a command counts too.
-    private static bool ShowsHistory(RaftEvent record) =>
+    /// <summary>
+    /// Whether a record shows a committed history or a restore. The first versions stored neither an identity nor a
+    /// commit index, so a command counts too.
+    /// </summary>
+    public static bool ShowsHistory(RaftEvent record) =>
         record is LedgerSnapshot and ({ Snapshot.Index: > 0 } or { History: not null } or { Lost: not null })
         || (record is EntriesAppended appended && (appended.History is not null || appended.Committed > 0
             || appended.Entries.Any(entry => entry.Kind == EntryKind.Command)));

@@ -186,12 +186,13 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <param name="write">Writes the image for the header of that snapshot.</param>
     internal async Task<JournalReport> Restore(LedgerSnapshot snapshot, Action<Stream, SnapshotHeader> write)
     {
-        // Before the image is written: a node that has data may have an image with the same number. One that was
-        // started after an interrupted restore has only its name.
-        var before = (await Change(_ => []).ConfigureAwait(false)).Ledger;
-        var (folder, id) = (StoredNodes.Of(system.Settings.Config, settings), StoredNode.IdOf(group, settings.Node));
-        if (before.Bootstrap is not null && !(before.IsEmpty && folder?.IsRestoring(id) == true))
+        // Before the image is written: a node that has data may have an image with the same number. One that has only
+        // been started, perhaps after an interrupted restore, has nothing to lose.
+        var hasData = false;
+        await Change(_ => [], each: record => hasData |= StoredNode.ShowsHistory(record.Event)).ConfigureAwait(false);
+        if (hasData)
             throw new InvalidDataException(NotEmpty);
+        var (folder, id) = (StoredNodes.Of(system.Settings.Config, settings), StoredNode.IdOf(group, settings.Node));
         folder?.BeginRestore(id, settings.Node);
         if (_images.StateFolder is { } state)
             DurableFile.DeleteFolder(state);    // of a node whose other files were deleted
@@ -202,19 +203,26 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         return report;
     }
 
-    /// <summary>A program cannot override a refusal, so a wrong clock only gets a warning here.</summary>
     private async Task<JournalReport> Restore(Backup backup, NewMembers members, DateTimeOffset? label)
     {
         var now = DateTimeOffset.UtcNow;
         var snapshot = RecoveryEvents.Restore(backup.Snapshot, NewDisk(settings), members, now, label);
-        if (default(Numbering).ClockProblem(backup.Configuration, now) is { } problem)
-            system.Log.Warning("Group {0}: {1}. Correct it, empty the folder, and repeat the restore", group, problem);
+        WarnOfClock(backup.Configuration, now);
         var report = await Restore(snapshot, RestoredImage.CopyOf(backup)).ConfigureAwait(false);
         system.Log.Info(
             "Restored {0} of group {1} in {2}, with the members {3}. At {4}, its indexes continue from {5}",
             settings.Node, group, StoredNodes.Of(system.Settings.Config, settings)?.Folder ?? settings.JournalPluginId,
             snapshot.Snapshot.Configuration, Numbering.TextOf(now), snapshot.Snapshot.Configuration.Base.Jump);
         return report;
+    }
+
+    /// <summary>A program cannot override a refusal, so a wrong clock only gets a warning here.</summary>
+    private void WarnOfClock(ClusterConfiguration before, DateTimeOffset now)
+    {
+        if (default(Numbering).ClockProblem(before, now) is { } problem)
+            system.Log.Warning(
+                "The new indexes of group {0} come from the clock, and {1}. Correct it before you start the node, "
+                + "and begin again with a backup or a copy of the folder", group, problem);
     }
 
     private NewMembers Expected(ClusterConfiguration before, bool alone) =>
@@ -263,14 +271,19 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <summary>Continues the group from this node's data, with members that may depend on it.</summary>
     internal Task<JournalReport> Recover(
         Func<Ledger, NewMembers> members, string note, Numbering numbering = default) => Change(ledger =>
-        RecoveryEvents.Of(ledger, settings.Node, members(ledger), note,
-            DateTimeOffset.UtcNow, Random.Shared.NextInt64(), numbering));
+    {
+        var now = DateTimeOffset.UtcNow;
+        WarnOfClock(ledger.Configuration, now);
+        return RecoveryEvents.Of(
+            ledger, settings.Node, members(ledger), note, now, Random.Shared.NextInt64(), numbering);
+    });
 
     /// <summary>Writes to a journal that is readable to its end.</summary>
     private async Task<JournalReport> Change(
-        Func<Ledger, IReadOnlyList<RaftEvent>> write, LedgerSnapshot? snapshot = null)
+        Func<Ledger, IReadOnlyList<RaftEvent>> write, LedgerSnapshot? snapshot = null,
+        Action<JournalRecord>? each = null)
     {
-        var report = await Run(_ => { }, write, snapshot).ConfigureAwait(false);
+        var report = await Run(each ?? (_ => { }), write, snapshot).ConfigureAwait(false);
         return report.Damage is { } damage
             ? throw new InvalidDataException(
                 $"nothing was changed: the data cannot be read after position {report.LastSequenceNr}: {damage}")

@@ -76,9 +76,6 @@ internal sealed class StoredNodes
         }
     }
 
-    /// <summary>Whether a restore of a node has begun, and not ended.</summary>
-    public bool IsRestoring(string id) => File.Exists(MarkerOf(id));
-
     /// <summary>Records that a restore begins, before it writes anything else.</summary>
     public void BeginRestore(string id, NodeId node) =>
         DurableFile.Write(MarkerOf(id), Encoding.UTF8.GetBytes(node.Value));

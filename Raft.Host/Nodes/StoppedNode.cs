@@ -5,7 +5,6 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Hosting;
-using Raft.Actors.Offline;
 using Raft.Actors.Storage;
 using Raft.Host.Configuration;
 
@@ -34,12 +33,6 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
 
     /// <summary>What autopilot expects, or null if it is off.</summary>
     public ExpectedVoters? Autopilot => Raft.HasAutopilot ? ExpectedVoters.In(Embedded ?? Store!.Config) : null;
-
-    /// <summary>How its positions continue after a restore or a recovery.</summary>
-    public Numbering Numbering => new(IsShort: Store is not null);
-
-    /// <summary>What clients call a position.</summary>
-    public string PositionWord => Store is null ? "index" : "revision";
 
     public static StoppedNode Of(NodePlan plan) => new(plan.Host.Group, plan.Host.DataFolder, plan.Raft)
     {

@@ -14,6 +14,7 @@ namespace Raft.Host.Cli;
 internal sealed class RecoverVerb : Verb
 {
     private readonly OfflineOptions _offline = new();
+    private readonly NumberingOptions _numbering = new();
 
     private readonly Option<string> _members = new("--members")
     {
@@ -51,6 +52,7 @@ internal sealed class RecoverVerb : Verb
         _offline.AddTo(this);
         foreach (var option in new Option[] { _alone, _members, _skip, _note, _yes, _json })
             Add(option);
+        _numbering.AddTo(this);
     }
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
@@ -74,17 +76,19 @@ internal sealed class RecoverVerb : Verb
         }
 
         var members = named is null ? Expected(plan, report.Ledger, alone) : new NewMembers(named);
+        var (before, now) = (report.Ledger.Configuration, DateTimeOffset.UtcNow);
+        var numbering = _numbering.Of(line, plan, before, now);
         Warn(line, plan, report.Ledger, members);
         if (offline.Node.OutvotedAt(report.Ledger) is > 0 and var outvoted)
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
                 $"the state of {plan.Name} differs from the majority at index {outvoted}, and the new cluster "
                 + "would have that state. Use another node or a backup, unless you know that this state is right"));
-        if (plan.Numbering.ClockProblem(report.Ledger.Configuration, DateTimeOffset.UtcNow) is { } clock)
-            WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
-                $"{clock}. The new cluster takes its {plan.PositionWord} from the clock, so correct that first"));
+        foreach (var warning in NumberingOptions.Warnings(
+            numbering, numbering.First(before, report.Ledger.Log.LastIndex, now), now))
+            WriteError(line, warning);
         if (!line.GetValue(_yes) && !IsSure(line, plan.Name))
             throw new UsageException($"nothing was changed: type {plan.Name}, or use --yes");
-        return await Recover(line, offline, members);
+        return await Recover(line, offline, members, numbering);
     }
 
     private static NewMembers Expected(StoppedNode plan, Ledger ledger, bool alone)
@@ -117,12 +121,12 @@ internal sealed class RecoverVerb : Verb
         return ExitCode.Done;
     }
 
-    private async Task<int> Recover(ParseResult line, OfflineSystem offline, NewMembers next)
+    private async Task<int> Recover(ParseResult line, OfflineSystem offline, NewMembers next, Numbering numbering)
     {
         try
         {
             var (node, note) = (offline.Plan.Name, OfflineOptions.Note("recover", line.GetValue(_note)));
-            var done = await offline.Node.Recover(_ => next, note, offline.Plan.Numbering);
+            var done = await offline.Node.Recover(_ => next, note, numbering);
             line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
                 ? new JsonObject
                 {

@@ -26,9 +26,6 @@ internal sealed record RestorePlan(
     public LedgerSnapshot Snapshot { get; } =
         RecoveryEvents.Restore(Backup, OfflineNode.NewDisk(Node.Raft), Members, Now, Label, Numbering);
 
-    /// <summary>Why the clock is evidently wrong, or null.</summary>
-    public string? ClockProblem => Numbering.ClockProblem(Backup.Snapshot.Configuration, Now);
-
     private long First => Snapshot.Snapshot.Configuration.Base.Jump;
 
     /// <summary>The plan, one fact on each line.</summary>
@@ -38,7 +35,7 @@ internal sealed record RestorePlan(
         ("node", Node.Store is null ? $"{Node.Name} of the group {Node.Group}" : Node.Name),
         ("members", OfflineOptions.Describe(Members)),
         ("time", Numbering.TextOf(Now)),
-        ($"first {Node.PositionWord}", First),
+        (Node.Store is null ? "first index" : "first revision", First),
     }.Select(fact => $"{fact.Name + ":",-16}{fact.Value}");
 
     /// <summary>The plan as JSON.</summary>
@@ -57,22 +54,17 @@ internal sealed record RestorePlan(
     /// <param name="written">The time at which the backup's file was last changed.</param>
     public IEnumerable<string> Warnings(DateTimeOffset written)
     {
-        var (own, word) = (StoredNode.IdOf(Node.Group, Node.Raft.Node), Node.PositionWord);
+        var own = StoredNode.IdOf(Node.Group, Node.Raft.Node);
         if (Node.Stored().Find(one => one.Id != own && one.Kind == StoredKind.Data) is { } other)
             yield return $"the folder has the data of {other.Id}. Make sure that {Node.Name} is the node's name";
         if (written > Now + UsualSkew || written < Now - UsualAge)
             yield return $"the file is from {Numbering.TextOf(written)}. Make sure that it is the right one, and that "
                 + "this machine's clock is right";
-        if (Numbering.IsAheadOfClock(First, Now))
-            yield return $"the first {word} is ahead of the clock, so a later restore cannot know which ones this "
-                + "cluster has handed out. Give that restore --least-revision";
-        if (!Numbering.IsShort)
-            yield break;
-        if (First >= Numbering.ShortLimit)
-            yield return "the revisions have 15 digits or more, which clients in Lua round. migrate.md, \"Large "
-                + "revisions\", says how to bring them down";
-        else if (Numbering.Least == 0)
-            yield return "if an earlier version of this program has restored or recovered the cluster since this "
-                + "backup, clients have seen higher revisions. Then restore with --least-revision and the last of them";
+        if (Node.Store is null && Snapshot.Snapshot.Configuration.LibraryLevel >= FeatureLevel.Jumps
+            && Backup.Snapshot.Configuration.LibraryLevel < FeatureLevel.Jumps)
+            yield return "the restored data needs RaftAkka 0.5.0 or later. For an application with an earlier version, "
+                + "use the raft command of that version";
+        foreach (var warning in NumberingOptions.Warnings(Numbering, First, Now))
+            yield return warning;
     }
 }

@@ -14,11 +14,9 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft restore FILE</c>.</summary>
 internal sealed class RestoreVerb : Verb
 {
-    // Larger numbers lose digits in JavaScript.
-    private const long MostLeast = 1L << 53;
-
     private readonly BackupOptions _backup = new();
     private readonly OfflineOptions _offline = new();
+    private readonly NumberingOptions _numbering = new();
 
     private readonly Option<string?> _members = new("--members")
     {
@@ -33,21 +31,9 @@ internal sealed class RestoreVerb : Verb
         CustomParser = TimeOf,
     };
 
-    private readonly Option<long?> _least = new("--least-revision")
-    {
-        Description = "Continue at this revision or index, or above. Needed if an earlier version has restored the "
-            + "store since the backup",
-        HelpName = "N",
-    };
-
     private readonly Option<bool> _dryRun = new("--dry-run")
     {
         Description = "Check the file, and print what the restore would do. Change nothing",
-    };
-
-    private readonly Option<bool> _force = new("--force")
-    {
-        Description = "Restore although the clock seems wrong, or the group seems unable to read the backup",
     };
 
     private readonly Option<bool> _alone = OfflineOptions.Alone();
@@ -66,21 +52,19 @@ internal sealed class RestoreVerb : Verb
     {
         _backup.AddTo(this);
         _offline.AddTo(this);
-        foreach (var option in new Option[] { _json, _dryRun, _alone, _members, _least, _force, _at })
+        foreach (var option in new Option[] { _json, _dryRun, _alone, _members, _at })
             Add(option);
+        _numbering.AddTo(this);
     }
 
     protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
-        line.GetValue(_least) is < 1 or > MostLeast
-            ? throw new UsageException($"--least-revision must be between 1 and {MostLeast}")
-            : _backup.With(
-                line, (backup, progress) => Restore(line, backup, progress), snapshot => Restore(line, snapshot));
+        _backup.With(line, (backup, progress) => Restore(line, backup, progress), snapshot => Restore(line, snapshot));
 
     private async Task<int> Restore(ParseResult line, Backup backup, StepProgress progress)
     {
         var node = _offline.Plan(line);
         if (node.Store is null)
-            RefuseUnlessForced(line, BackupFit.Problem(line, node, backup, progress), "Use a backup of that group");
+            _numbering.RefuseUnlessForced(line, BackupFit.Problem(line, node, backup, progress), "Use the group's own");
         else if (BackupContents.OfStore(backup, progress) is null)
             throw new InvalidDataException($"it is a backup of {BackupContents.GroupOf(backup)}, and not of the store. "
                 + "Restore it with the application's appsettings.json and --group");
@@ -141,11 +125,9 @@ internal sealed class RestoreVerb : Verb
         var members = OfflineOptions.Named(line.GetValue(_members), line.GetValue(_alone), node) is { } named
             ? NewMembers.Named(named, node.Autopilot)
             : NewMembers.Of(node.Raft, node.Autopilot, record.Snapshot.Configuration, line.GetValue(_alone));
-        var numbering = node.Numbering with { Least = line.GetValue(_least) ?? 0 };
-        var plan = new RestorePlan(node, members, record, DateTimeOffset.UtcNow, numbering, line.GetValue(_at));
-        RefuseUnlessForced(
-            line, plan.ClockProblem,
-            "Correct the clock. If it is right, name the last revision that clients have seen with --least-revision");
+        var now = DateTimeOffset.UtcNow;
+        var numbering = _numbering.Of(line, node, record.Snapshot.Configuration, now);
+        var plan = new RestorePlan(node, members, record, now, numbering, line.GetValue(_at));
         if (node.Store is not null)
             DataFolder.RefuseIfInUse(node.Folder);
         if (node.HasData())
@@ -158,14 +140,6 @@ internal sealed class RestoreVerb : Verb
         foreach (var warning in plan.Warnings(File.GetLastWriteTimeUtc(_backup.FileOf(line))))
             WriteError(line, warning);
         return plan;
-    }
-
-    private void RefuseUnlessForced(ParseResult line, string? problem, string remedy)
-    {
-        if (problem is not null)
-            WriteError(line, line.GetValue(_force)
-                ? $"{problem}. --force overrides that"
-                : throw new UsageException($"nothing was restored: {problem}. {remedy}, or add --force"));
     }
 
     private int Report(ParseResult line, RestorePlan plan, long index, string what)

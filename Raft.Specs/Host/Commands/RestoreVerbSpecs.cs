@@ -47,7 +47,7 @@ public sealed class RestoreVerbSpecs : IDisposable
     }
 
     [Fact]
-    public async Task A_clock_before_the_backups_own_restore_is_refused_unless_it_is_forced()
+    public async Task A_clock_before_the_backups_own_restore_is_refused_also_by_a_recovery()
     {
         var file = Path.Combine(_folder, "ahead.raft");
         using (var backup = Backup.Open(File.OpenRead(OfStore)))
@@ -61,9 +61,11 @@ public sealed class RestoreVerbSpecs : IDisposable
         var refused = await Store(file);
         var isUntouched = !Directory.Exists(Data);
         var forced = await Store(file, "--force");
+        var recovery = await Cli.Run("recover", "--yes", "--data", Data, "--config", Path.Combine(_folder, "a.conf"));
 
-        Assert.Equal((2, true, 0), (refused.Code, isUntouched, forced.Code));
+        Assert.Equal((2, true, 0, 2), (refused.Code, isUntouched, forced.Code, recovery.Code));
         Assert.Contains("before an earlier restore of this data", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("before an earlier restore of this data", recovery.Error, StringComparison.Ordinal);
         Assert.Contains("ahead of the clock", forced.Error, StringComparison.Ordinal);
     }
 

@@ -59,6 +59,19 @@ internal static class Runbooks
             new("raft remove", (shell, slip) => shell.Remove(shell.Three[2], slip), [Interrupt, OtherNode]),
             new("stop it", (shell, slip) => shell.Three[slip == OtherNode ? 1 : 2].Stop(), [OtherNode]),
         ]),
+        ("two histories",
+        [
+            new("a backup is restored on one node", RestoreThird, null),
+            new("empty that node", (shell, slip) => Empty(shell.Three[2..], slip), [OtherFolder]),
+            new("start it empty", (shell, slip) => shell.Start(shell.Three[2], slip, joins: true), OfStart),
+            new("raft add", (shell, slip) => shell.Add(shell.Three[2], slip), [Interrupt, OtherNode, OtherName]),
+        ]),
+        ("move a node",
+        [
+            new("raft add", (shell, slip) => shell.Readdress(shell.Three[1], slip), [Interrupt, OtherNode]),
+            new("move it", (shell, _) => Relocate(shell.Three[1]), []),
+            new("start it", (shell, slip) => shell.Start(shell.Three[1], slip), OfStart),
+        ]),
         ("all addresses change",
         [
             new("the machines move", (shell, _) => Array.ForEach(shell.Three, Relocate), null),
@@ -112,6 +125,13 @@ internal static class Runbooks
         if (slip != OtherFolder)
             one.MoveFolderAside();
     });
+
+    private static void RestoreThird(Shell shell, Slip none)
+    {
+        shell.Three[2].MoveFolderAside();
+        shell.Restore(shell.Three[2], none);
+        shell.Start(shell.Three[2]);
+    }
 
     private static void Relocate(Machine machine)
     {

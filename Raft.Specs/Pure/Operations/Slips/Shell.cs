@@ -1,5 +1,6 @@
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
@@ -123,8 +124,9 @@ internal sealed class Shell
         if (slip == Slip.OtherFolder)
             return;
         RefuseIfRunning(machine);
-        if (!server.Node.Disk.IsEmpty)
+        if (server.Node.Disk.Records.Any(StoredNode.ShowsHistory))
             throw new CommandRefused(OfflineNode.NotEmpty);
+        server.Wipe();
         machine.Restoring = server.Id;
         if (slip == Slip.Interrupt)
             return;
@@ -161,13 +163,21 @@ internal sealed class Shell
             disk.Write([moved]);
     }
 
-    /// <summary><c>raft add</c>. Its answer can be lost, so only the state at the end is judged.</summary>
+    /// <summary><c>raft add</c>. Unless the leader refuses it, only the state at the end is judged.</summary>
     public void Add(Machine machine, Slip slip)
     {
         var member = (slip == Slip.OtherNode ? Three[0] : machine).Own.Member;
         member = slip == Slip.OtherName ? member with { Node = new NodeId("n9") } : member;
         if (!HasAutopilot)
             Change(members => Reconfiguration.With(members, member, votes: true), slip);
+    }
+
+    /// <summary><c>raft add</c> with another address, while the node still runs at the present one.</summary>
+    public void Readdress(Machine machine, Slip slip)
+    {
+        var server = (slip == Slip.OtherNode ? Next(machine) : machine).Own;
+        var moved = server.Member with { Address = $"{server.Host}:2" };
+        Change(members => Reconfiguration.With(members, moved, votes: true), slip);
     }
 
     /// <summary><c>raft remove</c>.</summary>
@@ -202,7 +212,9 @@ internal sealed class Shell
             return;
         if (slip != Slip.Interrupt)
         {
-            _site.Ask(leader, change);
+            if (_site.Ask(leader, change) is CommandAnswer.NotCommitted { Reason: var reason }
+                && reason.Contains("another history", StringComparison.Ordinal))
+                throw new CommandRefused(reason);
             return;
         }
 
