@@ -30,6 +30,9 @@ public sealed class RaftJournalException(JournalProblem problem, string message)
     /// <summary>The kind of the problem.</summary>
     public JournalProblem Problem => problem;
 
+    /// <summary>Whether the actor has its state from before a restore or a recovery.</summary>
+    internal bool IsOfLostHistory { get; init; }
+
     internal static RaftJournalException Importing() => new(
         JournalProblem.Importing,
         "An import into the journal has not succeeded yet, so its data may be incomplete. Run SqlCopy.Import again");

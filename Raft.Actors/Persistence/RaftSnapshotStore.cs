@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
 using Raft.Persistence.Machine;
@@ -35,12 +36,28 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
             _payloads.Read(Payload.Read(found.Bytes)));
     }
 
-    protected override Task SaveAsync(
+    /// <remarks>
+    /// Akka stops an actor whose write fails, but not one whose snapshot fails. After a restore that one would go on
+    /// responding from events that are lost, so this stops it.
+    /// </remarks>
+    protected override async Task SaveAsync(
         SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
         _journal.Recoveries.End(metadata.PersistenceId);
-        var writer = _journal.Writers.Of(Writers.Caller, metadata.PersistenceId);
-        return _order.Run(metadata.PersistenceId, since => Client.Save(Serialize, since, writer));
+        var (actor, system) = (Writers.Caller, Context.System);
+        var writer = _journal.Writers.Of(actor, metadata.PersistenceId);
+        try
+        {
+            await _order.Run(metadata.PersistenceId, since => Client.Save(Serialize, since, writer))
+                .ConfigureAwait(false);
+        }
+        catch (RaftJournalException stale) when (stale.IsOfLostHistory)
+        {
+            system.Log.Error(
+                "The actor {0} stops, because its snapshot is refused: {1}", metadata.PersistenceId, stale.Message);
+            system.Stop(actor);
+            throw;
+        }
 
         StoredSnapshot Serialize() => new(
             StoredName.Of(metadata.PersistenceId), metadata.SequenceNr, metadata.Timestamp.Ticks,

@@ -129,7 +129,10 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
         JournalOutcome.Restored => throw new RaftJournalException(
             JournalProblem.StaleWriter,
             "The journal was restored or recovered while this actor ran, so the actor may know events that are lost. "
-            + "It must recover again"),
+            + "It must recover again")
+        {
+            IsOfLostHistory = true,
+        },
         JournalOutcome.Importing => throw RaftJournalException.Importing(),
         JournalOutcome.Expired => throw new RaftJournalException(
             JournalProblem.Unavailable, "A large write was interrupted for so long that the journal has dropped it"),

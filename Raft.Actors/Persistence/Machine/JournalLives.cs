@@ -17,9 +17,11 @@ internal readonly record struct JournalLives(long Position, long EpochStart)
 
     /// <summary>The rules for a command, or null while a version without lives may have to apply it.</summary>
     public static JournalLives? Of(CommandContext context, ClusterConfiguration members) =>
-        context.Level >= Level || members.LibraryLevel >= FeatureLevel.Jumps
-            ? new(context.Index, EpochStartOf(members))
-            : null;
+        AreOn(context.Level, members) ? new(context.Index, EpochStartOf(members)) : null;
+
+    /// <summary>Whether one of the log's two levels keeps out all versions without lives.</summary>
+    public static bool AreOn(int level, ClusterConfiguration members) =>
+        level >= Level || members.LibraryLevel >= FeatureLevel.Jumps;
 
     public static long EpochStartOf(ClusterConfiguration members) =>
         members.Base.Position == 0 ? members.PositionAt(0) : members.Base.Position;

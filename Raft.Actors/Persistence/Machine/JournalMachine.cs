@@ -49,9 +49,17 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
 
     public int LevelOf(ReadOnlyMemory<byte> command) => JournalCommand.LevelOf(command);
 
-    /// <remarks>Only a restore and a forgotten id need guards. Other journals can still go back to 0.4.0.</remarks>
-    public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
-        JournalLives.EpochStartOf(_members) > 0 ? new(JournalLives.Level) : default;
+    /// <remarks>
+    /// Only a restore and a forgotten id need guards, so other journals can still go back to 0.4.0. Below the level a
+    /// guard stops nothing, and one silent member keeps the level from rising. So the command of an actor from before
+    /// the restore requires it.
+    /// </remarks>
+    public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel)
+    {
+        var start = Math.Max(JournalLives.EpochStartOf(_members), _members.Base.Jump);
+        return start == 0 ? default : new(JournalLives.Level, !JournalLives.AreOn(logLevel, _members)
+            && JournalCommand.Read(command)?.OfType<JournalOperation.Guard>().Any(one => one.KnownAt < start) == true);
+    }
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {

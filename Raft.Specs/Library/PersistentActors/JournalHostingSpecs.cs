@@ -221,6 +221,8 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         using (var file = File.Create(path))
             await backup.WriteTo(file);
         await survivor.Ask("lost ", Wait.Limit);
+        var saver = Notebook.In(client.System, "a");
+        Assert.Equal("kept lost ", await saver.Ask("?", Wait.Limit));
         await _hosts[0].StopAsync();
 
         await Journaled.Restore(Settings("b", "node=n", member), path);
@@ -228,7 +230,7 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         await Notebook.In(node.System, "a").Ask("new ", Wait.Limit);
         await client.Replay("other");           // the client has found the new history
 
-        Assert.Equal("failed: StaleWriter", await survivor.Ask(new Notebook.Save(), Wait.Limit));
+        Assert.True(await saver.GracefulStop(Wait.Limit, new Notebook.Save()));
         Assert.Equal("failed: StaleWriter", await survivor.Ask("late", Wait.Limit));
         Assert.Equal("kept new again", await Notebook.In(client.System, "a").Ask("again", Wait.Limit));
     }

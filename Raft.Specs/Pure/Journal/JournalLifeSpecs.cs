@@ -92,6 +92,22 @@ public sealed class JournalLifeSpecs : IDisposable
         Assert.Equal(JournalLives.Level, _machine.RequestLevel(JournalRequests.Command(survivor), 0).Level);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Until_all_members_know_the_level_an_actor_from_before_a_restore_must_wait_for_it(bool hasJumped)
+    {
+        const long start = 1L << 45;
+        ((IStateMachine)_machine).Abilities.Configure!(ClusterConfiguration.Empty.At(new(0, FeatureLevel.Restarts))
+            .From(hasJumped ? new PositionBase(2, start) : new PositionBase(2, 500) { Jump = start }, 0));
+
+        Assert.True(Request(knownAt: start - 1).IsRequired);
+        Assert.Equal(new LevelRequest(JournalLives.Level), Request(knownAt: start));
+
+        LevelRequest Request(long knownAt) =>
+            _machine.RequestLevel(JournalRequests.Command(new Guard(knownAt), Write(A, after: 1)), 0);
+    }
+
     [Fact]
     public void Below_the_level_a_guard_is_an_unknown_operation_as_in_earlier_versions()
     {
