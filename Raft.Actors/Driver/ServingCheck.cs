@@ -19,6 +19,7 @@ internal sealed class ServingCheck(INodeState node)
         var (replica, now, settings) = (node.Role.Replica, node.Now, node.Settings.Consensus);
         _leaderlessSince = replica.Leader is null ? _leaderlessSince ?? now : null;
         var leaderless = now - _leaderlessSince;
+        var isLong = leaderless >= LeastPatience && leaderless >= Contact.CutOffAfter(settings);
         // A count of entries would not do: under load a healthy follower lacks thousands.
         var isBehind = replica.Installing || (replica.AnnouncedCommit > replica.CommitIndex && node.Role is not Leader
             && !replica.Data.IsWithin(settings.ElectionTimeoutMax, now));
@@ -33,7 +34,8 @@ internal sealed class ServingCheck(INodeState node)
             | If(replica is { Leader: null, Founding.Forbids: true }, Hindrances.AwaitsFounders)
             | If(leaderless is not null && MustBeAdded(), Hindrances.AwaitsAdding)
             | If(leaderless is not null, Hindrances.NoLeader)
-            | If(leaderless >= LeastPatience && leaderless >= Contact.CutOffAfter(settings), Hindrances.NoLeaderForLong)
+            | If(isLong, Hindrances.NoLeaderForLong)
+            | If(isLong && HasMoved(), Hindrances.OtherAddress)
             | If(node.Role.IsCutOff(now), Hindrances.CutOff)
             | If(isBehind, Hindrances.Behind)
             | If(!replica.HasReplayed, Hindrances.NotReplayed)
@@ -48,6 +50,10 @@ internal sealed class ServingCheck(INodeState node)
     // Autopilot adds a node by itself, and says what it waits for.
     private bool MustBeAdded() => !node.Settings.HasAutopilot && node.Ledger is { Log.LastIndex: 0 } ledger
         && (ledger.Configuration.Members.IsEmpty || ledger.History is not null);
+
+    private bool HasMoved() => !node.Settings.HasAutopilot
+        && node.Settings.ListedMembers.Members.TryGetValue(node.Settings.Node, out var listed)
+        && node.Ledger.Configuration.Members.TryGetValue(listed.Node, out var known) && known.Place != listed.Place;
 
     /// <summary>
     /// Whether this side lacks a majority of the voters of both sides. It has at least a majority of its own, or it

@@ -50,6 +50,9 @@ internal enum Hindrances
 
     /// <summary>It has no entry and cannot found a cluster, and no leader sends it anything.</summary>
     AwaitsAdding = 1 << 14,
+
+    /// <summary>It has known no leader for long, and its log has another address for it than its settings.</summary>
+    OtherAddress = 1 << 15,
 }
 
 /// <summary>
@@ -118,6 +121,8 @@ internal readonly record struct Serving(Hindrances Hindrances)
                 + "of raft.members run and are empty too (raft.founders)."
             : Has(Hindrances.AwaitsAdding) ? "No leader is known. The node is empty, and waits until a cluster adds it"
                 + $": raft add, or Members.AddVoter on another node. Check its name and address.{NoMajority}{others}"
+            : Has(Hindrances.OtherAddress) ? "No leader is known. The cluster knows this node at another address than "
+                + $"its raft.members. If it has moved, tell the cluster with raft add, or with raft move.{others}"
             : Has(Hindrances.NoLeader) ? NoLeader + others
             : Has(Hindrances.Outnumbered) ? $"The voters of this node's history are no majority.{others}"
             : Has(Hindrances.AwaitsVoters) ? $"T{AwaitsVoters[1..]}."
