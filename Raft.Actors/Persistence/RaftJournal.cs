@@ -24,7 +24,12 @@ internal sealed class RaftJournal : AsyncWriteJournal
     {
         var (actor, id) = (Writers.Caller, StoredName.Of(persistenceId));
         var page = await _order.Run(persistenceId, _ => Client.Highest(id, cancellationToken)).ConfigureAwait(false);
-        _journal.Writers.Recovered(actor, persistenceId, page);
+        // A snapshot can be ahead of the events after a rejected write. If it is gone too, the id was forgotten.
+        if (_journal.Writers.Recovered(actor, persistenceId, page) is var loaded && loaded > page.End
+            && await Client.Read(new(JournalRead.Snapshot, id, Interval.Of(loaded, loaded), Interval.All))
+                .ConfigureAwait(false) is { Items.Count: 0 })
+            throw new RaftJournalException(
+                JournalProblem.StaleWriter, $"{persistenceId} was forgotten during this recovery. It must begin again");
         if (page.End <= fromSequenceNr)         // no replay follows
             _journal.Recoveries.End(persistenceId);
         return page.End;

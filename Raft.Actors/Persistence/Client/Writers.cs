@@ -52,13 +52,15 @@ internal sealed class Writers
     /// An actor has read its highest number. The id can be forgotten between two reads of a recovery, so the first
     /// read that has found something counts.
     /// </summary>
-    public void Recovered(IActorRef? actor, string id, JournalPage highest)
+    /// <returns>The number of the snapshot that it has loaded before, or 0.</returns>
+    public long Recovered(IActorRef? actor, string id, JournalPage highest)
     {
         if (actor is null)
-            return;
+            return 0;
         var snapshot = _loaded.Remove(actor, out var loaded) && loaded.Id == id ? loaded : null;
         var hasEvents = highest.End > 0 || snapshot?.Number > 0;
         _recovered.AddOrUpdate(actor, new Writer(id, hasEvents ? snapshot?.Position ?? highest.Position : 0));
+        return snapshot?.Number ?? 0;
     }
 
     private sealed record LoadedSnapshot(string Id, long Number, long Position);

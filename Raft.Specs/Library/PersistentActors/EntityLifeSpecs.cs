@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Persistence;
 using Raft.Persistence;
 using Raft.Persistence.Machine;
 using Raft.Testing;
@@ -57,6 +58,20 @@ public sealed class EntityLifeSpecs : IDisposable
         Assert.Equal("newer", Say(next, "er"));
         Assert.Equal("[new]er", Say(Notebook.In(There.System, "a"), "?"));
         Assert.Equal("1:new 2:er /2", Run(the => the.Replay("a")).Text);
+    }
+
+    [Fact]
+    public void A_recovery_fails_if_its_id_is_forgotten_after_it_has_loaded_the_snapshot()
+    {
+        var actor = Notebook.In(Here.System, "a");
+        Say(actor, "old");
+        Say(actor, new Notebook.Save());
+        var recovery = Here.System.ActorOf(Props.Create(() => new RecoveryInSteps()));
+        Assert.Equal(nameof(LoadSnapshotResult), Say(recovery, "load"));
+
+        Forget("a");
+
+        Assert.Equal(nameof(ReplayMessagesFailure), Say(recovery, "replay"));
     }
 
     [Fact]
@@ -126,4 +141,22 @@ public sealed class EntityLifeSpecs : IDisposable
 
     private T Run<T>(Func<JournalProbe, Task<T>> call) =>
         _cluster.Wait(_cluster.Start(() => call(new JournalProbe(There.System))));
+
+    /// <summary>Sends the two requests of a persistent actor's recovery, each when it is told to.</summary>
+    private sealed class RecoveryInSteps : UntypedActor
+    {
+        private readonly PersistenceExtension _plugins = Akka.Persistence.Persistence.Instance.Apply(Context.System);
+        private IActorRef _asker = ActorRefs.Nobody;
+
+        protected override void OnReceive(object message)
+        {
+            _asker = message is string ? Sender : _asker;
+            if (message is "load")
+                _plugins.SnapshotStoreFor("").Tell(new LoadSnapshot("a", SnapshotSelectionCriteria.Latest, 9));
+            else if (message is "replay")
+                _plugins.JournalFor("").Tell(new ReplayMessages(2, long.MaxValue, long.MaxValue, "a", Self));
+            else
+                _asker.Tell(message.GetType().Name);
+        }
+    }
 }
