@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -17,21 +18,18 @@ internal static class HostStop
     /// The settings. The first new phase is limited by the host's <c>ShutdownTimeout</c>, and not by its own time. The
     /// second lets the application's tasks of all usual phases use the nodes.
     /// </summary>
-    public const string Hocon = $$"""
-        {{Hook}} = {{OffByDefault}}
+    public static readonly Config Defaults = ConfigurationFactory.ParseString($$"""
+        {{Hook}} = off
         akka.coordinated-shutdown.phases {
           {{RequestDrain.Phase}}.timeout = 1h
           before-service-unbind.depends-on = [{{RequestDrain.Phase}}]
           {{RaftGroupsExtension.StopPhase}}.depends-on = [before-actor-system-terminate]
           actor-system-terminate.depends-on = [before-actor-system-terminate, {{RaftGroupsExtension.StopPhase}}]
         }
-        """;
+        """);
 
     /// <summary>The setting of Akka's handler.</summary>
     public const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
-
-    /// <summary>This spelling tells the default from the "off" of a program that ends its system itself.</summary>
-    private const string OffByDefault = "false";
 
     /// <summary><c>Run</c> stops the host within milliseconds. The rest is for a busy machine.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -44,7 +42,8 @@ internal static class HostStop
         var (groups, shutdown) = (RaftGroups.Get(system), CoordinatedShutdown.Get(system));
         RequestDrain.AddTo(shutdown, services, stopping);
         stopping.Register(() => groups.All.ToList().ForEach(group => group.BeginStop()));
-        if (system.Settings.Config.GetString(Hook) != OffByDefault)
+        // A program that has written "off" itself also ends its system itself. Merging keeps the parsed literal.
+        if (!ReferenceEquals(system.Settings.Config.GetValue(Hook).Values[0], Defaults.GetValue(Hook).Values[0]))
             return;
         // Without a witness, a host that stops can only be given all of its time.
         var witness = new Witness();

@@ -54,7 +54,7 @@ internal sealed class HostedNodes : Setup
     private static HostedNodes Of(AkkaConfigurationBuilder akka)
     {
         if (akka.Setups.OfType<HostedNodes>().FirstOrDefault() is not { } all)
-            akka.AddSetup(all = new HostedNodes()).AddHocon(HostStop.Hocon, HoconAddMode.Append)
+            akka.AddSetup(all = new HostedNodes()).AddHocon(HostStop.Defaults, HoconAddMode.Append)
                 .WithActors((system, _) => HostStop.AddTo(system, RaftAkkaHosting.ServicesOf(system)));
         return all;
     }

@@ -65,11 +65,13 @@ public sealed class HostStopSpecs : IDisposable
         Assert.Equal(4, last.Result);
     }
 
-    [Fact]
-    public async Task An_application_that_has_turned_the_signal_hook_off_ends_its_actor_system_itself()
+    [Theory]
+    [InlineData("off")]
+    [InlineData("false")]
+    public async Task An_application_that_has_turned_the_signal_hook_off_ends_its_actor_system_itself(string off)
     {
         using var host = Build(services => AddAkka(
-            services, akka => akka.AddHocon($"{HostStop.Hook} = off", HoconAddMode.Prepend)));
+            services, akka => akka.AddHocon($"{HostStop.Hook} = {off}", HoconAddMode.Prepend)));
         await host.StartAsync();
 
         BeginStop(host);
