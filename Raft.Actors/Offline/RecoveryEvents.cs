@@ -103,7 +103,8 @@ internal static class RecoveryEvents
                 + $"{string.Join(", ", members.Select(member => member.Node))}: set raft.node to its name");
         if (saved.LibraryLevel > FeatureLevel.KnownLibrary)
             throw new InvalidDataException("the backup is of a newer version of RaftAkka: restore it with that one");
-        var mark = (header.Index << 32) ^ header.Checksum ^ SecondsOf(label ?? PositionBase.FirstDay)
+        // A member without the operator's least position must not lead the one that has it.
+        var mark = (header.Index << 32) ^ header.Checksum ^ SecondsOf(label ?? PositionBase.FirstDay) ^ numbering.Least
             ^ (long)FieldHash.Sum(members, member => FieldHash.Empty.And(member.Node.Value).Value);
         var configuration = ClusterConfiguration
             .Of(members.Select(one => one with { Incarnation = 0, Levels = default }))

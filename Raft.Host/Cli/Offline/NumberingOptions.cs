@@ -43,7 +43,8 @@ internal sealed class NumberingOptions
         var numbering = new Numbering(IsShort: node.Store is not null, line.GetValue(_least) ?? 0);
         RefuseUnlessForced(
             line, numbering.ClockProblem(before, now),
-            "Correct the clock. If it is right, name the last revision that clients have seen with --least-revision");
+            (numbering with { Least = 1 }).ClockProblem(before, now) is not null ? "Correct the clock"
+            : "Correct the clock. If it is right, name the last revision that clients have seen with --least-revision");
         return numbering;
     }
 

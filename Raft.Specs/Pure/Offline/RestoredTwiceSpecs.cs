@@ -37,6 +37,14 @@ public sealed class RestoredTwiceSpecs
     }
 
     [Fact]
+    public void A_restore_with_a_least_position_does_not_follow_one_without_it()
+    {
+        var demanding = RecoveryEvents.Restore(Backup, Disk(Me), new(Members), Tuesday, numbering: new(Least: 77));
+
+        Assert.True(Restored(Third, Tuesday, false).IsOtherEpoch(demanding.Snapshot.Configuration.Epoch));
+    }
+
+    [Fact]
     public void Sessions_and_fencing_tokens_of_the_first_restore_do_not_return()
     {
         var (backups, last, time) = (new List<LedgerSnapshot> { Backup }, 0L, Tuesday);
