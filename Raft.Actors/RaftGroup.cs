@@ -112,7 +112,8 @@ public sealed class RaftGroup : IClientSource
 
     /// <summary>
     /// Suspends the node, as if its process had crashed: it sends no messages and answers no clients. Its disk does not
-    /// change. If a write is in progress, the node is suspended after it.
+    /// change. If a write is in progress, the node is suspended after it. The clients of this process go on:
+    /// they use other members, and keep their locks.
     /// </summary>
     public void Suspend() => Node.Tell(Actors.Node.Suspend.Instance, ActorRefs.NoSender);
 

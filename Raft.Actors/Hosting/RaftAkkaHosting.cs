@@ -2,7 +2,6 @@ using System.ComponentModel;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Remoting;

@@ -1,6 +1,5 @@
 using Raft.Specs.Docs;
 using Raft.Specs.Host;
-using Raft.Specs.Processes;
 
 namespace Raft.Specs.Released;
 

@@ -26,7 +26,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
     {
         OperatorAccess.WithoutData(routes.MapGet("/", context => Page(context, "groups.html", "")));
         OperatorAccess.WithoutData(routes.MapGet(Group, context => Page(context, "index.html", "../../")));
-        OperatorAccess.WithoutData(routes.MapGet("/dashboard/{file}", context => HostMiddleware.Serve(
+        OperatorAccess.WithoutData(routes.MapGet("/dashboard/{file}", async context => await HostMiddleware.Serve(
             context, _ => DashboardFiles.Send(context, (string)context.Request.RouteValues["file"]!, []))));
         Add(routes, "GET", "/v1/groups", onlyLooks: true, Overview);
         // The first request of each command for the store.
@@ -91,8 +91,8 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             context, new ListPart([.. shown], ListPart.NextOf(all.Count, asked.From, asked.Count), all.Count));
     }
 
-    private static Task Page(HttpContext context, string file, string root) =>
-        HostMiddleware.Serve(context, _ => SendPage(context, file, root));
+    private static async Task Page(HttpContext context, string file, string root) =>
+        await HostMiddleware.Serve(context, _ => SendPage(context, file, root));
 
     private static async Task SendPage(HttpContext context, string file, string root)
     {

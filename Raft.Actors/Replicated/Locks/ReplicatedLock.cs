@@ -47,7 +47,7 @@ public sealed class ReplicatedLock
     /// <returns>The lock. Dispose of it to release it.</returns>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     /// <exception cref="ArgumentException">The name, the owner or the time is not valid.</exception>
-    /// <exception cref="InvalidOperationException">This process's node or actor system has stopped.</exception>
+    /// <exception cref="InvalidOperationException">The actor system, or the group's only node, has stopped.</exception>
     public async Task<HeldLock> Acquire(TimeSpan? holdFor = null, CancellationToken cancel = default)
     {
         var time = holdFor ?? DefaultHoldFor;

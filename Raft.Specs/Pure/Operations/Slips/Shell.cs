@@ -1,4 +1,3 @@
-using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
