@@ -37,6 +37,8 @@ jobs:
             verb: chaos --minutes 10 --nodes 5 --seed ${{ github.run_number }} --history history.jsonl
           - name: chaos, an operator
             verb: chaos --operations 280 --seed ${{ github.run_number }}00
+          - name: chaos, an operator's slips
+            verb: chaos --slips 83 --seed ${{ github.run_number }}00
           - name: 30,000 power failures
             verb: chaos --power-failures 30000 --seed ${{ github.run_number }}00
           - name: fuzz

@@ -1,8 +1,8 @@
 using Raft.Host.Cli;
 using Raft.Specs.Chaos;
 using Raft.Specs.Chaos.Fuzz;
+using Raft.Specs.Chaos.Operator;
 using Raft.Specs.Chaos.Power;
-using Raft.Specs.Life;
 using Raft.Specs.Measure;
 using Raft.Specs.Released;
 using Raft.Specs.Simulation.Linearizability;
@@ -22,7 +22,7 @@ internal static class Program
         [ContainerNode.Verb, var file] => await ContainerNode.Run(file),
         [GroupsMember.Verb, .. var rest] => GroupsMember.Run(rest),
         [JournalProcess.Verb, var file] => await JournalProcess.Run(file),
-        [LifeProgram.Verb, var file, var use] => await LifeProgram.Run(file, use),
+        [NotesProgram.Verb, var file, var group] => await NotesProgram.Run(file, group),
         [PowerRun.Verb, .. var rest] => await PowerRun.Work(rest),
         [SplitMember.Verb, .. var rest] => SplitMember.Run(rest),
         [UserProgram.Verb, .. var rest] => UserProgram.Run(rest),

@@ -33,6 +33,7 @@ public sealed class ToolVerbSpecs
     [InlineData("fuzz --requests many", "--requests many: must be a number")]
     [InlineData("fuzz --requests", "'--requests'")]
     [InlineData("fuzz --seeds 1", "did you mean --seed?")]
+    [InlineData("chaos --slips 0", "--slips 0: must be a number from 1 to")]
     [InlineData("chaos --minutes NaN", "--minutes NaN: must be a number")]
     [InlineData("simulate --only Flood", "--only Flood: must be some of ")]
     [InlineData("simulate --operator --nodes 3", "--operator takes only")]

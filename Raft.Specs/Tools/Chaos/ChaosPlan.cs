@@ -18,6 +18,12 @@ internal sealed record ChaosPlan(TimeSpan Length, int Nodes, int Seed, string? H
     /// <summary>The number of operations and mistakes of an operator instead.</summary>
     public int Operations { get; init; }
 
+    /// <summary>The number of an operator's slips in the runbooks instead.</summary>
+    public int Slips { get; init; }
+
+    /// <summary>With operations or slips: parts of the names to run, with | between; null for all.</summary>
+    public string? Only { get; init; }
+
     /// <summary>Enough clients to overlap on every key, and not too many for two cores.</summary>
     public const int Clients = 12;
 }

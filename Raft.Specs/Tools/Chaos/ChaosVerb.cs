@@ -22,6 +22,8 @@ internal static class ChaosVerb
         var splits = verb.Number("--splits", "K", "Instead, split an Akka.Cluster with a Raft lease K times", 1, 1000);
         var restarts = verb.Number("--restarts", "R", "Instead, restart each node R times, under load", 1, 1000);
         var steps = verb.Number("--operations", "P", "Instead, run P operations and mistakes of an operator", 1, 1000);
+        var slips = verb.Number("--slips", "S", "Instead, follow S runbooks with one slip in each", 1, 1000);
+        var named = verb.Text("--only", "TEXT|TEXT…", "With --operations or --slips: those with this in their name");
         var states = verb.Number("--power-failures", "N", "Instead, check N states after power failures", 1, 1 << 20);
         var only = verb.Text("--scenarios", "NAME,NAME…", "With --power-failures: only these");
         var control = verb.Flag("--without-fsync", "With --power-failures: ignore each fsync, which must fail");
@@ -36,6 +38,8 @@ internal static class ChaosVerb
             Splits = splits(line) ?? 0,
             Restarts = restarts(line) ?? 0,
             Operations = steps(line) ?? 0,
+            Slips = slips(line) ?? 0,
+            Only = named(line),
         };
     }
 
@@ -51,7 +55,7 @@ internal static class ChaosVerb
     {
         { Splits: > 0 } => Split(plan, stop),
         { Restarts: > 0 } => Restart(plan, stop),
-        { Operations: > 0 } => Operate(plan, stop),
+        { Operations: > 0 } or { Slips: > 0 } => Operate(plan, stop),
         _ => Show(plan, stop),
     });
 
@@ -91,9 +95,25 @@ internal static class ChaosVerb
 
     private static async Task<int> Operate(ChaosPlan plan, CancellationToken stop)
     {
-        var error = await new OperatorRun(Terminal.Out.WriteLine, stop).Run(plan.Operations, plan.Seed);
+        var (option, count) = plan.Slips > 0 ? ("--slips", plan.Slips) : ("--operations", plan.Operations);
+        var names = plan.Slips > 0 ? Slip.All.Select(one => one.Name) : ClusterEvent.All.Select(one => one.Name);
+        if (plan.Slips > 0 && !Runbooks.HasFakeTime)
+        {
+            Terminal.Out.WriteLine("left out: wrong clocks, which need faketime");
+            names = Slip.All.Where(one => !one.NeedsFakeTime).Select(one => one.Name);
+        }
+
+        // A whole name selects only itself, although "remove" is a part of another one.
+        var wanted = (plan.Only ?? "").Split('|').SelectMany(part => names.Contains(part)
+            ? [part]
+            : names.Where(name => name.Contains(part, StringComparison.OrdinalIgnoreCase))).ToList();
+        if (wanted.Count == 0)
+            throw new UsageException($"--only {plan.Only}: must be a part of one of {string.Join("; ", names)}");
+        Func<int, OperatorPlan> planOf = plan.Slips > 0 ? OperatorPlan.OfSlips : OperatorPlan.OfOperations;
+        var error = await new OperatorRun(Terminal.Out.WriteLine, stop).Run(
+            count, plan.Seed, seed => planOf(seed).Keeping(wanted), option);
         Terminal.Out.WriteLine(
-            error ?? $"{plan.Operations} operations from seed {plan.Seed}: no error",
+            error ?? $"{count} {option[2..]} from seed {plan.Seed}: no error",
             error is null ? Style.Plain : new Style(Color.Red));
         return error is null ? 0 : 1;
     }

@@ -14,7 +14,6 @@ internal sealed class Writer : IAsyncDisposable
     private readonly List<Attempt> _failed = [];
     private readonly List<AcknowledgedWrite> _acknowledged = [];
     private readonly Task _work;
-    private List<AcknowledgedWrite> _owed = [];
 
     /// <param name="send">Sends a request. It gets the number of the client and of its request, both from 0.</param>
     /// <param name="clients">The number of clients.</param>
@@ -35,11 +34,11 @@ internal sealed class Writer : IAsyncDisposable
     /// <summary>The number, the times and the failures of the requests.</summary>
     public RequestTally Seen { get; } = new();
 
-    /// <summary>All acknowledged writes in order, also those that a restore gave up.</summary>
+    /// <summary>All acknowledged writes in order.</summary>
     public AcknowledgedWrite[] Acknowledged => Copy(_acknowledged);
 
     /// <summary>The writes that the cluster must have.</summary>
-    public AcknowledgedWrite[] Owed => Copy(_owed);
+    public AcknowledgedWrite[] Owed => Acknowledged;
 
     /// <summary>The failed requests.</summary>
     public Attempt[] Failed => Copy(_failed);
@@ -72,9 +71,6 @@ internal sealed class Writer : IAsyncDisposable
         return Wait.Until("writes are acknowledged", () => _work.IsFaulted || _acknowledged.Count >= enough, logs);
     }
 
-    /// <summary>Gives up all other writes, including one whose acknowledgement is on its way. No node runs.</summary>
-    public void ReturnTo(AcknowledgedWrite[] kept) => _owed = [.. kept];
-
     /// <summary>Ends the clients after their present requests. Throws what one of them has thrown.</summary>
     public async Task Stop()
     {
@@ -93,7 +89,7 @@ internal sealed class Writer : IAsyncDisposable
     {
         for (var number = 0; !_end.IsCancellationRequested; number++)
         {
-            var (owed, begun) = (_owed, Stopwatch.GetTimestamp());
+            var begun = Stopwatch.GetTimestamp();
             var attempt = await send(client, number);
             Seen.Add(Stopwatch.GetElapsedTime(begun), attempt.Problem);
             lock (_lock)
@@ -101,10 +97,7 @@ internal sealed class Writer : IAsyncDisposable
                 if (attempt.Problem is not null)
                     _failed.Add(attempt);
                 else if (attempt.Write is { } write)
-                {
                     _acknowledged.Add(write);
-                    owed.Add(write);
-                }
             }
 
             await Task.Delay(Pause, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

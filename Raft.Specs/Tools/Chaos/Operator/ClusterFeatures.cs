@@ -1,6 +1,6 @@
 namespace Raft.Specs.Chaos.Operator;
 
-/// <summary>What a cluster of an <see cref="OperatorRun"/> has. Its seed draws any subset.</summary>
+/// <summary>What a cluster of an <see cref="OperatorRun"/> has. Its seed draws a subset.</summary>
 [Flags]
 internal enum ClusterFeatures
 {
@@ -10,7 +10,7 @@ internal enum ClusterFeatures
     /// <summary>The nodes keep an archive of the log.</summary>
     Archive = 2,
 
-    /// <summary>Autopilot manages the members.</summary>
+    /// <summary>Autopilot manages the members. Only for the store.</summary>
     Autopilot = 4,
 
     /// <summary>The nodes compare their states.</summary>
@@ -19,6 +19,9 @@ internal enum ClusterFeatures
     /// <summary>It begins with a fourth member, and such a member does not vote.</summary>
     Learner = 16,
 
-    /// <summary>One node runs the last release.</summary>
+    /// <summary>One node runs the last release. Only for the store.</summary>
     LastRelease = 32,
+
+    /// <summary>The files have <c>founders = all</c>, as the manual advises, in place of <c>join = on</c>.</summary>
+    AllFounders = 64,
 }

@@ -6,12 +6,12 @@ internal sealed class OperatorMistakes(
 {
     private const string ListWarning = "raft.members differs";
 
-    private readonly Dictionary<int, string> _firstFiles =
-        OperatedNodes.All.ToDictionary(node => node, cluster.FirstSettings);
+    private readonly Dictionary<int, NodeSettings> _firstFiles =
+        OperatedNodes.All.ToDictionary(node => node, cluster.Unguarded);
 
     private OperatedNodes Nodes => cluster.Nodes;
 
-    /// <summary>One member returns with an empty disk, and without <c>raft.join</c>.</summary>
+    /// <summary>One member returns with an empty disk, and without a setting that keeps it from founding.</summary>
     public async Task WipeMinority()
     {
         var node = steps.OneOf(cluster.Members);
@@ -19,8 +19,8 @@ internal sealed class OperatorMistakes(
         say($"wipes node-{node}");
         await Nodes.Kill(node);
         Nodes.Wipe(node);
-        await Nodes.Start([node], cluster.FirstSettings);
-        await load.Continues(20);
+        await Nodes.Start(cluster.Unguarded(node));
+        await load.Continues(2);
 
         await Nodes.Kill(node);
         await cluster.Command("remove", $"node-{node}");
@@ -41,12 +41,11 @@ internal sealed class OperatorMistakes(
         Nodes.Wipe(OperatedNodes.All.Except([survivor]));
         // Autopilot waits for three nodes.
         int[] empty = [.. cluster.Members.Except([survivor]).Concat(cluster.HasAutopilot ? cluster.Spare : []).Take(3)];
-        await StartSecondCluster(empty, cluster.FirstSettings);
+        await StartSecondCluster(empty, cluster.Unguarded);
 
         await cluster.Start(survivor);
 
         await (cluster.HasAutopilot ? AutopilotReports(survivor, empty) : BothReport(survivor, empty));
-        await Nodes.Kill([survivor, .. empty]);
         await steps.RecoverFrom(survivor, kept);
     }
 
@@ -59,24 +58,24 @@ internal sealed class OperatorMistakes(
         await Nodes.Kill(node);
         if (cluster.HasAutopilot)
         {
-            await Nodes.Start([node], Edited);
+            await Nodes.Start(Edited(node));
             await cluster.Settle();
-            Assert.DoesNotContain(ListWarning, cluster.Processes[node].Output, StringComparison.Ordinal);
+            Assert.DoesNotContain(ListWarning, Nodes[node].Output, StringComparison.Ordinal);
             return;
         }
 
         Nodes.Wipe(added);
         await StartSecondCluster(added, Edited);
-        await Nodes.Start([node], Edited);
+        await Nodes.Start(Edited(node));
 
-        await cluster.Processes[node].WaitForOutput(ListWarning);
+        await Nodes[node].WaitForOutput(ListWarning);
         await BothReport(node, added);
         await load.AssertOwedOn(node);
         await Nodes.Kill(added);
         Nodes.Wipe(added);
         await steps.Restart(node);
 
-        string Edited(int one) => Nodes.Settings(one, [node, .. added], joins: false);
+        NodeSettings Edited(int one) => Nodes.Settings(one, [node, .. added]);
     }
 
     /// <summary>A member starts with the members and the addresses of the first day.</summary>
@@ -85,8 +84,8 @@ internal sealed class OperatorMistakes(
         var node = steps.OneOf(cluster.Replaceable);
         say($"starts node-{node} with its first file");
         await Nodes.Stop(node);
-        await Nodes.Start([node], one => _firstFiles[one]);
-        await load.Continues(20);
+        await Nodes.Start(_firstFiles[node]);
+        await load.Continues(2);
         await Nodes.Stop(node);
         await cluster.Start(node);
     }
@@ -96,29 +95,29 @@ internal sealed class OperatorMistakes(
     {
         await steps.Upgrade();
         await cluster.Until("each member knows its history", async () =>
-            (await Task.WhenAll(cluster.Members.Select(cluster.Processes.Status)))
+            (await Task.WhenAll(cluster.Members.Select(cluster.Status)))
                 .All(one => one?.History is not null));
     }
 
     /// <summary>It compacts its log, so its leader offers a snapshot to a node that is behind.</summary>
-    private async Task StartSecondCluster(int[] nodes, Func<int, string> settings)
+    private async Task StartSecondCluster(int[] nodes, Func<int, NodeSettings> settings)
     {
-        await Nodes.Start(nodes, settings);
+        await Nodes.Start(nodes.Select(settings));
         for (var number = 0; number < 50; number++)
-            await cluster.Request(nodes[0], HttpMethod.Put, $"/v1/kv/{ChaosClientState.SharedKey(0)}", "foreign");
+            await cluster.Request(nodes[0], HttpMethod.Put, $"/v1/kv/{ChaosClientState.SharedKey(0)}", $"x{number}");
         foreach (var node in nodes)
-            await cluster.Request(node, HttpMethod.Post, "/v1/snapshot");
+            await cluster.Snapshot(node);
     }
 
     private Task BothReport(int node, int[] others) =>
         cluster.Until($"node-{node} and the second cluster report each other", async () =>
-            await cluster.Processes.Status(node) is { OtherHistories.Count: > 0 }
-            && (await Task.WhenAll(others.Select(cluster.Processes.Status)))
+            await cluster.Status(node) is { OtherHistories.Count: > 0 }
+            && (await Task.WhenAll(others.Select(cluster.Status)))
                 .Any(one => one?.OtherHistories?.Contains($"node-{node}") == true));
 
     // The node is no member of the second group, so only autopilot is sure to meet it.
     private Task AutopilotReports(int node, int[] others) =>
         cluster.Until($"autopilot reports the group of node-{node}", async () =>
-            (await Task.WhenAll(others.Select(cluster.Processes.Status))).Any(one => one?.Autopilot?.StartsWith(
-                $"node-{node} at {Nodes.AddressOf(node)} is in another group", StringComparison.Ordinal) == true));
+            (await Task.WhenAll(others.Select(cluster.Status))).Any(one => one?.Autopilot?.StartsWith(
+                $"node-{node} at {Nodes.PeerAddressOf(node)} is in another group", StringComparison.Ordinal) == true));
 }

@@ -5,8 +5,8 @@ using Xunit.Sdk;
 namespace Raft.Specs.Chaos.Operator;
 
 /// <summary>
-/// An operator works on real processes under load, and makes mistakes. A cluster gets each operation once, in the
-/// order of its seed. Then a new cluster follows, with the next seed and so with other features.
+/// An operator works on real processes under load, and makes mistakes. For every use, the only tools are the command
+/// <c>raft</c> and the API behind it.
 /// </summary>
 /// <param name="say">Gets a line for each step.</param>
 /// <param name="stop">Ends the run.</param>
@@ -17,73 +17,61 @@ internal sealed class OperatorRun(Action<string> say, CancellationToken stop)
     /// <summary>The names of the operations that are done and checked.</summary>
     public List<string> Done { get; } = [];
 
-    /// <summary>Returns the first error, or null.</summary>
-    public async Task<string?> Run(int operations, int seed)
+    /// <summary>
+    /// Runs the clusters of one seed after another. After an error, a new cluster gets the remaining operations.
+    /// Returns the errors, or null.
+    /// </summary>
+    /// <param name="operations">How many operations in all.</param>
+    /// <param name="seed">The first seed.</param>
+    /// <param name="planOf">Draws the cluster of a seed.</param>
+    /// <param name="option">The option of <c>./raft chaos</c> that draws it.</param>
+    public async Task<string?> Run(int operations, int seed, Func<int, OperatorPlan> planOf, string option)
     {
-        string? error = null;
-        while (error is null && Done.Count < operations)
-            error = await RunCluster(operations - Done.Count, seed++);
-        return error;
+        var errors = new List<string>();
+        for (; Done.Count + errors.Count < operations; seed++)
+        {
+            var plan = planOf(seed);
+            var left = plan.Operations[..Math.Min(plan.Operations.Length, operations - Done.Count - errors.Count)];
+            while (left.Length > 0 && Done.Count is var before
+                && await Run(plan with { Operations = left }) is { } error)
+            {
+                var failed = Math.Min(Done.Count - before, left.Length - 1);
+                var names = string.Join('|', left[..(failed + 1)]);
+                errors.Add(
+                    $"{error}\nthe same again: ./raft chaos {option} {failed + 1} --seed {seed} --only '{names}'");
+                say(errors[^1]);
+                left = left[(failed + 1)..];
+            }
+        }
+
+        return errors.Count == 0 ? null : string.Join("\n\n", errors);
     }
 
-    private async Task<string?> RunCluster(int most, int seed)
+    /// <summary>Runs one cluster. Returns its error, or null.</summary>
+    public async Task<string?> Run(OperatorPlan plan)
     {
-        var (random, before) = (new Random(seed), Done.Count);
-        var features = Enum.GetValues<ClusterFeatures>().Where(_ => random.Next(2) == 0).ToList();
-        say($"seed {seed}, with: {string.Join(", ", features.Select(one => $"{one}").DefaultIfEmpty("nothing"))}");
-        var release = features.Contains(ClusterFeatures.LastRelease) ? await Release.All[^1].Program() : null;
-        await using var nodes = new OperatedNodes((ClusterFeatures)features.Sum(one => (int)one), release);
+        say($"seed {plan.Seed}: {plan.Use}, with {(plan.Features == 0 ? "nothing" : plan.Features)}");
+        var release = plan.Features.HasFlag(ClusterFeatures.LastRelease) ? await Release.All[^1].Program() : null;
+        await using var nodes = new OperatedNodes(plan.Use, plan.Features, release);
         nodes.OnRelease = release is null ? null : 3;
-        var cluster = new OperatedCluster(nodes, stop);
-        await using var load = new OperatorLoad(cluster, seed);
+        using var cluster = new OperatedCluster(nodes, stop);
+        await using var load = new OperatorLoad(cluster, plan.Seed);
         try
         {
-            await Operate(cluster, load, random, most);
-            say($"seed {seed}: {load.Checked.Count} linearizable histories with {load.Checked.Sum():N0} successful "
-                + $"requests; each member has all {load.Owed().Count:N0} writes that the cluster owes");
+            await Operate(plan, cluster, load);
+            say($"seed {plan.Seed}: each member has all {load.Owed().Count:N0} writes that the cluster owes"
+                + (plan.Use != ClusterUse.Store ? ""
+                    : $"; {load.Checked.Count} linearizable histories with {load.Checked.Sum():N0} requests"));
             return null;
         }
-        catch (Exception failure) when (failure
-            is XunitException or TimeoutException or InvalidOperationException or HttpRequestException)
+        catch (Exception failure) when (failure is XunitException or TimeoutException or InvalidOperationException)
         {
             stop.ThrowIfCancellationRequested();        // Ctrl-C also ends the nodes
-            var folder = Directory.CreateTempSubdirectory($"raft-operator-seed-{seed}-").FullName;
+            var folder = Directory.CreateTempSubdirectory($"raft-operator-seed-{plan.Seed}-").FullName;
             nodes.WriteLogs(folder);
             load.History.Write(Path.Combine(folder, "history.jsonl"));
-            return $"{failure.Message}\nthe logs and the history: {folder}\n"
-                + $"the same operations again: ./raft chaos --operations {Done.Count - before + 1} --seed {seed}";
+            return $"{failure.Message}\nthe logs and the history: {folder}";
         }
-    }
-
-    private async Task Operate(OperatedCluster cluster, OperatorLoad load, Random random, int most)
-    {
-        var steps = new OperatorSteps(cluster, load, random, step => Tell($"  {step}"));
-        var mistakes = new OperatorMistakes(cluster, load, steps, step => Tell($"  {step}"));
-        (string Name, Func<Task> Run)[] operations =
-        [
-            ("add", steps.Add), ("remove", steps.Remove), ("backup", steps.Backup), ("restore", steps.Restore),
-            ("recover", steps.Recover), ("reset", steps.Reset), ("move one", steps.MoveOne),
-            ("move all", steps.MoveAll), ("damage", steps.Damage), ("diverge", steps.Diverge),
-            ("wipe a minority", mistakes.WipeMinority), ("wipe a majority", mistakes.WipeMajority),
-            ("edit the members", mistakes.EditMembers), ("start an old file", mistakes.StartOldFile),
-        ];
-        random.Shuffle(operations);
-        await cluster.Nodes.Start(cluster.Members, cluster.FirstSettings);
-        await cluster.Settle();
-        await load.WriteLargeValues();
-        if (cluster.Nodes.Has(ClusterFeatures.Learner))
-            await steps.Add();
-        await Check(cluster, load);
-        foreach (var (name, run) in operations.Take(most))
-        {
-            await steps.KeepOneOnRelease();
-            Tell(name);
-            await run();
-            await Check(cluster, load);
-            Done.Add(name);
-        }
-
-        await load.EndHistory();
     }
 
     /// <summary>The cluster serves, each member has what the cluster owes, and all have the same state.</summary>
@@ -91,15 +79,43 @@ internal sealed class OperatorRun(Action<string> say, CancellationToken stop)
     {
         await cluster.Settle();
         await load.Use(cluster.Members);
-        await load.Continues(100);
+        await load.Continues(4);
+        await cluster.AllReady();
         foreach (var node in cluster.Members)
         {
             await load.AssertOwedOn(node);
-            Assert.DoesNotContain("Two processes claim", cluster.Processes[node].Output, StringComparison.Ordinal);
+            Assert.DoesNotContain("Two processes claim", cluster.Nodes[node].Output, StringComparison.Ordinal);
         }
 
         await cluster.Command("hash");
     }
+
+    private async Task Operate(OperatorPlan plan, OperatedCluster cluster, OperatorLoad load)
+    {
+        var (random, books) = (new Random(plan.Seed), new Runbooks(cluster, load));
+        var steps = new OperatorSteps(cluster, load, books, random, Detail);
+        var parts = new OperatorParts(
+            steps, new(cluster, load, books, steps, random, Detail), new(cluster, load, steps, Detail),
+            new(cluster, load, books, steps, Detail));
+        await steps.Found();
+        await cluster.Settle();
+        await load.WriteLargeValues();
+        if (cluster.Nodes.Has(ClusterFeatures.Learner))
+            await steps.Add();
+        await Check(cluster, load);
+        foreach (var name in plan.Operations)
+        {
+            await steps.KeepOneOnRelease();
+            Tell(name);
+            await ClusterEvent.Named(name).Run(parts);
+            await Check(cluster, load);
+            Done.Add(name);
+        }
+
+        await load.EndHistory();
+    }
+
+    private void Detail(string step) => Tell($"  {step}");
 
     private void Tell(string step) => say($"{_clock.Elapsed.TotalSeconds,6:F1} s  {step}");
 }

@@ -2,27 +2,50 @@ using Raft.Specs.Host;
 
 namespace Raft.Specs.Chaos.Operator;
 
-/// <summary>The work of an operator who follows the manual, and the faults that need it.</summary>
-internal sealed class OperatorSteps(OperatedCluster cluster, OperatorLoad load, Random random, Action<string> say)
+/// <summary>The planned work of an operator who follows the manual.</summary>
+internal sealed class OperatorSteps(
+    OperatedCluster cluster, OperatorLoad load, Runbooks books, Random random, Action<string> say)
 {
-    // After a restore or a recovery, a position has the epoch above the index.
-    private const long IndexBits = (1L << 40) - 1;
-
-    private readonly List<(string File, Dictionary<string, string> Owed)> _backups = [];
+    private readonly List<SavedBackup> _backups = [];
 
     private OperatedNodes Nodes => cluster.Nodes;
 
     public int OneOf(IEnumerable<int> nodes) => random.GetItems(nodes.ToArray(), 1)[0];
+
+    public async Task<int> Follower() => OneOf(cluster.Members.Except([await cluster.Leader()]));
+
+    /// <summary>Starts the first members. With <c>founders = all</c>, two of them wait for the third.</summary>
+    public async Task Found()
+    {
+        if (!Nodes.Has(ClusterFeatures.AllFounders))
+        {
+            await Nodes.Start(cluster.Members.Select(cluster.Unguarded));
+            return;
+        }
+
+        var last = OneOf(cluster.Members);
+        await cluster.Start(cluster.Members.Except([last]));
+        await Task.WhenAll(Nodes.Started.Select(async node =>
+        {
+            await cluster.Unready(node, "raft.founders");
+            await load.AssertRefuses(node);
+        }));
+        await cluster.Start(last);
+    }
 
     /// <summary>Adds a new node, or one that was removed and still has its data.</summary>
     public async Task Add()
     {
         if (cluster.Members.Count > 3)
             await Remove();
-        var node = OneOf(cluster.Spare);
+        await Add(OneOf(cluster.Spare), Nodes.Has(ClusterFeatures.Learner));
+    }
+
+    public async Task Add(int node, bool isLearner)
+    {
         say($"adds node-{node}");
         await cluster.Start(node);
-        await cluster.Add(node, Nodes.Has(ClusterFeatures.Learner));
+        await cluster.Add(node, isLearner);
         cluster.Members.Add(node);
         await cluster.Settle();
     }
@@ -49,68 +72,81 @@ internal sealed class OperatorSteps(OperatedCluster cluster, OperatorLoad load, 
         await cluster.Settle();
     }
 
-    public async Task Backup()
+    public async Task<SavedBackup> Backup()
     {
-        var (file, owed) = (Path.Combine(cluster.Processes.Folder, $"{_backups.Count}.raft"), load.Owed());
-        await cluster.Command("backup", file);
-        AssertDone(await Cli.Run("verify", file));
-        _backups.Add((file, owed));
+        var backup = new SavedBackup(Path.Combine(Nodes.Folder, $"{_backups.Count}.raft"), load.Owed());
+        await cluster.Command("backup", backup.File);
+        var verified = await Cli.Run("verify", backup.File);
+        Assert.True(verified.Code == 0, verified.Error);
+        _backups.Add(backup);
+        // So a restore loses writes, whose positions it must not hand out again.
+        await load.Continues(2);
+        return backup;
     }
 
-    /// <summary>Restores any earlier backup. The cluster then owes what was acknowledged before it.</summary>
-    public async Task Restore()
+    /// <summary>Restores any earlier backup on one node, which serves only when a majority has joined it.</summary>
+    public async Task RestoreOne()
     {
-        if (_backups.Count == 0)
-            await Backup();
-        var (file, owed) = _backups[random.Next(_backups.Count)];
+        var backup = await AnyBackup();
+        var node = cluster.HasAutopilot ? OperatedCluster.Founder : OneOf(cluster.Members);
+        say($"restores {Path.GetFileName(backup.File)} on node-{node}");
+        await books.Follow(cluster.HasAutopilot
+            ? books.Restore(backup, [node], "--members", Nodes.Named([node]))
+            : WaitingAlone(books.Restore(backup, [node]), node));
+    }
+
+    /// <summary>Restores any earlier backup on each member, with or without the options of earlier versions.</summary>
+    public async Task RestoreEach()
+    {
+        var backup = await AnyBackup();
         string[] time = random.Next(2) == 0 ? [] : ["--at", $"{DateTime.UtcNow:s}"];
-        int[] restored =
-            cluster.HasAutopilot && random.Next(2) == 0 ? [OperatedCluster.Founder] : [.. cluster.Members];
-        say($"restores {string.Join(' ', [Path.GetFileName(file), .. time])} on {string.Join(", ", restored)}");
-        await Nodes.Kill(cluster.Members);
-        await load.EndHistory();
-        Nodes.Wipe(OperatedNodes.All);
-        foreach (var node in restored)
-            AssertDone(await Nodes.Offline(node, ["restore", file, "--members", Nodes.Named(restored), .. time]));
-        await cluster.Start(cluster.Members);
-        await load.BeginHistory(owed);
+        var isNamed = random.Next(2) == 0 || cluster.HasAutopilot;
+        string[] members = isNamed ? ["--members", Nodes.Named(cluster.Members)] : [];
+        say($"restores {string.Join(' ', [Path.GetFileName(backup.File), .. time, .. members.Take(1)])} on each node");
+        await books.Follow(books.Restore(backup, [.. cluster.Members], [.. members, .. time]));
     }
 
     public async Task Recover()
     {
         var survivor = OneOf(cluster.Members);
-        var kept = await load.AssertOwedOn(survivor);
-        await Nodes.Kill(cluster.Members);
-        await RecoverFrom(survivor, kept);
+        await RecoverFrom(survivor, await load.AssertOwedOn(survivor));
     }
 
-    /// <summary>Starts the cluster again from one folder. No node runs.</summary>
+    /// <summary>Starts the cluster again from one folder, with a list of its members.</summary>
     /// <param name="survivor">The node with the last copy.</param>
     /// <param name="kept">The writes that it has had.</param>
-    public async Task RecoverFrom(int survivor, Dictionary<string, string> kept)
+    public Task RecoverFrom(int survivor, Dictionary<string, string> kept)
     {
         say($"recovers from node-{survivor}");
-        await load.EndHistory();
-        Nodes.Wipe(OperatedNodes.All.Except([survivor]));
-        var done = await Nodes.Offline(survivor, "recover", "--yes", "--members", Nodes.Named(cluster.Members));
-        AssertDone(done);
-        Assert.Contains("CAN LOSE DATA", done.Error, StringComparison.Ordinal);
-        if (cluster.HasAutopilot)
-        {
-            // Enough empty nodes would bootstrap a group before the founder has met the survivor.
-            await cluster.Start([.. new[] { survivor }.Union([OperatedCluster.Founder])]);
-            await cluster.Processes.Leader();
-        }
-
-        await cluster.Start([.. cluster.Members.Except(cluster.Processes.Running)]);
-        await load.BeginHistory(kept);
+        return books.Follow(books.Recover(survivor, kept, "--members", Nodes.Named(cluster.Members)));
     }
+
+    /// <summary>Adds a check to a runbook: before the others start, its first node accepts no write.</summary>
+    public Runbook WaitingAlone(Runbook book, int node) => book with
+    {
+        Steps =
+        [
+            .. book.Steps.SkipLast(1),
+            new("", [node], async _ =>
+            {
+                await cluster.Unready(node, "No leader is known");
+                await load.AssertRefuses(node);
+            }),
+            book.Steps[^1],
+        ],
+    };
 
     public async Task Reset() => await Reset(await Follower());
 
+    public Task Reset(int node)
+    {
+        say($"resets node-{node}");
+        return cluster.Command("reset", $"node-{node}");
+    }
+
     public async Task MoveOne()
     {
-        var node = OneOf(cluster.Replaceable.Except([await cluster.Processes.Leader()]));
+        var node = OneOf(cluster.Replaceable.Except([await cluster.Leader()]));
         say($"moves node-{node}");
         Nodes.Readdress(node);
         await cluster.Add(node, await cluster.IsLearner(node));
@@ -118,70 +154,17 @@ internal sealed class OperatorSteps(OperatedCluster cluster, OperatorLoad load, 
         await cluster.Start(node);
     }
 
-    public async Task MoveAll()
+    public Task MoveAll()
     {
-        await Nodes.Kill(cluster.Members);
+        ReaddressAll();
+        return books.Follow(books.MoveAll(cluster.Members.Min));
+    }
+
+    public void ReaddressAll()
+    {
         foreach (var node in cluster.Members)
             Nodes.Readdress(node);
-        string[] members = cluster.HasAutopilot ? ["--members", Nodes.Named(cluster.Members)] : [];
-        foreach (var node in cluster.Members)
-        {
-            Nodes.Configure(node, cluster.Settings(node));
-            AssertDone(await Nodes.Offline(node, ["move", .. members]));
-        }
-
-        await cluster.Start(cluster.Members);
     }
-
-    /// <summary>Changes bytes in one kind of the files that a node repairs by itself.</summary>
-    public async Task Damage()
-    {
-        var node = OneOf(cluster.Members);
-        await cluster.Request(node, HttpMethod.Post, "/v1/snapshot");
-        await Nodes.Kill(node);
-        var folder = Nodes.FolderOf(node);
-        var kinds = Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
-            .GroupBy(file => Path.GetRelativePath(folder, file).Split(Path.DirectorySeparatorChar)[0])
-            .Where(kind => kind.Key is "snapshots.db" or "snapshots.db-images" or "snapshots.db-state"
-                or "snapshots.db-log")
-            .ToList();
-        var (files, place) = (kinds[(int)(random.NextDouble() * kinds.Count)], random.NextDouble());
-        say($"damages {files.Key} of node-{node}");
-        foreach (var file in files)
-        {
-            var bytes = await File.ReadAllBytesAsync(file);
-            for (var at = (int)(place * bytes.Length); at < bytes.Length; at += 4099)
-                bytes[at] ^= 0x10;
-            await File.WriteAllBytesAsync(file, bytes);
-        }
-
-        await cluster.Start(node);
-    }
-
-    /// <summary>One node skips an entry. Then the operator resets it.</summary>
-    public Task Diverge() => cluster.Until("a node differs before a snapshot replaces the entry", async () =>
-    {
-        var node = await Follower();
-        var (key, position) = await load.Write(node, "skipped on one node");
-        await load.AssertOwedOn(node);
-        await Nodes.Kill(node);
-        var skipped = await Nodes.Offline(node, "recover", "--skip", $"{position & IndexBits}");
-        if (!skipped.Error.Contains("it is in a snapshot", StringComparison.Ordinal))
-            AssertDone(skipped);
-        await cluster.Start(node);
-        await cluster.Until($"node-{node} has passed the entry", async () =>
-            (await cluster.Processes.Status(node))?.AppliedIndex >= (position & IndexBits));
-        // Only a stale read shows the node's own state: a node that is behind forwards the other reads.
-        var (status, path) = (0, $"/v1/kv/{key}?consistency=stale");
-        await cluster.Until($"node-{node} has {key}, or is known to differ", async () =>
-            (status = (await cluster.Processes.Send(node, HttpMethod.Get, path)).Status) == 200
-            || (Nodes.Has(ClusterFeatures.Comparison)
-                ? await cluster.Processes.Status(node) is { Diverged: true }
-                : status == 404));
-        if (status != 200)
-            await Reset(node);
-        return status != 200;
-    });
 
     /// <summary>Upgrades the node of the last release.</summary>
     public async Task Upgrade()
@@ -205,18 +188,10 @@ internal sealed class OperatorSteps(OperatedCluster cluster, OperatorLoad load, 
 
     public async Task Restart(int node)
     {
-        await Nodes.Kill(node);
-        await cluster.Start(node);
+        await books.Follow(books.Restart(node));
         await cluster.Settle();
     }
 
-    private static void AssertDone(Cli command) => Assert.True(command.Code == 0, command.Error);
-
-    private async Task<int> Follower() => OneOf(cluster.Members.Except([await cluster.Processes.Leader()]));
-
-    private Task Reset(int node)
-    {
-        say($"resets node-{node}");
-        return cluster.Command("reset", $"node-{node}");
-    }
+    private async Task<SavedBackup> AnyBackup() =>
+        _backups.Count == 0 ? await Backup() : _backups[random.Next(_backups.Count)];
 }
