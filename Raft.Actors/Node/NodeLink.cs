@@ -19,6 +19,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile Protocol.Divergence? _divergence;
     private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
     private volatile Protocol.Hindrances _hindrances = Protocol.Serving.Starting.Hindrances;
+    private volatile string? _doubt;
     private volatile bool _isDeleted;
     private volatile bool _hasEnded;
     private volatile KnownHistory? _history;
@@ -102,8 +103,8 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>What the node may serve, as of its last turn.</summary>
     public Protocol.Serving Serving
     {
-        get => new(_hindrances);
-        set => _hindrances = value.Hindrances;
+        get => new(_hindrances) { Doubt = _doubt };
+        set => (_doubt, _hindrances) = (value.Doubt, value.Hindrances);
     }
 
     /// <summary>Observes the turns of a node whose setup has no observer, or null.</summary>

@@ -148,11 +148,7 @@ internal sealed class SlipTrial(
     {
         if (Nodes.Started.Contains(node) && Nodes[node] is { HasExited: true } ended)
             return new(0, $"node-{node} has ended with {await ended.Exit(Wait.Limit)}: {ended.Output}{ended.Error}");
-        var ready = await cluster.Ready(node);
-        return ready.IsDone || (await cluster.Status(node))?.Problem is not { } problem
-            || ready.Text.Contains(problem, StringComparison.Ordinal)
-            ? ready
-            : ready with { Text = $"{ready.Text} Its status: {problem}" };
+        return await cluster.Ready(node);
     }
 
     /// <summary>Undoes what a command has done in the wrong place, which is no part of any runbook.</summary>
