@@ -13,6 +13,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     private readonly RaftPersistence _journal = RaftPersistence.Get(Context.System, Context.Self.Path.Name);
     private readonly Payloads _payloads = new((ExtendedActorSystem)Context.System, Context.Self.Path.Name);
     private readonly CallOrder _order = new(Actors.Timing.SystemTime.Of(Context.System));
+    private readonly AsyncLocal<RecoveryReads?> _recovery = new();
 
     private JournalClient Client => _journal.Journal;
 
@@ -23,15 +24,18 @@ internal sealed class RaftJournal : AsyncWriteJournal
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         var (actor, id) = (Writers.Caller, StoredName.Of(persistenceId));
-        var page = await _order.Run(persistenceId, _ => Client.Highest(id, cancellationToken)).ConfigureAwait(false);
+        var recovery = _recovery.Value ?? new();
+        var page = await _order.Run(persistenceId, _ => Client.Highest(id, recovery.KnownAt, cancellationToken))
+            .ConfigureAwait(false);
         // A snapshot can be ahead of the events after a rejected write. If it is gone too, the id was forgotten.
-        if (_journal.Writers.Recovered(actor, persistenceId, page) is var loaded && loaded > page.End
-            && await Client.Read(new(JournalRead.Snapshot, id, Interval.Of(loaded, loaded), Interval.All))
-                .ConfigureAwait(false) is { Items.Count: 0 })
+        var loaded = new JournalQuery(
+            JournalRead.Snapshot, id, Interval.Of(recovery.Loaded, recovery.Loaded), Interval.All);
+        if (page.IsOfLaterLife || (recovery.Loaded > page.End
+            && await Client.Recover(loaded, cancellationToken).ConfigureAwait(false) is { Items.Count: 0 }))
             throw new RaftJournalException(
                 JournalProblem.StaleWriter, $"{persistenceId} was forgotten during this recovery. It must begin again");
-        if (page.End <= fromSequenceNr)         // no replay follows
-            _journal.Recoveries.End(persistenceId);
+        recovery.Saw(page);
+        _journal.Writers.Recovered(actor, persistenceId, recovery, page);
         return page.End;
     }
 
@@ -40,7 +44,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
         Action<IPersistentRepresentation> recoveryCallback)
     {
         var (id, reached, position) = (StoredName.Of(persistenceId), default(long?), 0L);
-        var newer = _journal.Recoveries.End(persistenceId);
+        var recovery = _recovery.Value ?? new();
         for (var next = max > 0 ? From(fromSequenceNr) : null; next is not null;)
         {
             var page = await next.ConfigureAwait(false);
@@ -60,17 +64,38 @@ internal sealed class RaftJournal : AsyncWriteJournal
 
         // Deleted events before the first page are usual: an actor may delete events without any snapshot.
         async Task<bool> HasMissedSnapshot(JournalPage first) => first.DeletedTo >= fromSequenceNr
-            && newer is { } query && (await Client.Read(query).ConfigureAwait(false)).Items.Count > 0;
+            && recovery.Newer is { } query
+            && (await Client.Read(query).ConfigureAwait(false)).Items.Count > 0;
 
         // The first page shows all acknowledged deletes. A later one needs only a node that is as far as the page
         // before it. A node that is behind could still have an earlier life of the id.
         async Task<JournalPage> From(long number)
         {
-            var query = new JournalQuery(JournalRead.EventsOfId, id, Interval.Of(number, toSequenceNr));
+            var query = new JournalQuery(JournalRead.EventsOfId, id, Interval.Of(number, toSequenceNr))
+                .OfLifeAt(recovery.KnownAt);
             var near = reached is null ? null : await Client.Group.Peek(query).ConfigureAwait(false);
             return near is { IsImporting: false } && near.Position >= position
                 ? near
                 : await Client.Read(query).ConfigureAwait(false);
+        }
+    }
+
+    /// <remarks>
+    /// The base class reads the highest number and then the events in one asynchronous method, and names only the id
+    /// to both. Two actors can have the same, so their recovery goes with the execution context.
+    /// </remarks>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is not ReplayMessages replay)
+            return base.AroundReceive(receive, message);
+        _recovery.Value = _journal.Writers.Replays(Writers.Caller, replay.PersistenceId);
+        try
+        {
+            return base.AroundReceive(receive, message);
+        }
+        finally
+        {
+            _recovery.Value = null;
         }
     }
 

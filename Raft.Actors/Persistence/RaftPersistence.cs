@@ -61,8 +61,6 @@ public sealed class RaftPersistence
 
     internal JournalTail Tail { get; }
 
-    internal Recoveries Recoveries { get; } = new();
-
     internal Writers Writers { get; } = new();
 
     /// <summary>

@@ -29,8 +29,7 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
         var found = await _order
             .Run(persistenceId, _ => Client.Load(query, one => Client.Recover(one, cancellationToken)))
             .ConfigureAwait(false);
-        _journal.Recoveries.Loaded(persistenceId, query, found?.Number ?? 0);
-        _journal.Writers.Loaded(actor, persistenceId, found);
+        _journal.Writers.Loaded(actor, persistenceId, RecoveryReads.From(query, found));
         return found is null ? null : new SelectedSnapshot(
             new SnapshotMetadata(persistenceId, found.Number, new DateTime(found.Ticks, DateTimeKind.Utc)),
             _payloads.Read(Payload.Read(found.Bytes)));
@@ -43,7 +42,6 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
     protected override async Task SaveAsync(
         SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        _journal.Recoveries.End(metadata.PersistenceId);
         var (actor, system) = (Writers.Caller, Context.System);
         var writer = _journal.Writers.Of(actor, metadata.PersistenceId);
         try

@@ -42,11 +42,12 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     /// Reads the highest number of an id for a recovery. If the id is forgotten and still has rows, this removes them
     /// first, so the actor can begin its next life even if the caller of that delete has crashed.
     /// </summary>
-    public async Task<JournalPage> Highest(ReadOnlyMemory<byte> id, CancellationToken cancel)
+    public async Task<JournalPage> Highest(ReadOnlyMemory<byte> id, long knownAt, CancellationToken cancel)
     {
+        var query = new JournalQuery(JournalRead.Highest, id).OfLifeAt(knownAt);
         while (true)
         {
-            var page = await Recover(new(JournalRead.Highest, id), cancel).ConfigureAwait(false);
+            var page = await Recover(query, cancel).ConfigureAwait(false);
             if (!page.IsEnding)
                 return page;
             await FinishDelete(id, new(JournalOutcome.Unfinished)).ConfigureAwait(false);

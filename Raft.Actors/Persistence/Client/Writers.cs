@@ -28,7 +28,7 @@ internal sealed class Writer(string id, long knownAt)
 internal sealed class Writers
 {
     private readonly ConditionalWeakTable<IActorRef, Writer> _recovered = [];
-    private readonly ConditionalWeakTable<IActorRef, LoadedSnapshot> _loaded = [];
+    private readonly ConditionalWeakTable<IActorRef, Begun> _loaded = [];
 
     /// <summary>In a plug-in, before its first <c>await</c>: the actor whose request it handles.</summary>
     public static IActorRef? Caller => ActorCell.GetCurrentSenderOrNoSender();
@@ -37,31 +37,24 @@ internal sealed class Writers
     public Writer? Of(IActorRef? actor, string id) =>
         actor is not null && _recovered.TryGetValue(actor, out var writer) && writer.Id == id ? writer : null;
 
-    /// <summary>An actor has loaded a snapshot, or with null has found none.</summary>
-    public void Loaded(IActorRef? actor, string id, StoredSnapshot? snapshot)
+    /// <summary>An actor has asked the snapshot store.</summary>
+    public void Loaded(IActorRef? actor, string id, RecoveryReads recovery)
     {
-        if (actor is null)
-            return;
-        if (snapshot is null)
-            _loaded.Remove(actor);
-        else
-            _loaded.AddOrUpdate(actor, new LoadedSnapshot(id, snapshot.Number, snapshot.Position));
+        if (actor is not null)
+            _loaded.AddOrUpdate(actor, new Begun(id, recovery));
     }
 
-    /// <summary>
-    /// An actor has read its highest number. The id can be forgotten between two reads of a recovery, so the first
-    /// read that has found something counts.
-    /// </summary>
-    /// <returns>The number of the snapshot that it has loaded before, or 0.</returns>
-    public long Recovered(IActorRef? actor, string id, JournalPage highest)
+    /// <summary>An actor asks for its events. Returns the recovery that its snapshot has begun, or a new one.</summary>
+    public RecoveryReads Replays(IActorRef? actor, string id) =>
+        actor is not null && _loaded.Remove(actor, out var begun) && begun.Id == id ? begun.Reads : new();
+
+    /// <summary>An actor has read its highest number.</summary>
+    public void Recovered(IActorRef? actor, string id, RecoveryReads recovery, JournalPage highest)
     {
-        if (actor is null)
-            return 0;
-        var snapshot = _loaded.Remove(actor, out var loaded) && loaded.Id == id ? loaded : null;
-        var hasEvents = highest.End > 0 || snapshot?.Number > 0;
-        _recovered.AddOrUpdate(actor, new Writer(id, hasEvents ? snapshot?.Position ?? highest.Position : 0));
-        return snapshot?.Number ?? 0;
+        var hasEvents = highest.End > 0 || recovery.Loaded > 0;
+        if (actor is not null)
+            _recovered.AddOrUpdate(actor, new Writer(id, hasEvents ? recovery.KnownAt : 0));
     }
 
-    private sealed record LoadedSnapshot(string Id, long Number, long Position);
+    private sealed record Begun(string Id, RecoveryReads Reads);
 }

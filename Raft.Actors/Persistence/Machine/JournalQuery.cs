@@ -47,7 +47,7 @@ internal enum JournalRead : byte
 /// <param name="Kind">What it asks for.</param>
 /// <param name="Name">The id or the tag, if it has one.</param>
 /// <param name="Range">The sequence numbers or offsets.</param>
-/// <param name="Ticks">The times of a snapshot.</param>
+/// <param name="Ticks">The times of a snapshot. For the events of an id, see <see cref="OfLifeAt"/>.</param>
 internal readonly record struct JournalQuery(
     JournalRead Kind, ReadOnlyMemory<byte> Name = default, Interval Range = default, Interval Ticks = default)
 {
@@ -63,6 +63,11 @@ internal readonly record struct JournalQuery(
             ? query
             : throw new FormatException("the bytes are not a query of the journal");
     }
+
+    /// <summary>
+    /// Asks only for the life that the id had at a position, or with 0 for any. Versions without lives ignore this.
+    /// </summary>
+    public JournalQuery OfLifeAt(long position) => this with { Ticks = new(position, position) };
 
     /// <summary>Whether it needs one search of the disk at most, so that the node's thread can answer it.</summary>
     public bool IsFast(long offsetOnDisk) => Kind == JournalRead.Highest || (Range.Least > offsetOnDisk
@@ -88,6 +93,9 @@ internal sealed record JournalPage(IReadOnlyList<PageItem> Items, long Reached, 
 
     /// <summary>For an id: whether it is forgotten and still has rows. Its next life must wait for their end.</summary>
     public bool IsEnding => DeletedTo > End;
+
+    /// <summary>For an id: whether it has begun again after the life that the query has asked for.</summary>
+    public bool IsOfLaterLife => Reached > End;
 
     /// <summary>For a client: the page has all commands up to this position.</summary>
     public long Position { get; init; }

@@ -15,8 +15,8 @@ internal sealed class JournalReader(RowView view, JournalLimits limits)
         var (name, range) = (query.Name, query.Range);
         return query.Kind switch
         {
-            JournalRead.Highest => OfId(name, default),
-            JournalRead.EventsOfId => OfId(name, range),
+            JournalRead.Highest => OfId(name, default, query.Ticks.Least),
+            JournalRead.EventsOfId => OfId(name, range, query.Ticks.Least),
             JournalRead.EventsOfTag => Page(Rows(RowTable.Tags, name, range), range, row => EventAt(row.Number)),
             JournalRead.AllEvents => Page(Rows(RowTable.Events, default, range), range, Whole),
             JournalRead.Ids => Page(JournalIds.Living(view, Rows(RowTable.Ids, default, range)), range, Whole),
@@ -31,11 +31,13 @@ internal sealed class JournalReader(RowView view, JournalLimits limits)
         };
     }
 
-    private JournalPage OfId(ReadOnlyMemory<byte> id, Interval range)
+    private JournalPage OfId(ReadOnlyMemory<byte> id, Interval range, long knownAt)
     {
         var head = EntityHead.Of(view.Find(RowTable.Entities, id));
         if (head.IsEnding)
             return new([], 0, 0) { DeletedTo = head.Highest + 1 };
+        if (knownAt > 0 && head.Born > knownAt)
+            return new([], Reached: 1, End: 0);
         var numbers = Rows(RowTable.Numbers, id, range with { Least = Math.Max(range.Least, head.DeletedTo + 1) });
         var page = Page(numbers, range, row => EventAt(JournalFields.NumberIn(row)), head.Highest);
         return page with { DeletedTo = head.DeletedTo };

@@ -60,8 +60,11 @@ public sealed class EntityLifeSpecs : IDisposable
         Assert.Equal("1:new 2:er /2", Run(the => the.Replay("a")).Text);
     }
 
-    [Fact]
-    public void A_recovery_fails_if_its_id_is_forgotten_after_it_has_loaded_the_snapshot()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_recovery_fails_if_its_id_is_forgotten_after_it_has_loaded_the_snapshot(int eventsOfNextLife)
     {
         var actor = Notebook.In(Here.System, "a");
         Say(actor, "old");
@@ -70,8 +73,33 @@ public sealed class EntityLifeSpecs : IDisposable
         Assert.Equal(nameof(LoadSnapshotResult), Say(recovery, "load"));
 
         Forget("a");
+        var next = Notebook.In(Here.System, "a");
+        for (var n = 0; n < eventsOfNextLife; n++)
+        {
+            Say(next, "new");
+            Say(next, new Notebook.Save());
+        }
 
         Assert.Equal(nameof(ReplayMessagesFailure), Say(recovery, "replay"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_recovery_fails_if_another_actor_replaces_its_events_by_a_newer_snapshot(bool isBeside)
+    {
+        var actor = Notebook.In((isBeside ? Here : There).System, "a");
+        Say(actor, "a");
+        Say(actor, "b");
+        var recovery = Here.System.ActorOf(Props.Create(() => new RecoveryInSteps()));
+        Assert.Equal(nameof(LoadSnapshotResult), Say(recovery, "load"));
+
+        Say(actor, new Notebook.Save());
+        Say(actor, "c");
+        _cluster.Wait(_cluster.Start(() => new JournalProbe(There.System).Delete("a", 2)));
+
+        Assert.Equal(nameof(ReplayMessagesFailure), Say(recovery, "replay"));
+        Assert.Equal("[ab]c", Say(Notebook.In(Here.System, "a"), "?"));
     }
 
     [Fact]
@@ -147,14 +175,16 @@ public sealed class EntityLifeSpecs : IDisposable
     {
         private readonly PersistenceExtension _plugins = Akka.Persistence.Persistence.Instance.Apply(Context.System);
         private IActorRef _asker = ActorRefs.Nobody;
+        private long _next = 1;
 
         protected override void OnReceive(object message)
         {
             _asker = message is string ? Sender : _asker;
+            _next = (message as LoadSnapshotResult)?.Snapshot?.Metadata.SequenceNr + 1 ?? _next;
             if (message is "load")
                 _plugins.SnapshotStoreFor("").Tell(new LoadSnapshot("a", SnapshotSelectionCriteria.Latest, 9));
             else if (message is "replay")
-                _plugins.JournalFor("").Tell(new ReplayMessages(2, long.MaxValue, long.MaxValue, "a", Self));
+                _plugins.JournalFor("").Tell(new ReplayMessages(_next, long.MaxValue, long.MaxValue, "a", Self));
             else
                 _asker.Tell(message.GetType().Name);
         }

@@ -143,19 +143,6 @@ public sealed class JournalGuaranteeSpecs : IDisposable
         }
     }
 
-    [Fact]
-    public void A_recovery_fails_if_another_process_replaces_its_events_by_a_newer_snapshot()
-    {
-        Run(_leader, the => the.Write("a", 1, "a", "b", "c"));
-        Assert.Null(Run(_follower, the => the.Load("a")));
-
-        Run(_leader, the => the.Save("a", 2, "ab"));
-        Run(_leader, the => the.Delete("a", 2));
-
-        Assert.Throws<RaftJournalException>(() => Run(_follower, the => the.Replay("a")));
-        Assert.Equal("[ab]c", Say(Notebook.In(_follower.System, "a"), "?"));
-    }
-
     [Theory]
     [InlineData("the-event", true)]
     [InlineData("the-tag", false)]

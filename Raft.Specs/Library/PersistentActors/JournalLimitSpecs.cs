@@ -146,6 +146,19 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     }
 
     [Fact]
+    public async Task A_recovery_fails_if_its_id_begins_again_between_two_pages()
+    {
+        await The.Write("twice", 1, [new Note("first"), .. Enumerable.Repeat(new byte[300_000], 5)]);
+        var notes = (NoteSerializer)The.System.Serialization.FindSerializerFor(Note.Bad);
+        notes.BeforeRead = () => BeginAgain("twice");
+
+        var failure = await Record.ExceptionAsync(() => The.Replay("twice"));
+
+        notes.BeforeRead = null;
+        Assert.Equal(JournalProblem.StaleWriter, Assert.IsType<RaftJournalException>(failure).Problem);
+    }
+
+    [Fact]
     public async Task A_query_without_demand_reads_no_further()
     {
         var reader = new SlowReader();
@@ -181,6 +194,12 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     }
 
     // Not through the journal's actor, on whose thread the replay may run.
+    private void BeginAgain(string id)
+    {
+        RaftPersistence.Get(The.System).Forget(id).Wait();
+        The.Write(id, 1, "u", "v", "w", "x", "y", "z").Wait();
+    }
+
     private void DeleteElsewhere(string id, long upTo) =>
         RaftPersistence.Get(The.System).Journal.Run(new JournalOperation.DeleteEvents(StoredName.Of(id), upTo)).Wait();
 }
