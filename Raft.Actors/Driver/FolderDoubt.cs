@@ -24,7 +24,8 @@ internal static class FolderDoubt
         var own = StoredNode.IdOf(group, node);
         var doubts = found
             .Where(one => one.IsOf(group)
-                && (one.Id != own || one is { Kind: StoredKind.UnfinishedRestore, Sibling: null }))
+                && (one.Id != own || one is { Kind: StoredKind.UnfinishedRestore, Sibling: null }
+                    || one.Misplaced is not null))
             .OrderBy(one => one.Sibling is not null).Take(MostNamed).ToList();
         if (doubts is not [var first, ..])
             return null;
@@ -34,7 +35,8 @@ internal static class FolderDoubt
 
     private static string Finding(StoredNode one, string group)
     {
-        var place = one.Sibling is { } name ? $"the folder {name} beside its own" : "its data folder";
+        var place = one.Sibling is { } name ? $"the folder {name} beside its own"
+            : one.Misplaced ?? "its data folder";
         var owner = one.Group is null ? one.Id
             : one.Group == group ? $"the node {one.Node}"
             : $"the node {one.Node} of the group {one.Group}, whose name differs from {group} only in case";
@@ -48,6 +50,7 @@ internal static class FolderDoubt
 
     private static string Remedy(StoredNode one, string group) => one switch
     {
+        { Misplaced: not null } => "Correct the node's data folder, or repeat the restore with the right --data",
         { Kind: StoredKind.UnfinishedRestore } => "Stop that node, and repeat the restore",
         { Kind: StoredKind.Unreadable } => "Check that file, and start the node again",
         { Group: { } stored } when stored != group => $"Call the group {stored} again",

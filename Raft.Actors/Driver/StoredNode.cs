@@ -31,6 +31,11 @@ internal sealed record StoredNode(string Id, string? Node, StoredKind Kind = Sto
     /// </summary>
     public string? Sibling { get; init; }
 
+    /// <summary>
+    /// Where its folder lies, in words, if that is one level above or below the folder that this node uses.
+    /// </summary>
+    public string? Misplaced { get; init; }
+
     /// <summary>The name of its group, or null if that is not known.</summary>
     public string? Group => Node is not null && Id.Length > Prefix.Length + Node.Length + 1
         ? Id[Prefix.Length..^(Node.Length + 1)]

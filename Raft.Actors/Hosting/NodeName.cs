@@ -26,7 +26,9 @@ internal sealed class NodeName(string? folder, string group)
         return string.IsNullOrEmpty(wanted) ? stored
             : stored is null || stored == wanted ? wanted
             : throw new RaftConfigException("raft.node", wanted, $"{folder} has the journal of the node {stored}. "
-                + "Under another name it would begin an empty one: use that name, or another folder");
+                + "Under another name it would begin an empty one. If the node was renamed, use that name again. If a "
+                + "backup was restored under the wrong name, move the folder aside and repeat the restore. Another "
+                + "folder begins an empty journal");
     }
 
     public void Keep(string name)

@@ -152,7 +152,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         Context.System.EventStream.Publish(opened);
         _driver.Start(
             _setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs,
-            () => FolderDoubt.Of(_setup.Group, Me, [.. stored?.List(_setup.Group) ?? [], .. _setup.DataBeside()]));
+            () => FolderDoubt.Of(
+                _setup.Group, Me, [.. stored?.ListAround(_setup.Group, Me) ?? [], .. _setup.DataBeside()]));
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)

@@ -76,6 +76,26 @@ internal sealed class StoredNodes
         }
     }
 
+    /// <summary>
+    /// What an empty node has to know: its group's nodes in this folder, and its own data one level off. That happens
+    /// because <c>--data</c> is the parent of a store's folder, and the folder itself for an application.
+    /// </summary>
+    public List<StoredNode> ListAround(string group, NodeId node)
+    {
+        var folder = new DirectoryInfo(Folder);
+        var above = folder.Name == node.Value ? folder.Parent?.FullName : null;
+        return
+        [
+            .. List(group),
+            .. OwnIn(Path.Combine(Folder, node.Value), $"the folder {node} inside its data folder"),
+            .. OwnIn(above, "the parent of its data folder"),
+        ];
+
+        IEnumerable<StoredNode> OwnIn(string? path, string place) =>
+            (path is null ? [] : In(path).List(group))
+            .Where(one => one.Id == StoredNode.IdOf(group, node)).Select(one => one with { Misplaced = place });
+    }
+
     /// <summary>Records that a restore begins, before it writes anything else.</summary>
     public void BeginRestore(string id, NodeId node) =>
         DurableFile.Write(MarkerOf(id), Encoding.UTF8.GetBytes(node.Value));

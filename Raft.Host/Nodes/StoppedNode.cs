@@ -43,11 +43,13 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
 
     /// <summary>What its folder has of its group. This changes nothing.</summary>
     public List<StoredNode> Stored() =>
-        (Embedded is null ? StoredNodes.In(Folder) : StoredNodes.Of(Embedded, Raft))?.List(Group) ?? [];
+        (Embedded is null ? StoredNodes.In(Folder) : StoredNodes.Of(Embedded, Raft))
+            ?.ListAround(Group, Raft.Node) ?? [];
 
     /// <summary>Whether its folder has its data. This changes nothing.</summary>
     public bool HasData() =>
-        Stored().Exists(one => one.Kind == StoredKind.Data && one.Id == StoredNode.IdOf(Group, Raft.Node));
+        Stored().Exists(one =>
+            one is { Kind: StoredKind.Data, Misplaced: null } && one.Id == StoredNode.IdOf(Group, Raft.Node));
 
     /// <summary>Why a node of the store would found no cluster if it started now, or null.</summary>
     public string? Doubt() => Raft.IgnoresOtherData || HasData()

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Raft.Actors.Client;
+using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
@@ -132,6 +133,9 @@ internal sealed class RestoreVerb : Verb
             DataFolder.RefuseIfInUse(node.Folder);
         if (node.HasData())
             throw new InvalidDataException(OfflineNode.NotEmpty);
+        if (node.Stored().Find(one => one.Kind == StoredKind.Unreadable) is { } damaged)
+            throw new InvalidDataException(
+                $"{node.Folder} has a database that cannot be read ({damaged.Id}). Move the folder aside first");
         // The standard output of a real restore has only its result.
         var isResult = line.GetValue(_dryRun) && !line.GetValue(_json);
         var (output, error) = (line.InvocationConfiguration.Output, line.InvocationConfiguration.Error);

@@ -109,6 +109,20 @@ public sealed class FolderSpecs : IAsyncLifetime
         Assert.Equal(StoredKind.Unreadable, Assert.Single(DataFolder.Beside(own, "n2", "disk")).Kind);
     }
 
+    [Fact]
+    public async Task A_node_finds_its_data_one_level_above_or_below_its_folder()
+    {
+        await Fill(hasSnapshot: false);
+        var folder = CopyTo("n1");
+
+        Assert.Contains("the folder n1 inside its data folder has the data of the node n1", DoubtIn(_folder));
+        Assert.Contains("the parent of its data folder", DoubtIn(Path.Combine(folder, "n1")));
+        Assert.Null(DoubtIn(Path.Combine(folder, "fresh")));
+
+        static string? DoubtIn(string path) =>
+            FolderDoubt.Of("disk", new("n1"), StoredNodes.In(path).ListAround("disk", new("n1")));
+    }
+
     [UnixFact]
     public async Task A_linked_journal_is_locked_under_both_names_and_its_log_is_checked()
     {

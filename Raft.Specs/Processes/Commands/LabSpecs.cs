@@ -148,7 +148,7 @@ public sealed partial class LabSpecs : IDisposable
         var stopped = await Cli.Run(
             "log", "--format", "raftos", "--out", _folder, "--config", cluster.ConfigOf(1), "--data", cluster.Data);
 
-        Assert.Equal((0, ""), (stopped.Code, stopped.Error));
+        Assert.Equal((0, $"raft: read {cluster.ConfigOf(1)}"), (stopped.Code, stopped.Error.TrimEnd()));
         Assert.Equal(log, File.ReadAllText(names[0] + ".log"));
         Assert.Equal("""{"data_id": 1, "who": "ana"}""", File.ReadAllText(names[0] + ".state_machine"));
         Assert.Equal(running, File.ReadAllText(names[0] + ".storage"));
