@@ -22,6 +22,8 @@ internal sealed record ClientRoute(Func<object, RaftClient> For, Func<RaftClient
 /// <param name="json">The options of the machine, for a process without a node.</param>
 internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
 {
+    private static readonly TimeSpan LateFeedLife = TimeSpan.FromSeconds(1);
+
     /// <summary>The default time limit of a request.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
@@ -84,11 +86,16 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         var (route, _) = await Connect(cancel).ConfigureAwait(false);
         var client = route.Any();
         var feed = (route.HasFeed ? client.Link?.States : null) ?? throw NoFeed();
-        if (!await CatchUp(client, feed.Ending, cancel).ConfigureAwait(false))
+        // While the application stops, a reader that opens the feed again gets the present state and a short life.
+        // So its loop does not spin, and its view follows the writes of the last requests.
+        using var late = feed.IsClosed ? new CancellationTokenSource(LateFeedLife, client.Time) : null;
+        if (!await CatchUp(client, late?.Token ?? feed.Ending, cancel).ConfigureAwait(false))
             yield break;
         using var reader = feed.Open();
         while (await reader.Next<TState>(cancel).ConfigureAwait(false) is { } change)
             yield return change;
+        if (late is not null)
+            await Task.Delay(LateFeedLife, client.Time, cancel).ConfigureAwait(false);
     }
 
     private static string? LacksName(IRaftRequest request) => TypeNames.Of(request.GetType()) is null

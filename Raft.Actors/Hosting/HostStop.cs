@@ -58,7 +58,8 @@ internal static class HostStop
                 return;
             system.Log.Info(
                 "The application was told to stop {0} s ago, and nothing has stopped its host, so CoordinatedShutdown "
-                + "runs now. To decide that moment yourself, set {1} = off", patience.TotalSeconds, Hook);
+                + "runs now. To decide that moment yourself, set {1} = off with HoconAddMode.Prepend",
+                patience.TotalSeconds, Hook);
             await shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
         }
     }

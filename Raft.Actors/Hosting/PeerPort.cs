@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Hosting;
 using Akka.Serialization;
 using Raft.Actors.Configuration;
@@ -21,33 +22,46 @@ internal static class PeerPort
     /// <exception cref="RaftConfigException">The port is in use.</exception>
     public static void Check(Config config, RaftGroupOptions options)
     {
-        if (ProblemOf(config, options) is { } problem)
+        if (ProblemOf(config, options, mayShare: true) is { } problem)
             throw problem;
     }
 
     /// <summary>
     /// The same inside <c>AddAkka</c>, where a later call can still choose another port. So a port in use is checked
     /// again with the final settings, by the only code of a user that runs before Akka.Remote binds: the factory of a
-    /// serializer. It returns one that each system has anyway.
+    /// serializer. It returns one that each system has anyway. A port that Akka's transport can share gets a warning,
+    /// because such a program has always started.
     /// </summary>
     /// <returns>Whether the settings have a port yet.</returns>
     public static bool Check(AkkaConfigurationBuilder akka, RaftGroupOptions options)
     {
-        if (ProblemOf(akka.Configuration.Value, options) is not null)
+        if (ProblemOf(akka.Configuration.Value, options, mayShare: false) is { } problem)
+        {
+            var address = AddressOf(akka.Configuration.Value);
             akka.WithCustomSerializer("raft-port-check", [], system =>
             {
                 Check(system.Settings.Config, options);
                 return new NullSerializer(system);
             });
+            akka.WithActors((system, _) =>
+            {
+                if (AddressOf(system.Settings.Config) == address)
+                    system.Log.Warning("{0}. Until then, the connections of peers go to either", problem.Message);
+            });
+        }
+
         return akka.Configuration.Value.HasPath($"{Section}.port");
     }
 
-    private static RaftConfigException? ProblemOf(Config config, RaftGroupOptions options)
+    private static string AddressOf(Config config) =>
+        $"{config.GetString($"{Section}.hostname", "")}:{config.GetString($"{Section}.port")}";
+
+    private static RaftConfigException? ProblemOf(Config config, RaftGroupOptions options, bool mayShare)
     {
         var tcp = config.GetConfig(Section) ?? Config.Empty;
         var host = tcp.GetString("hostname", "") is { Length: > 0 } named ? named : $"{IPAddress.Any}";
         if (!int.TryParse(tcp.GetString("port", ""), out var port) || port is <= 0 or > IPEndPoint.MaxPort
-            || !IsInUse(host, port, tcp))
+            || !IsInUse(host, port, tcp, mayShare))
             return null;
         var (key, value) = options.Node is { } node && options.Members.TryGetValue(node, out var member)
             && MemberRules.EndPoint(member)?.Port == port
@@ -58,14 +72,14 @@ internal static class PeerPort
     }
 
     /// <summary>Any other failure is left to the transport. On Unix, Akka's own can share a port with itself.</summary>
-    private static bool IsInUse(string host, int port, Config tcp)
+    private static bool IsInUse(string host, int port, Config tcp, bool mayShare)
     {
         try
         {
             var address = HostLookup.ToListenOn(host, tcp.GetBoolean("dns-use-ipv6"));
             using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             var isOurs = tcp.GetString("transport-class", "").Contains(nameof(RaftTcpTransport));
-            if (!isOurs && !OperatingSystem.IsWindows())
+            if (mayShare && !isOurs && !OperatingSystem.IsWindows())
                 socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
             socket.Bind(new IPEndPoint(address, port));
             return false;

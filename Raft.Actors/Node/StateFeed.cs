@@ -25,6 +25,16 @@ internal sealed class StateFeed(TimeProvider time)
     /// <summary>Is cancelled when the feed ends.</summary>
     public CancellationToken Ending => _ending.Token;
 
+    /// <summary>Whether the feed has ended although its node still runs.</summary>
+    public bool IsClosed
+    {
+        get
+        {
+            lock (_gate)
+                return _hasEnded && _now.Step is not null;
+        }
+    }
+
     /// <summary>Whether new readers get a state. Only the node's thread reads it.</summary>
     public bool HasState => _now.Step is not null;
 

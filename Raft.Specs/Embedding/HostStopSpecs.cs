@@ -125,6 +125,21 @@ public sealed class HostStopSpecs : IDisposable
     }
 
     [Fact]
+    public void A_feed_that_is_opened_during_the_stop_has_the_present_state_and_lasts_a_second()
+    {
+        using var cluster = DiaryCluster.Of(() => new Diary());
+        var own = cluster.Follower();
+        cluster.Pass(1);
+        cluster.Wait(cluster.Start(() => Begin(own.Group())));
+
+        var count = cluster.Start(() => own.Client().Changes().CountAsync().AsTask());
+        cluster.Pass(0.9);
+
+        Assert.False(count.IsCompleted);
+        Assert.Equal(1, cluster.Wait(count, TimeSpan.FromSeconds(1)));
+    }
+
+    [Fact]
     public void A_leader_hands_over_when_the_application_begins_to_stop_and_can_be_elected_again()
     {
         using var cluster = DiaryCluster.Of(() => new Diary());
