@@ -28,12 +28,12 @@ internal sealed class RaftJournal : AsyncWriteJournal
         var page = await _order.Run(persistenceId, _ => Client.Highest(id, recovery.KnownAt, cancellationToken))
             .ConfigureAwait(false);
         // A snapshot can be ahead of the events after a rejected write. If it is gone too, the id was forgotten.
-        var loaded = new JournalQuery(
-            JournalRead.Snapshot, id, Interval.Of(recovery.Loaded, recovery.Loaded), Interval.All);
-        if (page.IsOfLaterLife || (recovery.Loaded > page.End
-            && await Client.Recover(loaded, cancellationToken).ConfigureAwait(false) is { Items.Count: 0 }))
+        var isAhead = recovery.Loaded > page.End || (recovery.KnownAt > 0 && page.End == 0);
+        if (page.IsOfLaterLife
+            || (isAhead && await IsGone(id, recovery.Loaded, cancellationToken).ConfigureAwait(false)))
             throw new RaftJournalException(
-                JournalProblem.StaleWriter, $"{persistenceId} was forgotten during this recovery. It must begin again");
+                JournalProblem.StaleWriter,
+                $"{persistenceId} was forgotten, or begun by another actor, during this recovery. It must begin again");
         recovery.Saw(page);
         _journal.Writers.Recovered(actor, persistenceId, recovery, page);
         return page.End;
@@ -63,9 +63,10 @@ internal sealed class RaftJournal : AsyncWriteJournal
         }
 
         // Deleted events before the first page are usual: an actor may delete events without any snapshot.
-        async Task<bool> HasMissedSnapshot(JournalPage first) => first.DeletedTo >= fromSequenceNr
-            && recovery.Newer is { } query
-            && (await Client.Read(query).ConfigureAwait(false)).Items.Count > 0;
+        async Task<bool> HasMissedSnapshot(JournalPage first) =>
+            first.DeletedTo >= fromSequenceNr && recovery.Newer is { } query
+            && ((await Client.Read(query).ConfigureAwait(false)).Items.Count > 0
+                || (recovery.Loaded > 0 && await IsGone(id, recovery.Loaded, default).ConfigureAwait(false)));
 
         // The first page shows all acknowledged deletes. A later one needs only a node that is as far as the page
         // before it. A node that is behind could still have an earlier life of the id.
@@ -115,6 +116,10 @@ internal sealed class RaftJournal : AsyncWriteJournal
         var first = await _order.Run(persistenceId, since => Client.Run(delete, since, writer)).ConfigureAwait(false);
         await Client.FinishDelete(delete.Id, first).ConfigureAwait(false);
     }
+
+    private async Task<bool> IsGone(ReadOnlyMemory<byte> id, long snapshot, CancellationToken cancel) =>
+        await Client.Recover(new(JournalRead.Snapshot, id, Interval.Of(snapshot, snapshot), Interval.All), cancel)
+            .ConfigureAwait(false) is { Items.Count: 0 };
 
     private Writer? WriterOf(string id) => _journal.Writers.Of(Writers.Caller, id);
 }

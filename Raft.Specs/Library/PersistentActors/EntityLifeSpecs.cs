@@ -103,6 +103,22 @@ public sealed class EntityLifeSpecs : IDisposable
     }
 
     [Fact]
+    public void A_recovery_fails_if_another_actor_deletes_its_snapshot_and_the_events_after_it()
+    {
+        var actor = Notebook.In(There.System, "a");
+        Say(actor, "a");
+        Say(actor, new Notebook.Save());
+        Say(actor, "b");
+        var recovery = Here.System.ActorOf(Props.Create(() => new RecoveryInSteps()));
+        Assert.Equal(nameof(LoadSnapshotResult), Say(recovery, "load"));
+
+        Say(actor, new Notebook.DropSnapshots());
+        Say(actor, new Notebook.DropEvents());
+
+        Assert.Equal(nameof(ReplayMessagesFailure), Say(recovery, "replay"));
+    }
+
+    [Fact]
     public void A_journal_with_a_steady_number_of_entities_has_a_steady_size()
     {
         List<long> sizes = [];
