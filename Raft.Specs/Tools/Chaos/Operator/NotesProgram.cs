@@ -8,7 +8,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Persistence;
