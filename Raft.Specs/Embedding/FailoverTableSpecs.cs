@@ -72,8 +72,13 @@ public sealed class FailoverTableSpecs : IDisposable
         var counter = Connect(way, own);
         Assert.True(Run(counter.Add));
 
+        // The router's request ends with its node, so the write that meets the full disk must be the open one.
+        var isFaultFirst = way == Way.ShardRouter && fault == Fault.OutOfDisk;
+        if (isFaultFirst)
+            Inject(fault, own, other);
         var open = _cluster.Start(counter.Add);
-        Inject(fault, own, other);
+        if (!isFaultFirst)
+            Inject(fault, own, other);
         var isOpenAcknowledged = _cluster.Wait(open);
         if (fault == Fault.CutOff)
         {
@@ -81,7 +86,9 @@ public sealed class FailoverTableSpecs : IDisposable
             _cluster.Heal();
             counter = Connect(way, own);        // a persistent actor has stopped
         }
-        else if (way != Way.ShardRouter)        // the request was with the actor of a node, which may have stopped
+        else if (way == Way.ShardRouter)
+            _cluster.Pass(5);                   // until the node has stopped, requests go to its actor and end with it
+        else
             Assert.True(isOpenAcknowledged);
         for (var i = 0; i < 3; i++)
         {
