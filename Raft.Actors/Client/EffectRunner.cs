@@ -23,6 +23,7 @@ internal sealed class EffectRunner(
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly LogThrottle _throttle = new(MachineClock.Of(Context.System));
+    private readonly EffectAttempts _attempts = attempts;
     private readonly EffectQueue _effects = new(kind => handlers.OfEffect(kind)?.Concurrency ?? 1, attempts);
     private readonly AgendaMetrics _metrics = new(group, node);
     private readonly CancellationTokenSource _deposed = new();
@@ -42,6 +43,8 @@ internal sealed class EffectRunner(
     public static Props Props(
         string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts, bool isHeld) =>
         Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers, attempts, isHeld));
+
+    protected override void PreStart() => _attempts.NowMs = () => NowMs;
 
     protected override void PostStop()
     {

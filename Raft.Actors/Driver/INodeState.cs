@@ -48,6 +48,9 @@ internal interface INodeState
     Leader? ActingLeader =>
         Role is Leader leader && HasState && Ledger.Log.TermAt(Applier.AppliedIndex) == Ledger.Term ? leader : null;
 
+    /// <summary>The commands that this node has committed and answered since its start, and their time.</summary>
+    (long Count, TimeSpan Time) Commands { get; }
+
     /// <summary>The number of the last durable event.</summary>
     long Position { get; }
 

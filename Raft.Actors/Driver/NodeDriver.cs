@@ -78,6 +78,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     public Serving Serving => _serving.Latest;
 
+    public (long Count, TimeSpan Time) Commands => _requests.Commands;
+
     public NodeMemory Memory { get; }
 
     public Machines.IStateMachine Machine { get; }

@@ -62,6 +62,12 @@ public sealed record NodeStatus : ClientAnswer
     /// </summary>
     public long? MaxStateBytes { get; init; }
 
+    /// <summary>The commands that the node has answered as a leader since its start; 0 from earlier versions.</summary>
+    internal long Commands { get; init; }
+
+    /// <summary>The sum of their times, each from the command's admission to its answer.</summary>
+    internal long CommandMicroseconds { get; init; }
+
     /// <summary>Whether the state has used up its share of <c>raft.memory</c>.</summary>
     internal bool IsMemoryFull { get; init; }
 

@@ -24,6 +24,8 @@ internal static class NodeReport
             AnnouncedCommit = Math.Max(replica.CommitIndex, replica.AnnouncedCommit),
             StateBytes = node.Applier.StateBytes is > 0 and var bytes ? bytes : null,
             MaxStateBytes = node.Settings.MaxStateBytes,
+            Commands = node.Commands.Count,
+            CommandMicroseconds = node.Commands.Time.Ticks / TimeSpan.TicksPerMicrosecond,
             IsMemoryFull = node.Memory.IsFull,
             AreLeasesFull = node.Memory.AreLeasesFull,
             AwaitsRepair = replica.Lost.LacksState,

@@ -23,6 +23,9 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
     /// <summary>The memory of all requests, in bytes.</summary>
     public long Bytes => Cost.Items + _parkedBytes;
 
+    /// <inheritdoc cref="INodeState.Commands"/>
+    public (long Count, TimeSpan Time) Commands { get; private set; }
+
     public LimitWarnings Limits { get; } = new(node, observer);
 
     /// <summary>The number of parked requests.</summary>
@@ -36,7 +39,8 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
     /// <summary>Gives a request a ticket. The role answers with this ticket.</summary>
     public long Admit(ClientCall call, ICaller caller, TimeSpan now, CommandCost cost = default)
     {
-        _waiting[++_lastTicket] = new Waiter(caller, call.Request as ClientRead, call.Rights, now, cost);
+        _waiting[++_lastTicket] = new Waiter(
+            caller, call.Request as ClientRead, call.Rights, now, cost, call.Request is ClientCommand);
         Cost += cost;
         observer.Admitted(_lastTicket, call);
         return _lastTicket;
@@ -60,6 +64,8 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
         if (!_waiting.Remove(ticket, out var waiter))
             return;
         Cost -= waiter.Cost;
+        if (waiter.IsCommand && answer is CommandAnswer.Committed or CommandAnswer.Failed)
+            Commands = (Commands.Count + 1, Commands.Time + (now - waiter.At));
         Limits.Answered(answer);
         observer.Answered(ticket, answer, now - waiter.At);
         waiter.Caller.Answer(answer);
@@ -139,7 +145,8 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
         _ => new NoAnswer(reason),
     };
 
-    private readonly record struct Waiter(ICaller Caller, ClientRead? Read, long Rights, TimeSpan At, CommandCost Cost)
+    private readonly record struct Waiter(
+        ICaller Caller, ClientRead? Read, long Rights, TimeSpan At, CommandCost Cost, bool IsCommand)
     {
         public bool IsRead => Read is not null;
     }

@@ -33,6 +33,8 @@ internal static class StatusCodec
         to.Number(30, status.IsCutOff ? 1 : 0);
         to.Number(31, status.IsMemoryFull ? 1 : 0);
         to.Number(32, status.AreLeasesFull ? 1 : 0);
+        to.Number(33, status.Commands);
+        to.Number(34, status.CommandMicroseconds);
         to.Number(40, (long)status.Hindrances);
         to.Text(41, status.Doubt ?? "");
     }
@@ -42,6 +44,7 @@ internal static class StatusCodec
         NodeId? node = null, leader = null, votedFor = null;
         var role = NodeRole.Follower;
         long term = 0, commitIndex = 0, appliedIndex = 0, lastIndex = 0, snapshotIndex = 0;
+        long commands = 0, commandMicroseconds = 0;
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
         var hindrances = Hindrances.None;
@@ -79,6 +82,8 @@ internal static class StatusCodec
                 case 18: areMembersCommitted = from.Flag(); break;
                 case 31: isMemoryFull = from.Flag(); break;
                 case 32: areLeasesFull = from.Flag(); break;
+                case 33: commands = from.Number(); break;
+                case 34: commandMicroseconds = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
@@ -97,6 +102,8 @@ internal static class StatusCodec
             AnnouncedCommit = announcedCommit,
             StateBytes = stateBytes,
             MaxStateBytes = maxStateBytes,
+            Commands = commands,
+            CommandMicroseconds = commandMicroseconds,
             Divergence = divergence,
             AwaitsRepair = awaitsRepair,
             IsCutOff = isCutOff,

@@ -69,14 +69,15 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
         }
 
         _problems[attempt.Effect.Id] = problem;
-        shown?.Set(attempt.Effect.Id, new(attempt.Number, false, problem));
         var pauseMs = Math.Min(MaxPauseMs, FirstPauseMs << Math.Min(attempt.Number - 1, 16));
+        shown?.Set(attempt.Effect.Id, new(attempt.Number, false, problem, pauseMs));
         Add(attempt with { Number = attempt.Number + 1 }, nowMs + pauseMs);
     }
 
     /// <summary>Makes a waiting effect the next one of its type.</summary>
     public void EndPause(EffectId id)
     {
+        shown?.EndPause(id);
         foreach (var lane in _lanes.Values)
         {
             if (lane.Waiting.UnorderedItems.FirstOrDefault(one => one.Element.Effect.Id == id).Element is { } waiting

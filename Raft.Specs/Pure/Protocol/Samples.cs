@@ -311,6 +311,8 @@ internal sealed class Samples(int seed)
         AnnouncedCommit = Coin() ? Number() : null,
         StateBytes = Coin() ? Number() : null,
         MaxStateBytes = Coin() ? Number() : null,
+        Commands = Number(),
+        CommandMicroseconds = Number(),
         AwaitsRepair = Coin(),
         IsCutOff = Coin(),
         Hindrances = (Hindrances)_random.Next(1 << 14),

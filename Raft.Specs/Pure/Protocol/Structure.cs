@@ -37,7 +37,7 @@ internal static class Structure
         nameof(NodeStatus.AreMembersCommitted), nameof(ClientCall.ShardNumber), nameof(ClientCall.Rights),
         nameof(NodeStatus.Hindrances), nameof(NodeBootstrapped.FirstPosition), nameof(ClusterConfiguration.Base),
         nameof(ClusterConfiguration.AwaitedVoters), nameof(PositionBase.Jump), nameof(VoteReply.Objects),
-        nameof(NodeStatus.Doubt),
+        nameof(NodeStatus.Doubt), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
     ];
 
     /// <summary>The newer parts of a type.</summary>
