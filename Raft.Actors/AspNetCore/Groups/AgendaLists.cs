@@ -62,25 +62,36 @@ internal static class AgendaLists
         if (await ContentsApi.Begin(site, context, "machine") is not { } asked)
             return;
         var name = (string)context.Request.RouteValues["id"]!;
+        var user = OperatorAccess.UserOf(context);
+        await (await OrderOne(site, name, cause, user, asked.Timeout, context.RequestAborted) switch
+        {
+            (_, CommandAnswer.Committed done) =>
+                ContentsApi.Send(context, new JsonObject { ["id"] = name, ["index"] = done.Index }),
+            (OrderOutcome.NoEffect, _) =>
+                Problems.NotFound(context, $"There is no effect '{name}'. It may have succeeded meanwhile."),
+            (OrderOutcome.Running, _) =>
+                Problems.Conflict(context, $"An attempt of {name} is running. Retry it when that has failed."),
+            (_, CommandAnswer.Failed failed) => Problems.Of(context, new CommandAnswer.Refused(failed.Reason)),
+            var (_, other) => Problems.Of(context, other),
+        });
+    }
+
+    /// <summary>Orders one effect, and returns the result of the order's entry.</summary>
+    /// <param name="site">The request.</param>
+    /// <param name="name">The effect's id, as operators see it.</param>
+    /// <param name="cause"><see cref="EntryCause.Tick"/> retries, and <see cref="EntryCause.Effect"/> gives up.</param>
+    /// <param name="user">The operator's name for the log.</param>
+    /// <param name="timeout">The time limit.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public static async Task<(OrderOutcome Outcome, CommandAnswer Answer)> OrderOne(
+        GroupSite site, string name, EntryCause cause, string user, TimeSpan timeout, CancellationToken cancel)
+    {
+        // A leader with version 0.4.0 would report success for any id.
         if (IdOf(name) is not { } id || id.In(site.Group.Name) != name || site.Machine?.Last.Agenda.Has(id) != true)
-        {
-            await Problems.NotFound(context, $"There is no effect '{name}'. It may have succeeded meanwhile.");
-            return;
-        }
-
-        // A retry only ends a pause, so it would start nothing.
-        if (cause == EntryCause.Tick
-            && await AskLeader(site.Group, [id], asked.Timeout, context.RequestAborted) is [{ IsRunning: true }])
-        {
-            await Problems.Conflict(context, $"An attempt of {name} is running. Retry it when that has failed.");
-            return;
-        }
-
-        var entry = new MachineEntry(cause, Timer: OperatorAccess.UserOf(context), Effect: id);
-        var answer = await site.Group.Client.Execute(entry.Write(), asked.Timeout, context.RequestAborted);
-        await (answer is CommandAnswer.Committed done
-            ? ContentsApi.Send(context, new JsonObject { ["id"] = name, ["index"] = done.Index })
-            : Problems.Of(context, answer));
+            return (OrderOutcome.NoEffect, new CommandAnswer.Refused($"there is no effect '{name}'"));
+        var entry = new MachineEntry(cause, Timer: user, Effect: id);
+        var answer = await site.Group.Client.Execute(entry.Write(), timeout, cancel);
+        return (EffectOrder.OutcomeOf(answer), answer);
     }
 
     private static async Task<List<EffectProgress>?> AskLeader(

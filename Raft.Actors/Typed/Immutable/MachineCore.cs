@@ -43,7 +43,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// <summary>Logs the first exception of <see cref="Look"/>.</summary>
     public Action<string>? Warn { get; set; }
 
-    /// <summary>The attempts of the effects while this node runs them, or null. Only a query reads them.</summary>
+    /// <summary>The attempts of the effects while this node runs them, or null.</summary>
     public EffectAttempts? Attempts { get; set; }
 
     /// <summary>The step of the last applied entry.</summary>
@@ -147,10 +147,11 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// Only the leader compares times, and the log names the timer. So a version with other delays replays the same
     /// commands. The second result of an effect becomes an entry that does nothing.
     /// </summary>
-    private static MachineEntry Decide(MachineEntry proposed, Agenda agenda, long clockMs, ILeaderInputs? leader)
+    private MachineEntry Decide(MachineEntry proposed, Agenda agenda, long clockMs, ILeaderInputs? leader)
     {
-        if (proposed.Cause == EntryCause.Client
-            || ((proposed.Cause == EntryCause.Effect || proposed.Operator is not null) && agenda.Has(proposed.Effect)))
+        if (proposed.Operator is not null)
+            return EffectOrder.Judge(proposed, agenda, Attempts);
+        if (proposed.Cause == EntryCause.Client || (proposed.Cause == EntryCause.Effect && agenda.Has(proposed.Effect)))
             return proposed;
         var utcMs = agenda.UtcTimers.IsEmpty ? 0 : agenda.UtcMsOf(leader);
         return proposed.Cause == EntryCause.Tick && agenda.FirstDue(clockMs, utcMs) is { } first

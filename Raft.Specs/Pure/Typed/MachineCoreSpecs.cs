@@ -1,6 +1,7 @@
 using System.Globalization;
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using static Raft.Specs.Pure.Typed.Diary;
 
 namespace Raft.Specs.Pure.Typed;
@@ -82,6 +83,27 @@ public sealed class MachineCoreSpecs
         Assert.Equal("first", TextOf(_leader));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_order_that_comes_after_the_result_of_its_effect_is_rejected(bool isRetry)
+    {
+        Commit(new Post("letter"));
+        Commit(Result(1, "sent"));
+
+        Assert.Equal(OrderOutcome.NoEffect, Order(isRetry));
+    }
+
+    [Fact]
+    public void An_effect_that_is_running_can_be_given_up_but_not_retried()
+    {
+        Commit(new Post("letter"));
+        (_leader.Attempts = new()).Set(new(1, 1), new(1, IsRunning: true, null));
+
+        Assert.Equal((OrderOutcome.Running, OrderOutcome.Done), (Order(isRetry: true), Order(isRetry: false)));
+        Assert.Empty(_leader.Last.Agenda.Effects);
+    }
+
     [Fact]
     public void A_snapshot_has_the_timers_and_the_effects()
     {
@@ -138,6 +160,15 @@ public sealed class MachineCoreSpecs
 
     private ReadOnlyMemory<byte> Result(long index, string text) =>
         new MachineEntry(EntryCause.Effect, Bytes(new Write(text)), Effect: new(index, 1)).Write();
+
+    private OrderOutcome Order(bool isRetry)
+    {
+        var cause = isRetry ? EntryCause.Tick : EntryCause.Effect;
+        Commit(new MachineEntry(cause, Timer: "ana", Effect: new(1, 1)).Write());
+        return EffectOrder.OutcomeOf(_leader.Last.Failure is { } reason
+            ? new CommandAnswer.Failed(_log.Count, 1, reason)
+            : new CommandAnswer.Committed(_log.Count, 1, default));
+    }
 
     private void Commit(IAnyRaftCommand command) => Commit(Bytes(command));
 
