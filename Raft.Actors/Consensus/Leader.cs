@@ -205,7 +205,7 @@ internal sealed partial class Leader : Role
         var isNew = turn.Now - _electedAt < Settings.ElectionTimeoutMax;
         var level = Replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
             .And(new(propose.Level, propose.LibraryLevel)).And(Replica.Levels.OfLog);
-        if (Replica.Levels.Refuse(level, isNew) is { } refusal)
+        if (Replica.Levels.Refuse(level.And(new(propose.TrialLevel, 0)), isNew) is { } refusal)
             turn.Answer(propose.Ticket, refusal);
         else if (Replica.Levels.MustRaise(level) && !_change.IsCommitted)
             turn.Answer(propose.Ticket, new CommandAnswer.NotCommitted("the last configuration is not committed yet"));
@@ -224,10 +224,10 @@ internal sealed partial class Leader : Role
         if (turn.Now >= BatchAt
             && _proposals.TakeBatch(Log.LastIndex + 1, Ledger.Term, ClockMs(turn.Now), turn.Now) is { } batch)
         {
-            var (ready, needed) = Replica.Rehearse?.Invoke(batch) ?? (batch, 0);
+            var (ready, needed) = Replica.Rehearse?.Invoke(batch) ?? (batch, default);
             if (ready.Count > 0)
                 Append(ready, turn);
-            turn.IsWritingBatch = needed == 0;
+            turn.IsWritingBatch = ready.Count == batch.Count;
             _replication.SendEntries(turn);
             if (!_replication.OwesCommitIndex)
                 _commitIndexDueAt = TimeSpan.MaxValue;

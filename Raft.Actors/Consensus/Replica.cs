@@ -63,10 +63,10 @@ internal sealed class Replica
     public IdleClock IdleClock { get; }
 
     /// <summary>
-    /// Replaces the payloads of a batch before the leader appends it, or null. It stops before a command that needs a
-    /// higher feature level of the library than the log has, and then also returns that level.
+    /// Replaces the payloads of a batch before the leader appends it, or null. It can return only the beginning of the
+    /// batch. If the next command needs a higher feature level than the log has, it also returns that level.
     /// </summary>
-    public Func<IReadOnlyList<LogEntry>, (IReadOnlyList<LogEntry> Ready, int LibraryLevel)>? Rehearse { get; init; }
+    public Func<IReadOnlyList<LogEntry>, (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed)>? Rehearse { get; init; }
 
     /// <summary>The time at which this node started.</summary>
     public TimeSpan StartedAt { get; }

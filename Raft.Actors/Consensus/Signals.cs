@@ -145,7 +145,14 @@ internal sealed record StrangersSeen(IReadOnlyList<NodeId> Voters) : Signal;
 /// <param name="LibraryLevel">The feature level of the library that it needs.</param>
 internal sealed record Propose(
     long Ticket, EntryKind Kind, ReadOnlyMemory<byte> Payload, long Session = 0, long Sequence = 0,
-    long Acknowledged = 0, int Level = 0, int WantedLevel = 0, int LibraryLevel = 0) : Signal;
+    long Acknowledged = 0, int Level = 0, int WantedLevel = 0, int LibraryLevel = 0) : Signal
+{
+    /// <summary>
+    /// A level that it needs only if it succeeds in its rehearsal. All members must know it, but the log gets it only
+    /// then, so a rejected command does not keep earlier versions from starting.
+    /// </summary>
+    public int TrialLevel { get; init; }
+}
 
 /// <summary>A client's read. The role only decides when the state machine may answer it.</summary>
 /// <param name="Ticket">Returned with the permission; not 0.</param>

@@ -91,6 +91,9 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     /// <summary>Whether the leader runs each command before it appends it.</summary>
     public bool IsRehearsed => abilities.Rehearsal is not null;
 
+    /// <summary>For a fork: whether the next command runs as if the log had the feature level that it needs.</summary>
+    public bool GrantsLevel { get; set; }
+
     /// <summary>A copy that gives its commands to a function, and leaves the state machine as it is.</summary>
     public Applier Fork(Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer> rehearse)
     {
@@ -288,16 +291,17 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
 
     private CommandAnswer Execute(LogEntry entry)
     {
+        var needed = machine.LevelOf(entry.Payload);
+        var level = GrantsLevel ? Math.Max(needed, _members.Level) : _members.Level;
         // A leader of an older version did not check this. Nodes of such a version cannot apply the command either.
-        if (machine.LevelOf(entry.Payload) is >= FeatureLevels.FirstWritten and var needed && needed > _members.Level
-            && needed <= machine.Level)
+        if (needed >= FeatureLevels.FirstWritten && needed > level && needed <= machine.Level)
             return new CommandAnswer.NeedsUpgrade($"the command needs the feature level {needed} in the log", []);
         var position = PositionOf(_executed = entry.Index);
         try
         {
             var context = new CommandContext(position, entry.Term, ClockMs)
             {
-                Level = _members.Level,
+                Level = level,
                 ClockedEpoch = _members.Base.Position == 0 ? null : ClusterConfiguration.RestartsIn(_members.Epoch),
             };
             if (_rehearse is not null)

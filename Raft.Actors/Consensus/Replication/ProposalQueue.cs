@@ -97,8 +97,8 @@ internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distan
     /// <summary>Turns the end of a batch, which the log has not got, into proposals again.</summary>
     /// <param name="batch">The last batch.</param>
     /// <param name="from">The number of its entries that the log has.</param>
-    /// <param name="libraryLevel">The feature level of the library that the next one needs.</param>
-    public Propose[] TakeBack(IReadOnlyList<LogEntry> batch, int from, int libraryLevel)
+    /// <param name="needed">The feature level that the next one needs.</param>
+    public Propose[] TakeBack(IReadOnlyList<LogEntry> batch, int from, FeatureLevel needed)
     {
         var rest = from == batch.Count ? [] : new Propose[batch.Count - from];
         for (var i = 0; i < rest.Length; i++)
@@ -107,7 +107,7 @@ internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distan
             _tickets.Remove(entry.Index, out var ticket);
             rest[i] = new Propose(
                 ticket, entry.Kind, entry.Payload, entry.Session, entry.Sequence, entry.Acknowledged,
-                LibraryLevel: i == 0 ? libraryLevel : 0);
+                Level: i == 0 ? needed.Machine : 0, LibraryLevel: i == 0 ? needed.Library : 0);
         }
 
         return rest;

@@ -13,12 +13,13 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
     private Applier? _ahead;
     private long _term;
     private bool _isInLog;
+    private bool _isTrial;                      // the last command ran with a level that the log does not have
     private int _missingLevel;
     private ReadOnlyMemory<byte> _payload;
 
     /// <summary>Returns what the log gets for a batch: see <see cref="Consensus.Replica.Rehearse"/>.</summary>
     /// <exception cref="InvalidOperationException">This node cannot continue, and must stop.</exception>
-    public (IReadOnlyList<LogEntry> Ready, int LibraryLevel) Run(IReadOnlyList<LogEntry> batch)
+    public (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed) Run(IReadOnlyList<LogEntry> batch)
     {
         if (_ahead is null || _term != node.Ledger.Term || _ahead.AppliedIndex < node.Applier.AppliedIndex)
         {
@@ -32,13 +33,16 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
         for (var i = 0; i < entries.Length; i++)
         {
             entries[i] = Run(batch[i], isInLog: false);
-            if (_missingLevel == 0)
+            if (_missingLevel == 0 && !_isTrial)
                 continue;
-            _ahead = null;                      // it has applied a command that the log does not get here
-            return (entries[..i], _missingLevel);
+            _ahead = null;                      // it has applied a command that the log does not get in this way
+            // The entry of a rejected command has only the reason, which all versions can read.
+            var needed = new FeatureLevel(node.Applier.LevelOf(entries[i].Payload), _missingLevel)
+                .Beyond(node.Ledger.Configuration.Levels);
+            return (entries[..(needed == default ? i + 1 : i)], needed);
         }
 
-        return (entries, 0);
+        return (entries, default);
     }
 
     long? ILeaderInputs.UtcMs() => HasLevel(FeatureLevel.Stamps) ? node.WallClock.Agreed(isForCommand: true) : null;
@@ -60,14 +64,16 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
 
     private LogEntry Run(LogEntry entry, bool isInLog)
     {
-        (_isInLog, _payload, _missingLevel) = (isInLog, entry.Payload, 0);
-        if (_ahead!.TryApply(entry, out _) is { } broken)
+        (_isInLog, _payload, _missingLevel, _isTrial) = (isInLog, entry.Payload, 0, false);
+        _ahead!.GrantsLevel = !isInLog;
+        if (_ahead.TryApply(entry, out _) is { } broken)
             throw new InvalidOperationException(ApplyFailure.Explain(entry, broken, _ahead));
         return _payload.Equals(entry.Payload) ? entry : entry with { Payload = _payload };
     }
 
     private CommandAnswer Execute(CommandContext context, ReadOnlyMemory<byte> command)
     {
+        _isTrial = context.Level > node.Ledger.Configuration.Level;
         (_payload, var result, var failure, var bug) = machine.Rehearse(context, command, _isInLog, this);
         if (bug is not null && _missingLevel == 0)
             observer.HandlerThrew(failure!, bug);

@@ -158,9 +158,13 @@ internal sealed class RequestServer(
         }
 
         var (needed, wanted) = LevelsOf(command);
+        var trial = node.Applier.IsRehearsed && wanted == 0 ? needed : 0;
         return new Propose(
             requests.Admit(call, caller, node.Now, cost), EntryKind.Command, command.Command, command.Session,
-            command.Sequence, command.Acknowledged, needed, wanted);
+            command.Sequence, command.Acknowledged, trial == 0 ? needed : 0, wanted)
+        {
+            TrialLevel = trial,
+        };
     }
 
     private (int Needed, int Wanted) LevelsOf(IClientRequest request) =>

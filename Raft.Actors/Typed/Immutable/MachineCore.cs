@@ -56,6 +56,19 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// <summary>How often <see cref="Last"/> has changed.</summary>
     public long Steps { get; private set; }
 
+    /// <summary>The step before the first entry.</summary>
+    public MachineStep Initial => _empty;
+
+    /// <summary>The step that the next rehearsed entry follows.</summary>
+    public MachineStep Ahead => _ahead ?? Last;
+
+    /// <summary>Continues from a step that none of its entries has made, such as a converted one.</summary>
+    public void Adopt(MachineStep step)
+    {
+        Begin();
+        Last = step;
+    }
+
     public void Begin()
     {
         _rehearsed.Clear();
