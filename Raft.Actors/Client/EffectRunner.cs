@@ -27,6 +27,7 @@ internal sealed class EffectRunner(
     private readonly EffectQueue _effects = new(kind => handlers.OfEffect(kind)?.Concurrency ?? 1, attempts);
     private readonly AgendaMetrics _metrics = new(group, node);
     private readonly CancellationTokenSource _deposed = new();
+    private readonly HashSet<EffectId> _givenUp = [];       // during an attempt that has not ended yet
     private readonly long _begun = client.Time.GetTimestamp();
     private Agenda _agenda = Agenda.Empty;
     private long _wakeMs = long.MaxValue;
@@ -44,7 +45,7 @@ internal sealed class EffectRunner(
         string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts, bool isHeld) =>
         Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers, attempts, isHeld));
 
-    protected override void PreStart() => _attempts.NowMs = () => NowMs;
+    protected override void PreStart() => (_attempts.NowMs, _attempts.IsHeld) = (() => NowMs, isHeld);
 
     protected override void PostStop()
     {
@@ -59,7 +60,7 @@ internal sealed class EffectRunner(
         {
             case AgendaChanged now: _agenda = now.Agenda; break;
             case Attempted attempted: End(attempted); break;
-            case EndPause order: _effects.EndPause(order.Effect); break;
+            case EndPause order: Obey(order.Effect); break;
             case Wake: _wakeMs = long.MaxValue; break;
             default: Unhandled(message); break;
         }
@@ -79,6 +80,13 @@ internal sealed class EffectRunner(
         Timers.StartSingleTimer(nameof(Wake), new Wake(), TimeSpan.FromMilliseconds(_wakeMs - nowMs));
     }
 
+    private void Obey(EffectId ordered)
+    {
+        _effects.EndPause(ordered);
+        if (!_agenda.Has(ordered) && _attempts.IsRunning(ordered))
+            _givenUp.Add(ordered);
+    }
+
     private void End(Attempted done)
     {
         var effect = done.Attempt.Effect;
@@ -91,6 +99,10 @@ internal sealed class EffectRunner(
         _effects.Ended(done.Attempt, problem, NowMs);
         if (problem is not null && _throttle.Allows(effect.Kind))
             _log.Warning(done.Cause, "{0}. It is tried again until it succeeds", problem.TrimEnd('.'));
+        if (_givenUp.Remove(effect.Id) && done.Cause is null)
+            _log.Warning(
+                "The effect '{0}' {1} has done its work although it was given up, and its result is ignored. Check "
+                + "whether the state has to be corrected", effect.Kind, IdOf(effect));
         if (hasEnded && done.Outcome is CommandAnswer.Failed failed)
             _log.Warning(
                 "The command of the effect '{0}' {1} in group {2} has failed at entry {3}, and is not tried again: {4}",
@@ -124,6 +136,10 @@ internal sealed class EffectRunner(
     private async Task<ReadOnlyMemory<byte>> ResultOf(EffectAttempt attempt)
     {
         await client.Time.Resume();
+        if (attempt.Effect.IsUnknown)
+            throw new InvalidOperationException(
+                "this node does not know it, because its handler emits other effects than the command's leader did. "
+                + "Transfer the leadership to a node that has not diverged, or start that leader's release again");
         var handler = handlers.OfEffect(attempt.Effect.Kind)
             ?? throw new InvalidOperationException("the state machine has no handler for it");
         var read = handlers.Bytes.ReadStored(attempt.Effect.Effect, handler.Type);

@@ -204,6 +204,7 @@ internal sealed partial class Leader : Role
     {
         var isNew = turn.Now - _electedAt < Settings.ElectionTimeoutMax;
         var level = Replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
+            .And(Replica.Levels.IfKnown(new(0, Replica.WantedLibraryLevel), isNew))
             .And(new(propose.Level, propose.LibraryLevel)).And(Replica.Levels.OfLog);
         if (Replica.Levels.Refuse(level.And(new(propose.TrialLevel, 0)), isNew) is { } refusal)
             turn.Answer(propose.Ticket, refusal);

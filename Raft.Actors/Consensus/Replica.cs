@@ -154,6 +154,12 @@ internal sealed class Replica
     /// <summary>The members that say that their thread pool is blocked. A leader avoids them as successors.</summary>
     internal HashSet<NodeId> Starved { get; } = [];
 
+    /// <summary>Whether a member's time of day is wrong. A leader avoids such a successor too.</summary>
+    internal Func<NodeId, bool> HasWrongClock { get; init; } = _ => false;
+
+    /// <summary>The library's level that the log gets with the next command, if all members know it; or 0.</summary>
+    internal int WantedLibraryLevel { get; init; }
+
     /// <summary>The members that must not lead, because their state differs from the majority.</summary>
     internal IReadOnlyList<NodeId> Diverged { get; set; } = [];
 

@@ -63,6 +63,9 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     /// <summary>The highest feature level that the state machine knows.</summary>
     public int MachineLevel => _beforeRestore?.Level ?? machine.Level;
 
+    /// <summary>The library's feature level of the log at the last applied entry.</summary>
+    public int LibraryLevel => _members.LibraryLevel;
+
     /// <summary>The memory of the changes that wait for a snapshot, or 0.</summary>
     public long UncommittedBytes => (machine as IDurableStateMachine)?.UncommittedBytes ?? 0;
 
@@ -242,9 +245,9 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
         using var reader = new BinaryReader(image, System.Text.Encoding.UTF8, leaveOpen: true);
         var (index, clockMs, hash, sessions) = ReadHead(reader, since is null ? ImageVersion : ChangesVersion);
         Disk.Restore(image, since, members.PositionAt(index), lastChange);
+        abilities.Configure?.Invoke(members);   // the hash of a state can depend on the level
         Disk.WhileOpen(() => Hashes.Restored(index, clockMs, hash));
-        (AppliedIndex, ClockMs, _sessions) = (index, clockMs, sessions);
-        Adopt(members);
+        (AppliedIndex, ClockMs, _sessions, _members) = (index, clockMs, sessions, members);
     }
 
     private void Adopt(ClusterConfiguration members)
@@ -284,7 +287,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
         if (_sessions.Find(entry) is { } known)
             return known;
         var answer = Execute(entry);
-        if (answer is not CommandAnswer.NeedsUpgrade)
+        if (answer is not (CommandAnswer.NeedsUpgrade or CommandAnswer.NotCommitted))
             _sessions.Store(entry, answer);
         return answer;
     }
@@ -311,7 +314,9 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
         }
         catch (CommandFailedException failed)
         {
-            return new CommandAnswer.Failed(position, entry.Term, failed.Message);
+            return failed.IsTemporary
+                ? new CommandAnswer.NotCommitted(failed.Message)
+                : new CommandAnswer.Failed(position, entry.Term, failed.Message);
         }
     }
 

@@ -95,6 +95,8 @@ internal sealed partial class NodeDriver
         {
             Image = latest is null ? null : _snapshots.Whole.Latest?.Snapshot,
             Rehearse = Abilities.Rehearsal is { } own ? new BatchRehearsal(this, own, _observer, _random).Run : null,
+            HasWrongClock = member => Abilities.Agenda is not null && WallClock.IsWrong(member),
+            WantedLibraryLevel = Abilities.Agenda is null ? 0 : FeatureLevel.Records,
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };

@@ -24,6 +24,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly ServingCheck _serving;
     private readonly DueTimers _timers;
     private readonly StarvedLeader _pool;
+    private readonly ClockWatch _clocks;
     private Turn? _writing;                     // the turn whose events the journal writes now
     private IReadOnlyList<RaftEvent> _unsaved = [];
     private ClusterConfiguration? _members;
@@ -50,7 +51,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         (Machine, Abilities) = (machine, machine.Abilities);
         Applier = new Applier(machine, Abilities, hashesState: settings.CompareInterval > TimeSpan.Zero);
         (_timers, _pool) = (new DueTimers(this), new StarvedLeader(this, effects, _observer));
-        Comparison = new StateComparison(this, this, _observer);
+        (Comparison, _clocks) = (new StateComparison(this, this, _observer), new ClockWatch(this, _observer));
         (Gate, WallClock) = (new PeerGate(this, effects, _observer, _pool), new WallClock(this, effects, _observer));
         _restorer = new MachineRestorer(this, this, effects, images);
         (_requests, _serving) = (new Requests(this, _observer), new ServingCheck(this));
@@ -329,7 +330,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
                 _inputs.Add(NodeInput.Of(call, caller));
         }
 
-        if (_pool.HandOver() is { } transfer)
+        if ((_pool.HandOver() ?? _clocks.HandOver()) is { } transfer)
             _inputs.Add(NodeInput.Of(transfer));
         _timers.Update();
         Gate.TurnEnded();

@@ -5,9 +5,9 @@ using Raft.Actors.Timing;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// The time of day that a leader gives to commands. That time never goes back, so one clock that is a year ahead would
-/// spoil it for a year. Followers therefore put their time into their replies, and the leader trusts its own only while
-/// a majority agrees. No rule of the consensus depends on it.
+/// The time of day that a leader gives to commands. That time does not go back by itself, so one clock that is a year
+/// ahead would spoil it for a year. Followers therefore put their time into their replies, and the leader trusts its
+/// own only while a majority agrees. The safety of the consensus does not depend on it.
 /// </summary>
 internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObserver observer)
 {
@@ -17,12 +17,32 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
     /// <summary>A reply that has waited looks like a clock that went back, but later replies refute it.</summary>
     private const long DoubtMs = 1000;
 
+    private const long ReportEveryMs = 500, ReportedForMs = 60_000;
+
     // A peer's time of day minus this node's monotonic time. So a jump of this node's time of day shows at once.
-    private readonly SortedDictionary<NodeId, (long OffsetMs, long? BehindSinceMs)> _peers = [];
+    private readonly SortedDictionary<NodeId, (long OffsetMs, long? BehindSinceMs, long HeardAtMs)> _peers = [];
     private readonly LogThrottle _warnings = new(() => node.Now);
     private long? _doubtedAtMs;
+    private long _reportAtMs;
+
+    /// <summary>The clocks as of half a second ago at most; null unless this node leads a <c>RaftMachine</c>.</summary>
+    public ClockReport? Report
+    {
+        get
+        {
+            if (node.Abilities.Agenda is not { } agenda || node.Role is not Leader || !node.HasState)
+                return field = null;
+            if (NowMs is var now && (field is null || now >= _reportAtMs))
+                (field, _reportAtMs) = (Measure(agenda.UtcMs, now), now + ReportEveryMs);
+            return field;
+        }
+    }
 
     private long NowMs => (long)node.Now.TotalMilliseconds;
+
+    private long OwnOffsetMs => effects.UtcNow.ToUnixTimeMilliseconds() - NowMs;
+
+    private ClusterConfiguration Members => node.Ledger.Configuration;
 
     /// <summary>The time that a message tells its receiver, or 0.</summary>
     public long ReadingFor(PeerMessage message) =>
@@ -40,7 +60,7 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
         var now = NowMs;
         var (offset, since) = (received.UtcMs - now, known.BehindSinceMs ?? now);
         var mayBeLate = known.OffsetMs != 0 && offset < known.OffsetMs - ToleranceMs && now - since < DoubtMs;
-        _peers[received.From] = mayBeLate ? (known.OffsetMs, since) : (offset, null);
+        _peers[received.From] = mayBeLate ? (known.OffsetMs, since, now) : (offset, null, now);
     }
 
     /// <summary>This node's time in Unix milliseconds; or null and a warning, if no majority agrees.</summary>
@@ -48,7 +68,7 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
     public long? Agreed(bool isForCommand)
     {
         var (own, now) = (effects.UtcNow.ToUnixTimeMilliseconds(), NowMs);
-        if (own > 0 && Quorum.Reached(node.Ledger.Configuration, voter => Agrees(voter, own - now) ? 1 : 0) == 1)
+        if (own > 0 && IsConfirmed(own - now, own - now))
         {
             _doubtedAtMs = null;
             return own;
@@ -56,19 +76,48 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
 
         _doubtedAtMs ??= now;
         if ((isForCommand || now - _doubtedAtMs > ToleranceMs) && _warnings.Allows(this))
-            observer.Warns(Warning(own - now), null);
+            observer.Warns(
+                $"{Doubt()}, so commands that read Context.UtcNow and timers for a UTC time wait. Correct the clocks",
+                null);
         return null;
     }
 
-    private bool Agrees(NodeId voter, long ownOffsetMs) => voter == node.Settings.Node
-        || (_peers.TryGetValue(voter, out var peer) && Math.Abs(peer.OffsetMs - ownOffsetMs) <= ToleranceMs);
+    /// <summary>Whether a peer has told a time since a moment, and a majority confirms it.</summary>
+    public bool IsConfirmedSince(NodeId peer, TimeSpan since) => _peers.TryGetValue(peer, out var clock)
+        && clock.BehindSinceMs is null && clock.HeardAtMs >= since.TotalMilliseconds
+        && IsConfirmed(clock.OffsetMs, OwnOffsetMs);
 
-    private string Warning(long ownOffsetMs)
+    /// <summary>Whether a majority confirms this node's clock, but not the time that a peer has told last.</summary>
+    public bool IsWrong(NodeId peer) => _peers.TryGetValue(peer, out var clock) && OwnOffsetMs is var own
+        && IsConfirmed(own, own) && (clock.BehindSinceMs is not null || !IsConfirmed(clock.OffsetMs, own));
+
+    /// <summary>Says that this node's clock is not confirmed, and how the voters differ from it.</summary>
+    public string Doubt()
     {
-        var others = _peers.Where(peer => node.Ledger.Configuration.IsVoter(peer.Key))
-            .Select(peer => $"{peer.Key} differs by {(peer.Value.OffsetMs - ownOffsetMs) / 1000} s");
+        var own = OwnOffsetMs;
+        var others = _peers.Where(peer => Members.IsVoter(peer.Key))
+            .Select(peer => $"{peer.Key} differs by {(peer.Value.OffsetMs - own) / 1000} s");
         return $"No majority confirms the clock of {node.Settings.Node} within {ToleranceMs / 1000} s "
-            + $"({string.Join(", ", others.DefaultIfEmpty("no voter has told its time"))}), so Context.UtcNow stands "
-            + "still and timers for a UTC time wait. Correct the clocks, or transfer the leadership";
+            + $"({string.Join(", ", others.DefaultIfEmpty("no voter has told its time"))})";
+    }
+
+    private bool IsConfirmed(long offsetMs, long ownOffsetMs) =>
+        Quorum.Reached(Members, voter => Agrees(OffsetOf(voter, ownOffsetMs), offsetMs) ? 1 : 0) == 1;
+
+    private static bool Agrees(long? oneMs, long otherMs) => oneMs - otherMs is >= -ToleranceMs and <= ToleranceMs;
+
+    private long? OffsetOf(NodeId member, long ownOffsetMs) => member == node.Settings.Node ? ownOffsetMs
+        : _peers.TryGetValue(member, out var peer) ? peer.OffsetMs : null;
+
+    private ClockReport Measure(long storedMs, long now)
+    {
+        var own = OwnOffsetMs;
+        var (isConfirmed, aheadMs) = (IsConfirmed(own, own), storedMs - own - now);
+        var isKnown = isConfirmed || Quorum.Reached(Members, voter => OffsetOf(voter, own) is null ? 0 : 1) == 1;
+        var peers = _peers.Where(peer => Members.IsMember(peer.Key) && now - peer.Value.HeardAtMs < ReportedForMs)
+            .Select(peer => new PeerClock(
+                peer.Key, peer.Value.OffsetMs - own, isConfirmed && !IsConfirmed(peer.Value.OffsetMs, own)));
+        // Two leaders can each be confirmed, and differ from each other by twice the tolerance.
+        return new(isKnown ? isConfirmed : null, isConfirmed && aheadMs > 2 * ToleranceMs ? aheadMs : 0, [.. peers]);
     }
 }

@@ -26,6 +26,20 @@ internal interface ILeaderInputs
 {
     const int SeedBytes = 16;
 
+    /// <summary>Whether the log has the level <see cref="Protocol.FeatureLevel.Records"/> at this entry.</summary>
+    bool Records { get; }
+
+    /// <summary>The size up to which an entry reaches the followers.</summary>
+    int MaxCommandBytes { get; }
+
+    /// <summary>The bytes that rehearsals may still add to the present batch.</summary>
+    long SpareBytes { get; }
+
+    /// <summary>
+    /// Whether the payload may get a command that needs a level of the state machine, because all members know it.
+    /// </summary>
+    bool MayUse(int level);
+
     /// <summary>The time of day in Unix milliseconds, or null if no majority confirms the leader's clock.</summary>
     long? UtcMs();
 
@@ -38,5 +52,7 @@ internal interface ILeaderInputs
 /// <param name="Result">Its answer, if it succeeds.</param>
 /// <param name="Failure">The reason if it fails, or null.</param>
 /// <param name="Bug">The exception, if the failure is not on purpose.</param>
+/// <param name="IsDeferred">Whether the failure is no outcome, so that a session does not store it.</param>
 internal readonly record struct Rehearsed(
-    ReadOnlyMemory<byte> Payload, ReadOnlyMemory<byte> Result, string? Failure, Exception? Bug);
+    ReadOnlyMemory<byte> Payload, ReadOnlyMemory<byte> Result, string? Failure, Exception? Bug,
+    bool IsDeferred = false);

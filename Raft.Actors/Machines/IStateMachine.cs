@@ -156,11 +156,11 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
 
     /// <summary>
     /// For a command of a <c>RaftMachine</c>: the leader's time of day, in whole milliseconds. It is the same on all
-    /// nodes and for the whole command, and never decreases. It stands still while no majority of the voters has a
-    /// clock within 5 s of the leader's.
+    /// nodes and for the whole command, and never decreases unless an operator resets it. While no majority of the
+    /// voters has a clock within 5 s of the leader's, the command is not applied, and its client tries again.
     /// </summary>
     /// <exception cref="CommandFailedException">
-    /// The caller is not this command's handler, or no majority has ever confirmed a time.
+    /// The caller is not this command's handler, or no majority confirms the leader's clock.
     /// </exception>
     [System.Text.Json.Serialization.JsonIgnore]
     [System.Runtime.Serialization.IgnoreDataMember]
@@ -199,6 +199,7 @@ public interface IMachineImage
 public sealed class CommandFailedException(string reason) : Exception(reason)
 {
     /// <summary>Whether a limit of this library is the reason, and the same command can succeed later.</summary>
+    /// <remarks>From <see cref="IStateMachine.Apply"/> it is no outcome, and the caller gets NotCommitted.</remarks>
     internal bool IsTemporary { get; init; }
 }
 

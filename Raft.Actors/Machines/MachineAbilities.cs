@@ -116,11 +116,19 @@ internal interface IAgenda
 
     bool HasEffects { get; }
 
+    /// <summary>Whether it has effects that this node could not reproduce from their entry's checksum.</summary>
+    bool HasUnknownEffects { get; }
+
+    /// <summary>The stored time of day in Unix milliseconds, or 0.</summary>
+    long UtcMs { get; }
+
+    FailureList Failures { get; }
+
     /// <summary>The cluster's time at which the first of its own timers is due, or null.</summary>
     long? FirstDueMs { get; }
 
     /// <summary>The same for the timers of the time of day.</summary>
-    /// <param name="aheadMs">The time of day minus the cluster's time; null if it stands still.</param>
+    /// <param name="aheadMs">The time of day minus the cluster's time; null if no majority confirms it.</param>
     long? FirstUtcDueMs(long? aheadMs);
 
     /// <summary>The number of timers that are due at a time of the cluster, up to a limit.</summary>

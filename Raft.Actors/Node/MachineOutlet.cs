@@ -36,6 +36,10 @@ internal sealed class MachineOutlet(
             _runner?.Actor.Tell(new EndPause(effect));
         }
 
+        if (machine.Last.Disagreement is { } how && _throttle.Allows(nameof(MachineStep.Disagreement)))
+            _log.Warning(
+                "At entry {0} of group {1}, {2}. Either the handler is nondeterministic, or a release has changed it: "
+                + "give a changed command a new Version", done.Index, setup.Group, how);
         if (machine.Last.Command is null)
             return;
         link.Changes.Applied(machine.Last.CommandBytes, done);
@@ -49,17 +53,19 @@ internal sealed class MachineOutlet(
         if (node.ActingLeader is null)
             return;
         UpdateRunner();                         // so that it knows whether the effect of this result has ended
-        var cause = MachineEntry.Read(entry.Payload).Cause;
+        var (cause, _, timer, _) = MachineEntry.Read(entry.Payload);
         if (cause == EntryCause.Timer || (cause == EntryCause.Postponed && _throttle.Allows(cause)))
             _log.Warning(
-                "The command of a timer in group {0} has failed at entry {1}, and is {2}: {3}", setup.Group,
-                failed.Index, cause == EntryCause.Timer ? "not tried again" : "tried again later", failed.Reason);
+                "The command of the timer '{0}' in group {1} has failed at entry {2}, and is {3}: {4}", timer,
+                setup.Group, failed.Index, cause == EntryCause.Timer ? "not tried again" : "tried again later",
+                failed.Reason);
     }
 
     /// <summary>A turn has ended.</summary>
     public void Update()
     {
         var hasState = node.HasState;
+        machine.Group = setup.Group;
         int? restores = hasState ? node.Applier.Hashes.Restores : null;
         if (restores != _restores || hasState != link.States.HasState)
             link.States.Publish(hasState ? node.Applier.Position : 0, hasState ? machine.Last : null, follows: false);

@@ -19,6 +19,11 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// <summary>The library's level from which any first leader carries out <see cref="PositionBase.Jump"/>.</summary>
     public const int Jumps = 2;
 
+    /// <summary>
+    /// The library's level from which the entries of a <c>RaftMachine</c> have their effects and unhandled failures.
+    /// </summary>
+    public const int Records = 2;
+
     /// <summary>The highest level of the library that this version knows.</summary>
     public const int KnownLibrary = Jumps;
 

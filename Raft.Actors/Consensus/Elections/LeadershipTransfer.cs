@@ -63,7 +63,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
             if (!MayLead(peer, peers) || (Configuration.Members[peer].Priority <= me.Priority && !differs)
                 || progress.State != ProgressState.Replicate || !pace.IsAnswered(progress, turn.Now))
                 continue;
-            if (replica.Starved.Contains(peer))
+            if (replica.Starved.Contains(peer) || (!differs && replica.HasWrongClock(peer)))
                 continue;
             if (differs && progress.Match < replica.Ledger.Log.LastIndex)
                 continue;                       // it may wait for a snapshot, which this node does not send
@@ -147,7 +147,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
         return best;
 
         (bool, bool, bool, TimeSpan, long) Rank(NodeId peer, Progress progress) => (
-            pace.IsAnswered(progress, now), !replica.Starved.Contains(peer),
+            pace.IsAnswered(progress, now), !replica.Starved.Contains(peer) && !replica.HasWrongClock(peer),
             progress.Match + Settings.MaxBatchEntries >= replica.CommitIndex,
             -progress.AnsweredSince, progress.Match);
     }

@@ -20,6 +20,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     private bool _owesReport = true;
     private bool _hasNews;
     private int _restores;
+    private Divergence? _fromLog;               // this node cannot reproduce effects that the log vouches for
 
     /// <summary>The difference that this node knows of, or null.</summary>
     public Divergence? Divergence { get; private set; }
@@ -130,16 +131,28 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         }
 
         _sampler?.TurnEnded();
+        CompareWithLog();
         if (!_hasNews)
             return null;
         _hasNews = false;
         _differences.KeepOnly(Members, Self);
         if (_differences.Judge(Self, Members, byStates: _sampler is not null) is var judged && judged != Standing)
             Adopt(judged);
-        var found = _differences.SeenBy(Self);
+        var found = _differences.SeenBy(Self) ?? _fromLog;
         return found == Divergence && _differences.Stopped.SequenceEqual(_stopped)
             ? null
             : new StatesCompared(Announce(found));
+    }
+
+    /// <summary>Needs no other node, because all of them can differ from the leader that emitted the effects.</summary>
+    private void CompareWithLog()
+    {
+        // In a replay, later entries end most of these effects.
+        var differs = node.Abilities.Agenda is { HasUnknownEffects: true } && node.Role.Replica.HasReplayed;
+        if (differs == (_fromLog is not null))
+            return;
+        _fromLog = differs ? new(node.Applier.AppliedIndex, [Self], HasMajority: true, StopsServing: false) : null;
+        Report();
     }
 
     private void Adopt(Standing standing)

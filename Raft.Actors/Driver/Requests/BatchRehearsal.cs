@@ -17,6 +17,12 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
     private int _missingLevel;
     private ReadOnlyMemory<byte> _payload;
 
+    public long SpareBytes { get; private set; }
+
+    bool ILeaderInputs.Records => _ahead!.LibraryLevel >= FeatureLevel.Records;
+
+    int ILeaderInputs.MaxCommandBytes => node.Settings.Consensus.MaxCommandBytes;
+
     /// <summary>Returns what the log gets for a batch: see <see cref="Consensus.Replica.Rehearse"/>.</summary>
     /// <exception cref="InvalidOperationException">This node cannot continue, and must stop.</exception>
     public (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed) Run(IReadOnlyList<LogEntry> batch)
@@ -30,9 +36,11 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
         while (_ahead.AppliedIndex < node.Ledger.Log.LastIndex)
             Run(node.Ledger.Log[_ahead.AppliedIndex + 1], isInLog: true);
         var entries = new LogEntry[batch.Count];
+        SpareBytes = node.Settings.Consensus.MaxBatchBytes;
         for (var i = 0; i < entries.Length; i++)
         {
             entries[i] = Run(batch[i], isInLog: false);
+            SpareBytes -= entries[i].Payload.Length - batch[i].Payload.Length;
             if (_missingLevel == 0 && !_isTrial)
                 continue;
             _ahead = null;                      // it has applied a command that the log does not get in this way
@@ -43,6 +51,13 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
         }
 
         return (entries, default);
+    }
+
+    bool ILeaderInputs.MayUse(int level)
+    {
+        var isKnown = node.Role.Replica.Levels.Refuse(new(level, 0), isNewLeader: false) is null;
+        _isTrial |= isKnown && level > node.Ledger.Configuration.Level;
+        return isKnown;
     }
 
     long? ILeaderInputs.UtcMs() => HasLevel(FeatureLevel.Stamps) ? node.WallClock.Agreed(isForCommand: true) : null;
@@ -74,11 +89,12 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
     private CommandAnswer Execute(CommandContext context, ReadOnlyMemory<byte> command)
     {
         _isTrial = context.Level > node.Ledger.Configuration.Level;
-        (_payload, var result, var failure, var bug) = machine.Rehearse(context, command, _isInLog, this);
+        (_payload, var result, var failure, var bug, var isDeferred) =
+            machine.Rehearse(context, command, _isInLog, this);
         if (bug is not null && _missingLevel == 0)
-            observer.HandlerThrew(failure!, bug);
-        return failure is null
-            ? new CommandAnswer.Committed(context.Index, context.Term, result)
+            observer.HandlerThrew(failure ?? $"a handler threw {bug.GetType().Name}: {bug.Message}", bug);
+        return failure is null ? new CommandAnswer.Committed(context.Index, context.Term, result)
+            : isDeferred ? new CommandAnswer.NotCommitted(failure)
             : new CommandAnswer.Failed(context.Index, context.Term, failure);
     }
 }

@@ -18,11 +18,14 @@ internal sealed record PendingEffect(EffectId Id, ReadOnlyMemory<byte> Effect)
 {
     /// <summary>The stored name of its type.</summary>
     public string Kind => TypedBytes.NameIn(Effect) ?? "";
+
+    /// <summary>Whether this node knows only that it exists: see <see cref="RecordedEffects"/>.</summary>
+    public bool IsUnknown => Effect.IsEmpty;
 }
 
 /// <summary>
-/// The timers, effects and time of day of a machine: an immutable part of its replicated state. Each change takes
-/// logarithmic time. All nodes must have the same limits, so they are not settings.
+/// The timers, effects, failures and time of day of a machine: an immutable part of its replicated state. Each change
+/// takes logarithmic time. All nodes must have the same limits, so they are not settings.
 /// </summary>
 internal sealed record Agenda
 {
@@ -38,6 +41,9 @@ internal sealed record Agenda
     /// <summary>The version of an image that ends with the time of day and its timers.</summary>
     private const byte UtcVersion = 2;
 
+    /// <summary>The version of an image that has unhandled failures after that.</summary>
+    private const byte FailuresVersion = 3;
+
     private static readonly UTF8Encoding StrictText = new(false, throwOnInvalidBytes: true);
 
     /// <summary>The timers of the cluster's clock, the earliest first.</summary>
@@ -47,7 +53,18 @@ internal sealed record Agenda
     public ImmutableSortedSet<PendingTimer> UtcTimers { get; private init; } = NoTimers();
 
     /// <summary>The latest time of day that an entry had, in Unix milliseconds, or 0.</summary>
-    public long UtcMs { get; private init; }
+    public long UtcMs { get; init; }
+
+    public FailureList Failures { get; init; } = FailureList.Empty;
+
+    /// <summary>The number of effects that this node cannot run, because it does not know their contents.</summary>
+    public int Unknown { get; private init; }
+
+    /// <summary>A hash of the names of the timers and the ids of the effects, which is always at hand.</summary>
+    public ulong Outline { get; private init; }
+
+    /// <summary>The size of the timers and effects.</summary>
+    public long Bytes { get; private init; }
 
     public int TimerCount => ByName.Count;
 
@@ -56,11 +73,9 @@ internal sealed record Agenda
         Comparer<PendingEffect>.Create((one, other) =>
             (one.Id.Index, one.Id.Number).CompareTo((other.Id.Index, other.Id.Number))));
 
-    public bool IsEmpty => ByName.IsEmpty && Effects.IsEmpty && UtcMs == 0;
+    public bool IsEmpty => ByName.IsEmpty && Effects.IsEmpty && UtcMs == 0 && Failures.Count == 0;
 
     private ImmutableDictionary<string, PendingTimer> ByName { get; init; } = [];
-
-    private long Bytes { get; init; }
 
     /// <summary>Reads what <see cref="WriteTo"/> wrote.</summary>
     public static Agenda ReadFrom(Stream image)
@@ -68,7 +83,7 @@ internal sealed record Agenda
         var (agenda, version) = (Empty, image.ReadByte());
         if (version < 0)
             return agenda;
-        if (version is not (ImageVersion or UtcVersion))
+        if (version is not (>= ImageVersion and <= FailuresVersion))
             throw new InvalidDataException($"its timers have the format {version}. Start a newer version");
         using var from = new BinaryReader(image, StrictText, leaveOpen: true);
         ReadTimers(isUtc: false);
@@ -77,7 +92,8 @@ internal sealed record Agenda
         if (version == ImageVersion)
             return agenda;
         ReadTimers(isUtc: true);
-        return agenda.At(from.ReadInt64());
+        agenda = agenda.At(from.ReadInt64());
+        return version == UtcVersion ? agenda : agenda with { Failures = FailureList.Read(Blob()) };
 
         byte[] Blob() => from.ReadBytes(from.ReadInt32());
 
@@ -88,14 +104,16 @@ internal sealed record Agenda
         }
     }
 
-    /// <summary>The time of day for a leader's next entry, or 0 if there has never been one.</summary>
-    public long UtcMsOf(ILeaderInputs? leader) => Math.Max(UtcMs, leader?.UtcMs() ?? 0);
+    /// <summary>The time of day for a leader's next entry. It stands still while the agreed time is behind.</summary>
+    public long UtcMsAt(long agreedMs) => Math.Max(UtcMs, agreedMs);
 
     /// <summary>The agenda after an entry with a time of day, or with 0.</summary>
     public Agenda At(long utcMs) => utcMs > UtcMs ? this with { UtcMs = utcMs } : this;
 
     /// <summary>The timer that has been due for the longest time, or null.</summary>
-    public PendingTimer? FirstDue(long clockMs, long utcMs)
+    /// <param name="clockMs">The cluster's time.</param>
+    /// <param name="utcMs">The agreed time of day, or null. The stored one can be from clocks that were ahead.</param>
+    public PendingTimer? FirstDue(long clockMs, long? utcMs)
     {
         var (late, utcLate) = (clockMs - Timers.Min?.DueMs ?? -1, utcMs - UtcTimers.Min?.DueMs ?? -1);
         return Math.Max(late, utcLate) < 0 ? null : late >= utcLate ? Timers.Min : UtcTimers.Min;
@@ -107,6 +125,8 @@ internal sealed record Agenda
     public PendingTimer? TimerOf(string name) => ByName.GetValueOrDefault(name);
 
     public bool Has(EffectId id) => Effects.Contains(new(id, default));
+
+    public PendingEffect? EffectOf(EffectId id) => Effects.TryGetValue(new(id, default), out var known) ? known : null;
 
     /// <summary>The effects that were emitted after a given one.</summary>
     public IEnumerable<PendingEffect> EffectsAfter(EffectId id)
@@ -127,6 +147,7 @@ internal sealed record Agenda
             Timers = timer.IsUtc ? rest.Timers : rest.Timers.Add(timer),
             UtcTimers = timer.IsUtc ? rest.UtcTimers.Add(timer) : rest.UtcTimers,
             ByName = rest.ByName.Add(timer.Name, timer),
+            Outline = rest.Outline + AgendaHash.OutlineOf(timer),
         };
     }
 
@@ -134,6 +155,8 @@ internal sealed record Agenda
     {
         Bytes = BytesWith(effect.Effect.Length, Effects.Count, MaxEffects, "effects"),
         Effects = Effects.Add(effect),
+        Unknown = Unknown + (effect.IsUnknown ? 1 : 0),
+        Outline = Outline + AgendaHash.OutlineOf(effect),
     };
 
     public Agenda WithoutTimer(string name) => TimerOf(name) is not { } timer ? this : this with
@@ -142,11 +165,16 @@ internal sealed record Agenda
         Timers = Timers.Remove(timer),
         UtcTimers = UtcTimers.Remove(timer),
         ByName = ByName.Remove(name),
+        Outline = Outline - AgendaHash.OutlineOf(timer),
     };
 
-    public Agenda WithoutEffect(EffectId id) => Effects.TryGetValue(new(id, default), out var effect)
-        ? this with { Bytes = Bytes - effect.Effect.Length, Effects = Effects.Remove(effect) }
-        : this;
+    public Agenda WithoutEffect(EffectId id) => EffectOf(id) is not { } effect ? this : this with
+    {
+        Bytes = Bytes - effect.Effect.Length,
+        Effects = Effects.Remove(effect),
+        Unknown = Unknown - (effect.IsUnknown ? 1 : 0),
+        Outline = Outline - AgendaHash.OutlineOf(effect),
+    };
 
     /// <summary>Writes nothing if it is empty. The image is then that of a <c>TypedMachine</c>.</summary>
     public void WriteTo(Stream image)
@@ -154,7 +182,8 @@ internal sealed record Agenda
         if (IsEmpty)
             return;
         using var to = new BinaryWriter(new BufferedStream(image), StrictText, leaveOpen: true);
-        to.Write(UtcMs == 0 ? ImageVersion : UtcVersion);
+        var version = Failures.Count > 0 ? FailuresVersion : UtcMs > 0 ? UtcVersion : ImageVersion;
+        to.Write(version);
         Write(to, Timers);
         to.Write(Effects.Count);
         foreach (var (id, effect) in Effects)
@@ -165,10 +194,15 @@ internal sealed record Agenda
             to.Write(effect.Span);
         }
 
-        if (UtcMs == 0)
+        if (version == ImageVersion)
             return;
         Write(to, UtcTimers);
         to.Write(UtcMs);
+        if (version == UtcVersion)
+            return;
+        var failures = Failures.Write();
+        to.Write(failures.Length);
+        to.Write(failures.Span);
     }
 
     private static void Write(BinaryWriter to, ImmutableSortedSet<PendingTimer> timers)

@@ -11,14 +11,18 @@ internal sealed class AppliedAgenda(MachineCore machine) : IAgenda
 
     public bool HasEffects => !Now.Effects.IsEmpty;
 
+    public bool HasUnknownEffects => Now.Unknown > 0;
+
+    public long UtcMs => Now.UtcMs;
+
+    public FailureList Failures => Now.Failures;
+
     public long? FirstDueMs => Now.Timers.Min?.DueMs;
 
     private Agenda Now => machine.Last.Agenda;
 
-    public long? FirstUtcDueMs(long? aheadMs) => Now.UtcTimers.Min is { } first ? DueMs(first, aheadMs) : null;
+    public long? FirstUtcDueMs(long? aheadMs) => Now.UtcTimers.Min?.DueMs - aheadMs;
 
     public int CountDue(long clockMs, long? aheadMs, int most) => Now.Timers.TakeWhile(one => one.DueMs <= clockMs)
-        .Concat(Now.UtcTimers.TakeWhile(one => DueMs(one, aheadMs) <= clockMs)).Take(most).Count();
-
-    private long? DueMs(PendingTimer utc, long? aheadMs) => utc.DueMs <= Now.UtcMs ? 0 : utc.DueMs - aheadMs;
+        .Concat(Now.UtcTimers.TakeWhile(one => one.DueMs - aheadMs <= clockMs)).Take(most).Count();
 }

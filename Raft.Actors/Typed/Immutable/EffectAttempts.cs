@@ -30,6 +30,9 @@ internal sealed class EffectAttempts
     /// <summary>The clock by which pauses end.</summary>
     public Func<long> NowMs { get; set; } = () => 0;
 
+    /// <summary>Whether <c>raft.hold-effects</c> prevents all attempts.</summary>
+    public bool IsHeld { get; set; }
+
     public static bool IsQuery(ReadOnlyMemory<byte> query) => query.Span is [ProgressMark or FailingMark, ..];
 
     public static ReadOnlyMemory<byte> QueryFor(IEnumerable<EffectId> ids) => ids
@@ -61,6 +64,8 @@ internal sealed class EffectAttempts
             ids.Add(new(from.Number(), from.Number()));
         return (total, ids);
     }
+
+    public bool IsRunning(EffectId id) => _effects.GetValueOrDefault(id).Progress.IsRunning;
 
     public void Set(EffectId id, EffectProgress progress)
     {

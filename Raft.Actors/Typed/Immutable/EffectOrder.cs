@@ -30,8 +30,10 @@ internal static class EffectOrder
     public static MachineEntry Judge(MachineEntry order, Agenda agenda, EffectAttempts? attempts)
     {
         var (id, isRetry) = (order.Effect, order.Cause == EntryCause.Tick);
-        var progress = EffectAttempts.Read(attempts?.Answer(EffectAttempts.QueryFor([id])) ?? default);
-        var obstacle = !agenda.Has(id) ? HasEnded : isRetry && progress is [{ IsRunning: true }] ? IsRunning : null;
+        var obstacle = !agenda.Has(id) ? HasEnded
+            : !isRetry || attempts is null ? null
+            : attempts.IsHeld ? "raft.hold-effects is on"
+            : attempts.IsRunning(id) ? IsRunning : null;
         var verb = isRetry ? "retry" : "give up";
         return obstacle is null ? order : new MachineEntry(EntryCause.Client, TypedBytes.Failure(
             $"{order.Operator} cannot {verb} the effect {id.Index}-{id.Number}: {obstacle}"));

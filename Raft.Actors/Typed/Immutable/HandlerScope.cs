@@ -10,12 +10,17 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class HandlerScope : CommandInputs, IDisposable
 {
+    /// <summary>Why a command did not get the time of day.</summary>
+    public const string NoTime = "there is no time of day now, because no majority confirms the leader's clock. Try "
+        + "again, and correct the nodes' clocks if this lasts";
+
     private readonly CommandInputs? _outer = Current;
     private readonly CultureInfo _culture = CultureInfo.CurrentCulture;
     private readonly MachineCore _machine;
     private readonly CommandContext? _context;
     private int _effects;
     private int _guids;
+    private bool _isUnconfirmed;                // the time in the stamp
 
     /// <summary>Begins a handler. Without a context it can only read.</summary>
     public HandlerScope(MachineCore machine, object state, Agenda agenda, CommandContext? context)
@@ -53,9 +58,22 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
 
     public override DateTimeOffset UtcNow()
     {
-        if (Stamp is not { UtcMs: > 0 })
-            Stamp = new Stamp(Agenda.UtcMsOf(Leader ?? throw NotInTheEntry("time of day")), Stamp?.Seed ?? default);
-        return Stamp.UtcMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(Stamp.UtcMs) : throw NoTime();
+        StampTime();
+        return _isUnconfirmed
+            ? throw (Missing = new CommandFailedException(NoTime) { IsTemporary = true })
+            : DateTimeOffset.FromUnixTimeMilliseconds(Stamp!.UtcMs);
+    }
+
+    /// <summary>
+    /// Gives the entry a time, which a timer for a UTC time needs for its feature level and for its place in a
+    /// snapshot. Any time will do for that, so without an agreed one the stored time stays.
+    /// </summary>
+    public void StampTime()
+    {
+        if (Stamp is { UtcMs: > 0 })
+            return;
+        var agreedMs = (Leader ?? throw NotInTheEntry("time of day")).UtcMs();
+        (Stamp, _isUnconfirmed) = (new Stamp(Agenda.UtcMsAt(agreedMs ?? 1), Stamp?.Seed ?? default), agreedMs is null);
     }
 
     public override Guid NewGuid()
@@ -83,12 +101,6 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     private Exception NotInTheEntry(string what) => Missing = new InvalidDataException(
         $"the entry has no {what}, because the handler asked for none on its leader. The data is not damaged: keep "
         + "the old handler, and use UtcNow, NewGuid() and StartTimerAt in a new Version of the command");
-
-    private Exception NoTime() => Missing = new CommandFailedException(
-        "there is no time of day yet, because no majority confirms the leader's clock. Correct the nodes' clocks")
-    {
-        IsTemporary = true,
-    };
 
     private static void Use(CultureInfo culture)
     {

@@ -23,12 +23,14 @@ internal sealed class Handlers
     public Handlers(TypedBytes bytes, Type state)
     {
         (Bytes, State) = (bytes, state);
-        _version = Check(state, "State");
+        (_version, Failures) = (Check(state, "State"), new FailureHandlers(this));
     }
 
     public TypedBytes Bytes { get; }
 
     public Type State { get; }
+
+    public FailureHandlers Failures { get; }
 
     /// <summary>Decides about a type or a snapshot that would lose something.</summary>
     public TypeChecks Checks { get; } = new();
@@ -61,6 +63,12 @@ internal sealed class Handlers
     {
         _isClosed = true;
         Checks.LogTo(warn);
+    }
+
+    public void CheckIsOpen()
+    {
+        if (_isClosed)
+            throw new InvalidOperationException("Only the constructor of a state machine can register handlers");
     }
 
     public void AddCommand(RequestHandler handler) =>
@@ -119,8 +127,7 @@ internal sealed class Handlers
 
     private int Add<T>(Dictionary<string, T> all, Type type, Type reply, T handler)
     {
-        if (_isClosed)
-            throw new InvalidOperationException("Only the constructor of a state machine can register handlers");
+        CheckIsOpen();
         var name = TypeNames.KeyOf(type);
         if (!TypeNames.Below(type).ContainsKey(name))
             throw new InvalidOperationException(type.IsAbstract

@@ -20,6 +20,15 @@ internal sealed record MachineStep(object State, Agenda Agenda)
 
     /// <summary>The effect that an operator has retried or given up, or null.</summary>
     public EffectId? Ordered { get; init; }
+
+    /// <summary>Whether the command's handler has emitted an effect on this node.</summary>
+    public bool HasEmitted { get; init; }
+
+    /// <summary>How these effects differ from those that the entry has recorded, or null.</summary>
+    public string? Disagreement { get; init; }
+
+    /// <summary>Whether the failure is no outcome of the command, which its client can send again.</summary>
+    public bool IsDeferred { get; init; }
 }
 
 /// <summary>
@@ -28,9 +37,6 @@ internal sealed record MachineStep(object State, Agenda Agenda)
 /// </summary>
 internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsal
 {
-    /// <summary>The beginning of the reason if a timer or an effect stays although its command has failed.</summary>
-    private const string NoRoom = "there is no room now: ";
-
     private const int MaxReasonLength = 1000;
     private const long PostponeMs = 10_000;
 
@@ -45,6 +51,12 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
 
     /// <summary>The attempts of the effects while this node runs them, or null.</summary>
     public EffectAttempts? Attempts { get; set; }
+
+    /// <summary>The name of the group, for the ids of effects.</summary>
+    public string Group { get; set; } = "";
+
+    /// <summary>Whether the applied log has the level <see cref="Protocol.FeatureLevel.Records"/>.</summary>
+    public bool Records { get; set; }
 
     /// <summary>The step of the last applied entry.</summary>
     public MachineStep Last
@@ -78,28 +90,12 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     public Rehearsed Rehearse(
         CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader = null)
     {
-        var (before, entry) = (_ahead ?? Last, MachineEntry.Read(command));
-        if (!isInLog)
-            entry = Decide(entry with { Stamp = null }, before.Agenda, context.ClockMs, leader);
-        var step = Next(before, context, entry, isInLog, out var thrown, isInLog ? null : leader);
-        if (entry.Cause != EntryCause.Client && IsTemporary(thrown))
-        {
-            // No caller would send this command again.
-            var cause = entry.Cause == EntryCause.Timer ? EntryCause.Postponed : EntryCause.Client;
-            entry = new MachineEntry(cause, TypedBytes.Failure(NoRoom + step.Failure), entry.Timer)
-            {
-                Stamp = entry.Stamp,
-            };
-            step = Next(before, context, entry, isInLog, out _);
-        }
-        else if (!isInLog && step.Failure is { } reason)
-            entry = entry with { Command = TypedBytes.Failure(reason) };
-        else if (!isInLog && entry.Cause == EntryCause.Client)
-            entry = entry with { Command = TypedBytes.Succeeded(entry.Command) };
-        entry = entry with { Stamp = step.Stamp ?? entry.Stamp };
+        var (entry, step, thrown) = isInLog
+            ? new Drafted(default, Replay(Ahead, context, command, leader?.Records ?? Records))
+            : new EntryDraft(this, Ahead, context, leader).Of(MachineEntry.Read(command));
         _rehearsed.Enqueue((context, _ahead = step));
         var bug = thrown is CommandFailedException ? null : thrown;
-        return new Rehearsed(entry.Write(), step.ReplyBytes, step.Failure, bug);
+        return new Rehearsed(isInLog ? command : entry.Write(), step.ReplyBytes, step.Failure, bug, step.IsDeferred);
     }
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
@@ -110,10 +106,12 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         else
         {
             Begin();
-            Last = Next(Last, context, MachineEntry.Read(command), isInLog: true, out _);
+            Last = Replay(Last, context, command, Records);
         }
 
-        return Last.Failure is { } reason ? throw new CommandFailedException(reason) : Last.ReplyBytes;
+        return Last.Failure is { } reason
+            ? throw new CommandFailedException(reason) { IsTemporary = Last.IsDeferred }
+            : Last.ReplyBytes;
     }
 
     /// <summary>Answers a query from a step. It is thread-safe.</summary>
@@ -156,37 +154,20 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         Last = new MachineStep(read.Value ?? throw read.UnreadableState(), Agenda.ReadFrom(image));
     }
 
-    /// <summary>
-    /// Only the leader compares times, and the log names the timer. So a version with other delays replays the same
-    /// commands. The second result of an effect becomes an entry that does nothing.
-    /// </summary>
-    private MachineEntry Decide(MachineEntry proposed, Agenda agenda, long clockMs, ILeaderInputs? leader)
-    {
-        if (proposed.Operator is not null)
-            return EffectOrder.Judge(proposed, agenda, Attempts);
-        if (proposed.Cause == EntryCause.Client || (proposed.Cause == EntryCause.Effect && agenda.Has(proposed.Effect)))
-            return proposed;
-        var utcMs = agenda.UtcTimers.IsEmpty ? 0 : agenda.UtcMsOf(leader);
-        return proposed.Cause == EntryCause.Tick && agenda.FirstDue(clockMs, utcMs) is { } first
-            ? new MachineEntry(EntryCause.Timer, Timer: first.Name) { Stamp = first.IsUtc ? new(utcMs, default) : null }
-            : new MachineEntry(EntryCause.Tick);
-    }
-
-    private static bool IsTemporary(Exception? thrown) =>
-        thrown?.GetBaseException() is OutOfMemoryException or CommandFailedException { IsTemporary: true };
-
-    private static string Short(string reason) =>
+    public static string Short(string reason) =>
         reason.Length > MaxReasonLength ? $"{reason[..MaxReasonLength]}…" : reason;
 
     /// <summary>A timer and an effect end with their entry, also if its command fails.</summary>
-    private MachineStep Next(
+    public MachineStep Next(
         MachineStep before, CommandContext context, MachineEntry entry, bool isInLog, out Exception? thrown,
         ILeaderInputs? leader = null)
     {
         thrown = null;
+        if (entry.Cause is EntryCause.ResetTime or EntryCause.Dismiss)
+            return MachineOrders.Apply(before, entry);
         var (agenda, command) = entry.Cause switch
         {
-            EntryCause.Client => (before.Agenda, entry.Command),
+            EntryCause.Client or EntryCause.Deferred => (before.Agenda, entry.Command),
             EntryCause.Timer when before.Agenda.TimerOf(entry.Timer) is { } timer =>
                 (before.Agenda.WithoutTimer(timer.Name), entry.Command.IsEmpty ? timer.Command : entry.Command),
             EntryCause.Postponed when before.Agenda.TimerOf(entry.Timer) is { } timer =>
@@ -198,6 +179,8 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             _ => (before.Agenda, default),
         };
         agenda = agenda.At(entry.Stamp?.UtcMs ?? 0);
+        if (entry.Unhandled is { } unhandled)
+            agenda = agenda with { Failures = agenda.Failures.With(unhandled) };
         var failure = TypedBytes.ReasonIn(command);
         try
         {
@@ -226,7 +209,18 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         {
             Failure = failure,
             Ordered = entry.Operator is null ? null : entry.Effect,
+            IsDeferred = entry.Cause == EntryCause.Deferred,
         };
+    }
+
+    /// <summary>Applies an entry of the log. From the level for records on, it has exactly the recorded effects.</summary>
+    private MachineStep Replay(MachineStep before, CommandContext context, ReadOnlyMemory<byte> payload, bool records)
+    {
+        var entry = MachineEntry.Read(payload);
+        var step = Next(before, context, entry, isInLog: true, out _);
+        return !entry.Effects.IsEmpty || (records && step.HasEmitted)
+            ? RecordedEffects.Adopt(step, context.Index, entry.Effects, handlers)
+            : step;
     }
 
     private MachineStep Run(
@@ -245,6 +239,8 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         return new MachineStep(scope.State, scope.Agenda.At(scope.Stamp?.UtcMs ?? 0))
         {
             Stamp = scope.Stamp,
+            HasEmitted = scope.Agenda.Effects != agenda.Effects,
+            Ordered = entry.Operator is null ? null : entry.Effect,
             Command = known,
             CommandBytes = command,
             Reply = reply,

@@ -15,8 +15,17 @@ internal enum EntryCause : byte
     /// <summary>An effect is done.</summary>
     Effect = 6,
 
-    /// <summary>There is no room for the command of a timer, so it fires again later.</summary>
+    /// <summary>The command of a timer cannot be applied now, so it fires again later.</summary>
     Postponed = 7,
+
+    /// <summary>A command has needed the time of day, and there was none. Its client can send it again.</summary>
+    Deferred = 16,
+
+    /// <summary>An operator sets the stored time of day to the agreed one, which is in the stamp.</summary>
+    ResetTime = 17,
+
+    /// <summary>An operator dismisses the unhandled failures up to the index in the effect's id.</summary>
+    Dismiss = 18,
 }
 
 /// <summary>What a leader has read for a command, so that the other nodes and later replays get the same.</summary>
@@ -27,7 +36,8 @@ internal sealed record Stamp(long UtcMs, ReadOnlyMemory<byte> Seed);
 /// <summary>The payload of an entry in the log of a <see cref="RaftMachine{TState}"/>.</summary>
 /// <param name="Cause">Why there is an entry.</param>
 /// <param name="Command">
-/// The command, or its <see cref="TypedBytes.Failure"/>. Empty if the timer has it, or if there is none.
+/// The command, or its <see cref="TypedBytes.Failure"/>. Empty if the timer has it, or if there is none. After a
+/// failure it can be the command from a handler of <see cref="FailureHandlers"/>.
 /// </param>
 /// <param name="Timer">The name of the timer, or that of the <see cref="Operator"/>.</param>
 /// <param name="Effect">The id of the effect.</param>
@@ -37,8 +47,20 @@ internal readonly record struct MachineEntry(
     /// <summary>The first byte of a payload that has a stamp, and then one of the other forms.</summary>
     private const byte Stamped = 8;
 
+    /// <summary>
+    /// The first byte of a payload that has effects or a failure, and then one of the other forms. It needs
+    /// <see cref="Protocol.FeatureLevel.Records"/>, as the causes from <see cref="EntryCause.Deferred"/> on do.
+    /// </summary>
+    private const byte Recorded = 31;
+
     /// <summary>The stamp, or null. It needs <see cref="Protocol.FeatureLevel.Stamps"/>.</summary>
     public Stamp? Stamp { get; init; }
+
+    /// <summary>What the command has emitted on its leader, or no bytes: see <see cref="RecordedEffects"/>.</summary>
+    public ReadOnlyMemory<byte> Effects { get; init; }
+
+    /// <summary>What the entry adds to the list of failures, or null.</summary>
+    public UnhandledFailure? Unhandled { get; init; }
 
     /// <summary>
     /// Who has ordered this for an effect, or null. With <see cref="EntryCause.Tick"/> it is retried now, and with
@@ -48,6 +70,27 @@ internal readonly record struct MachineEntry(
 
     public static MachineEntry Read(ReadOnlyMemory<byte> payload)
     {
+        if (payload.Span is not [Recorded, ..])
+            return ReadStamped(payload);
+        var from = new CompactReader(payload[1..]);
+        var (effects, unhandled, rest) = (from.Blob(), from.Flag() ? UnhandledFailure.Read(ref from) : null, from.Blob());
+        return from.Complete
+            ? ReadStamped(rest) with { Effects = effects, Unhandled = unhandled }
+            : new MachineEntry(EntryCause.Client, payload);
+    }
+
+    public ReadOnlyMemory<byte> Write()
+    {
+        var rest = Stamp is null ? WritePlain() : new CompactWriter(Command.Length + 64)
+            .Byte(Stamped).Number(Stamp.UtcMs).Blob(Stamp.Seed.Span).Blob(WritePlain().Span).Written;
+        if (Effects.IsEmpty && Unhandled is null)
+            return rest;
+        var to = new CompactWriter(Effects.Length + rest.Length + 16).Byte(Recorded).Blob(Effects.Span);
+        return (Unhandled?.WriteTo(to.Flag(true)) ?? to.Flag(false)).Blob(rest.Span).Written;
+    }
+
+    private static MachineEntry ReadStamped(ReadOnlyMemory<byte> payload)
+    {
         if (payload.Span is not [Stamped, ..])
             return ReadPlain(payload);
         var from = new CompactReader(payload[1..]);
@@ -55,13 +98,10 @@ internal readonly record struct MachineEntry(
         return from.Complete ? ReadPlain(rest) with { Stamp = stamp } : new MachineEntry(EntryCause.Client, payload);
     }
 
-    public ReadOnlyMemory<byte> Write() => Stamp is null ? WritePlain() : new CompactWriter(Command.Length + 64)
-        .Byte(Stamped).Number(Stamp.UtcMs).Blob(Stamp.Seed.Span).Blob(WritePlain().Span).Written;
-
     private static MachineEntry ReadPlain(ReadOnlyMemory<byte> payload)
     {
         var from = new CompactReader(payload);
-        return (EntryCause)from.Byte() is >= EntryCause.Tick and <= EntryCause.Postponed and var cause
+        return (EntryCause)from.Byte() is >= EntryCause.Tick and var cause && Enum.IsDefined(cause)
             && new MachineEntry(cause, from.Blob(), from.Text(), new(from.Number(), from.Number())) is var entry
             && from.Complete
                 ? entry

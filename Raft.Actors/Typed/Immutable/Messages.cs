@@ -44,6 +44,11 @@ public readonly record struct RaftDone;
 /// <param name="Cancel">Cancelled after the effect's timeout, and when the node loses its leadership.</param>
 public sealed record RaftEffectRun(string Id, int Attempt, CancellationToken Cancel);
 
+/// <summary>A timer or an effect that has ended without the command that it was meant to apply.</summary>
+/// <param name="Name">The name of the timer, or the <see cref="RaftEffectRun.Id"/> of the effect.</param>
+/// <param name="Reason">Why the command has failed, or who has given the effect up. It is text for people.</param>
+public sealed record RaftFailure(string Name, string Reason);
+
 /// <summary>A state of a <see cref="RaftMachine{TState}"/>, and the command that has led to it.</summary>
 /// <param name="Index">The position in the log. It never decreases within one feed.</param>
 /// <param name="State">The whole state. It is immutable, so you can keep it.</param>

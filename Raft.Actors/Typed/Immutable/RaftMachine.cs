@@ -71,6 +71,7 @@ public abstract class RaftMachine : IObjectMachine
         ChecksSnapshots = () => true,
         Rehearsal = Core,
         Agenda = new AppliedAgenda(Core),
+        Configure = members => Core.Records = members.LibraryLevel >= Protocol.FeatureLevel.Records,
         Copies = 2,
     };
 
@@ -130,6 +131,33 @@ public abstract class RaftMachine : IObjectMachine
             typeof(TEffect), (effect, run) => handler((TEffect)effect, run), concurrency,
             timeout ?? TimeSpan.FromSeconds(30)));
 
+    /// <summary>
+    /// Registers what follows when an operator gives up an effect:
+    /// <c>OnGivenUp((Ship ship, RaftFailure _) =&gt; new NotShipped(ship.Parcel))</c>. Without a handler, the effect is
+    /// listed as an unhandled failure. An attempt may have done its work, or may still be running.
+    /// </summary>
+    /// <typeparam name="TEffect">The effect, or a base type such as <see cref="IRaftEffect"/>.</typeparam>
+    /// <param name="handler">
+    /// Returns a command, which is applied once, with the order; or null if nothing has to be done. It runs only on
+    /// the leader, and can read the state.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The type has such a handler already.</exception>
+    protected void OnGivenUp<TEffect>(Func<TEffect, RaftFailure, IAnyRaftCommand?> handler)
+        where TEffect : IRaftEffect => Core.Handlers.Failures.Add(isEffect: true, handler);
+
+    /// <summary>
+    /// Registers what follows when the command of a timer, or one that an effect has returned, fails. Without a
+    /// handler, it is listed as an unhandled failure. A client's command never comes here: the client gets the reason.
+    /// </summary>
+    /// <typeparam name="TCommand">The command, or a base type such as <see cref="IAnyRaftCommand"/>.</typeparam>
+    /// <param name="handler">
+    /// Returns a command, which is applied once in place of the failed one; or null if nothing has to be done. It runs
+    /// only on the leader, and can read the state.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The type has such a handler already.</exception>
+    protected void OnFailed<TCommand>(Func<TCommand, RaftFailure, IAnyRaftCommand?> handler)
+        where TCommand : IAnyRaftCommand => Core.Handlers.Failures.Add(isEffect: false, handler);
+
     /// <summary>Applies a command once, after a delay. It replaces a timer with the same name.</summary>
     /// <param name="name">The timer's name, with at most 256 characters.</param>
     /// <param name="delay">The delay by the cluster's clock, which stands still without a leader.</param>
@@ -147,8 +175,8 @@ public abstract class RaftMachine : IObjectMachine
     }
 
     /// <summary>
-    /// Applies a command once, when <see cref="CommandContext.UtcNow"/> has reached a time. Restarts and elections
-    /// before then do not delay it. It replaces a timer with the same name.
+    /// Applies a command once, when the clocks of a majority have reached a time. Restarts and elections before
+    /// then do not delay it. It replaces a timer with the same name.
     /// </summary>
     /// <param name="name">The timer's name, with at most 256 characters.</param>
     /// <param name="due">The time. If it has passed, the timer fires at once.</param>
@@ -159,7 +187,7 @@ public abstract class RaftMachine : IObjectMachine
     protected void StartTimerAt(string name, DateTimeOffset due, IAnyRaftCommand command)
     {
         var scope = HandlerScope.ToChange(Core);
-        scope.UtcNow();                         // an entry with a time has the feature level that the timer needs
+        scope.StampTime();
         var dueMs = due.ToUnixTimeMilliseconds() + (due.UtcTicks % TimeSpan.TicksPerMillisecond == 0 ? 0 : 1);
         var timer = new PendingTimer(name, dueMs, Core.Handlers.WriteCommand(command), IsUtc: true);
         scope.Agenda = scope.Agenda.With(timer);
@@ -225,18 +253,24 @@ public abstract class RaftMachine : IObjectMachine
         return _size = Core.Look(nameof(EstimatedBytes), this, static own => own.EstimatedBytes, _size);
     }
 
-    /// <summary>Leaves out the timers, whose delays can differ between versions.</summary>
+    /// <summary>Version 0.4.0 hashes only the state, so the timers and effects count from the level for records on.</summary>
     private sealed class JsonHash(MachineCore core) : IImmutableState
     {
         public Func<(ulong Hash, long Bytes)> CaptureHash()
         {
-            var state = core.Last.State;
-            return () => new StreamedState(core.Handlers.Bytes.Format!, state, core.Handlers.State).Digest;
+            var (state, agenda) = (core.Last.State, core.Records ? core.Last.Agenda : Agenda.Empty);
+            return () =>
+            {
+                var own = new StreamedState(core.Handlers.Bytes.Format!, state, core.Handlers.State).Digest;
+                var pending = AgendaHash.Of(agenda, core.Handlers);
+                return (own.Hash + pending.Hash, own.Bytes + pending.Bytes);
+            };
         }
     }
 
     private sealed class ScopedHash(MachineCore core, IHashedState machine) : IHashedState
     {
-        public ulong StateHash => core.Look(nameof(StateHash), machine, static own => own.StateHash, 0UL);
+        public ulong StateHash => core.Look(nameof(StateHash), machine, static own => own.StateHash, 0UL)
+            + (core.Records ? core.Last.Agenda.Outline : 0);
     }
 }

@@ -13,6 +13,12 @@ public sealed class StampSpecs : ILeaderInputs
     private long? _utcMs = 1000;
     private byte _seed;
 
+    public bool Records { get; private set; } = true;
+
+    public int MaxCommandBytes => 1000;
+
+    public long SpareBytes => 1000;
+
     private RaftList<Note> Written => (RaftList<Note>)_leader.Last.State;
 
     [Fact]
@@ -29,26 +35,87 @@ public sealed class StampSpecs : ILeaderInputs
         Assert.Equal([At(1000), At(2000)], Written.Select(note => note.At));
     }
 
-    [Theory]
-    [InlineData(400L)]
-    [InlineData(null)]
-    public void The_time_stays_after_a_snapshot_if_the_clock_is_behind_or_in_doubt(long? utcMs)
+    [Fact]
+    public void The_time_stays_after_a_snapshot_if_the_clocks_are_behind()
     {
         Commit(new Dated("a"));
         Restart();
 
-        _utcMs = utcMs;
+        _utcMs = 400;
         Commit(new Dated("b"));
 
         Assert.Equal(At(1000), Written[1].At);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Without_an_agreed_time_a_command_gets_none_and_is_deferred_if_all_members_know_that(bool records)
+    {
+        Commit(new Dated("a"));
+
+        (_utcMs, Records) = (null, records);
+        var rehearsed = Commit(new Dated("b"));
+
+        Assert.Equal((HandlerScope.NoTime, records, 1), (rehearsed.Failure, rehearsed.IsDeferred, Written.Count));
+    }
+
     [Fact]
-    public void A_command_fails_if_there_has_never_been_a_time()
+    public void A_timer_for_a_UTC_time_starts_without_an_agreed_time_and_fires_only_with_one()
     {
         _utcMs = null;
+        Commit(new Remind("a", At(0)));
+        Restart();
 
-        Assert.Contains("no time of day yet", Commit(new Dated("a")).Failure, StringComparison.Ordinal);
+        Commit(Tick);
+        Assert.Empty(Written);
+        _utcMs = 1000;
+        Commit(Tick);
+
+        Assert.Equal(At(1000), Assert.Single(Written).At);
+    }
+
+    [Fact]
+    public void After_the_clocks_were_ahead_a_timer_waits_for_the_agreed_time()
+    {
+        _utcMs = 90_000;
+        Commit(new Dated("ahead"));
+        _utcMs = 1000;
+        Commit(new Remind("a", At(2000)));
+
+        Commit(Tick);
+        Assert.Single(Written);
+        _utcMs = 2000;
+        Commit(Tick);
+
+        Assert.Equal([At(90_000), At(90_000)], Written.Select(note => note.At));
+    }
+
+    [Fact]
+    public void A_reset_brings_the_time_back_on_all_nodes_but_only_to_an_agreed_one()
+    {
+        var follower = new Planner().Core;
+        _utcMs = 90_000;
+        Commit(new Dated("ahead"));
+
+        _utcMs = null;
+        Assert.True(Commit(MachineOrders.ResetTime("ana")).IsDeferred);
+        _log.RemoveAt(1);
+        _utcMs = 1000;
+        var reset = Commit(MachineOrders.ResetTime("ana"));
+        Commit(new Dated("after"));
+        _log.ForEach(entry => follower.Apply(entry.Context, entry.Payload));
+
+        Assert.Equal(89_000, MachineOrders.AmountIn(new(2, 1, reset.Result)));
+        Assert.Equal((At(1000), 1000), (Written[1].At, follower.Last.Agenda.UtcMs));
+    }
+
+    [Fact]
+    public void A_reset_is_rejected_while_a_member_could_not_read_it()
+    {
+        Records = false;
+
+        Assert.Contains("on all members", Commit(MachineOrders.ResetTime("ana")).Failure, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -132,6 +199,8 @@ public sealed class StampSpecs : ILeaderInputs
         Assert.DoesNotContain("UtcNow", Newtonsoft.Json.JsonConvert.SerializeObject(context), StringComparison.Ordinal);
         Assert.Throws<CommandFailedException>(() => context.UtcNow);
     }
+
+    bool ILeaderInputs.MayUse(int level) => true;
 
     long? ILeaderInputs.UtcMs() => _utcMs;
 

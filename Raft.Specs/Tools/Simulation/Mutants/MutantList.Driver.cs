@@ -208,7 +208,7 @@ internal static partial class MutantList
         new("sends entries to a version without the library's level", nameof(FeatureLevels),
             "Math.Min(OfLog.Library, FeatureLevel.Stamps)", "0")
         { IsForSpecs = true, Spec = nameof(FeatureLevelSpecs) },
-        new("believes its own time of day", nameof(WallClock), "own - now) ? 1 : 0)", "own - now) ? 1 : 1)"),
+        new("believes its own time of day", nameof(WallClock), "offsetMs) ? 1 : 0)", "offsetMs) ? 1 : 1)"),
         new("trusts the levels from before its election", nameof(Candidate), "replica.Levels.Forget();", "")
         {
             IsForSpecs = true,

@@ -1,0 +1,17 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>The clock of another member, as the leader sees it.</summary>
+/// <param name="Node">The member.</param>
+/// <param name="DifferenceMs">Its time of day minus the leader's. It includes the delay of a reply.</param>
+/// <param name="IsWrong">Whether a majority confirms the leader's clock, and none confirms this one.</param>
+internal sealed record PeerClock(NodeId Node, long DifferenceMs, bool IsWrong);
+
+/// <summary>What the leader of a <c>RaftMachine</c> knows about the time of day. Only it hears all clocks.</summary>
+/// <param name="IsConfirmed">Whether a majority confirms its clock; null if no majority has told a time.</param>
+/// <param name="StoredAheadMs">
+/// How far <c>Context.UtcNow</c> is ahead of the agreed time; 0 if that is within what agreeing clocks can differ.
+/// </param>
+/// <param name="Peers">The members that have told their time recently.</param>
+internal sealed record ClockReport(bool? IsConfirmed, long StoredAheadMs, IReadOnlyList<PeerClock> Peers);

@@ -1,0 +1,129 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>What the log gets for a proposal, what that entry does, and the exception of its handler, if any.</summary>
+internal readonly record struct Drafted(MachineEntry Entry, MachineStep Step, Exception? Thrown = null);
+
+/// <summary>
+/// Turns a proposal into an entry on the leader. All that only a leader may decide goes into it: which timer fires,
+/// whether the command succeeds, its time, its effects, and what follows from a failure.
+/// </summary>
+/// <param name="machine">The state machine.</param>
+/// <param name="before">The step that the entry follows.</param>
+/// <param name="context">The context that it will have.</param>
+/// <param name="leader">What only the leader knows, or null.</param>
+internal readonly struct EntryDraft(
+    MachineCore machine, MachineStep before, CommandContext context, ILeaderInputs? leader)
+{
+    /// <summary>The beginning of the reason if a timer or an effect stays although its command has failed.</summary>
+    private const string NotNow = "it cannot be applied now: ";
+
+    private bool Records => leader is { Records: true };
+
+    public Drafted Of(MachineEntry proposed)
+    {
+        var entry = Decide(proposed with { Stamp = null, Effects = default, Unhandled = null });
+        var first = Try(entry);
+        return entry.Cause != EntryCause.Client && first.Entry.Cause == entry.Cause
+            && FailureHandlers.In(before.Agenda, entry, first.Step.Failure, context.Index, machine.Group) is { } ended
+            ? Handle(entry, first, ended.Failure, ended.Subject)
+            : first;
+    }
+
+    private static bool IsTemporary(Exception? thrown) =>
+        thrown?.GetBaseException() is OutOfMemoryException or CommandFailedException { IsTemporary: true };
+
+    /// <summary>The second result of an effect becomes an entry that does nothing.</summary>
+    private MachineEntry Decide(MachineEntry proposed) => proposed switch
+    {
+        { Cause: EntryCause.Client } => proposed,
+        { Operator: not null } => EffectOrder.Judge(proposed, before.Agenda, machine.Attempts),
+        { Cause: EntryCause.Effect } when before.Agenda.Has(proposed.Effect) => proposed,
+        { Cause: EntryCause.ResetTime or EntryCause.Dismiss } => MachineOrders.Judge(proposed, leader),
+        { Cause: EntryCause.Tick } => FireTimer(before.Agenda, context.ClockMs),
+        _ => new MachineEntry(EntryCause.Tick),
+    };
+
+    /// <summary>
+    /// Only the leader compares times, and the log names the timer. So a version with other delays replays the same
+    /// commands.
+    /// </summary>
+    private MachineEntry FireTimer(Agenda agenda, long clockMs)
+    {
+        var utcMs = agenda.UtcTimers.IsEmpty ? null : leader?.UtcMs();
+        if (agenda.FirstDue(clockMs, utcMs) is not { } first)
+            return new MachineEntry(EntryCause.Tick);
+        var stamp = first.IsUtc ? new Stamp(agenda.UtcMsAt(utcMs!.Value), default) : null;
+        return new MachineEntry(EntryCause.Timer, Timer: first.Name) { Stamp = stamp };
+    }
+
+    /// <summary>Runs the command of an entry, and writes its outcome into the entry.</summary>
+    private Drafted Try(MachineEntry entry)
+    {
+        var step = machine.Next(before, context, entry, isInLog: false, out var thrown, leader);
+        if (entry.Cause != EntryCause.Client && IsTemporary(thrown))
+            return Postpone(entry, step.Failure!) with { Thrown = thrown };
+        if (step.Failure is { } reason)
+        {
+            entry = entry with { Command = TypedBytes.Failure(reason) };
+            return thrown is not null && reason == HandlerScope.NoTime && Records
+                ? WithoutCommand(entry with { Cause = EntryCause.Deferred })
+                : new(entry, step, thrown);
+        }
+
+        var command = entry.Cause == EntryCause.Client ? TypedBytes.Succeeded(entry.Command) : entry.Command;
+        entry = entry with { Command = command, Stamp = step.Stamp ?? entry.Stamp };
+        if (!step.HasEmitted || !Records)
+            return new(entry, step);
+        var roomBytes = Math.Min(leader!.MaxCommandBytes - command.Length, leader.SpareBytes);
+        entry = entry with { Effects = RecordedEffects.Write(step.Agenda, context.Index, roomBytes) };
+        return new(entry, RecordedEffects.Adopt(step, context.Index, entry.Effects, machine.Handlers));
+    }
+
+    /// <summary>Keeps the timer or the effect of an entry, because no caller would send its command again.</summary>
+    private Drafted Postpone(MachineEntry entry, string reason) => WithoutCommand(new MachineEntry(
+        entry.Cause == EntryCause.Timer ? EntryCause.Postponed : EntryCause.Client,
+        TypedBytes.Failure(NotNow + reason), entry.Timer)
+    {
+        Stamp = entry.Stamp,
+    });
+
+    /// <summary>Puts the command of the failure's handler into the entry, or else the failure itself.</summary>
+    private Drafted Handle(MachineEntry entry, Drafted first, UnhandledFailure failure, ReadOnlyMemory<byte> subject)
+    {
+        ReadOnlyMemory<byte> command;
+        try
+        {
+            using var scope = new HandlerScope(machine, before.State, before.Agenda, null);
+            if (machine.Handlers.Failures.For(failure, subject) is not { } handler)
+                return Unhandled(first, failure);
+            if (handler() is not { } next)
+                return first;
+            command = machine.Handlers.WriteCommand(next);
+        }
+        catch (Exception broken)
+        {
+            var problem = $"its handler threw {broken.GetType().Name}: {broken.Message}";
+            return Unhandled(first with { Thrown = broken }, failure, MachineCore.Short(problem));
+        }
+
+        var name = TypedBytes.NameIn(command);
+        if (command.Length > leader?.MaxCommandBytes)
+            return Unhandled(first, failure, $"the command '{name}' was larger than raft.max-command-size");
+        if (leader?.MayUse(TypedBytes.LevelIn(command)) == false)
+            return Postpone(entry, $"the command '{name}' for its failure needs an upgrade of all members");
+        var second = Try(entry with { Command = command });
+        return second.Entry.Cause == entry.Cause && second.Step.Failure is { } reason
+            ? Unhandled(first with { Thrown = second.Thrown }, failure, $"the command '{name}' failed too: {reason}")
+            : second with { Thrown = second.Thrown ?? first.Thrown };
+    }
+
+    private Drafted Unhandled(Drafted first, UnhandledFailure failure, string? then = null)
+    {
+        var listed = then is null ? failure : failure with { Reason = $"{failure.Reason}. Then {then}" };
+        return Records ? WithoutCommand(first.Entry with { Unhandled = listed }) with { Thrown = first.Thrown } : first;
+    }
+
+    /// <summary>For an entry that runs no handler.</summary>
+    private Drafted WithoutCommand(MachineEntry entry) =>
+        new(entry, machine.Next(before, context, entry, isInLog: false, out _));
+}
