@@ -16,6 +16,7 @@ namespace Raft.AspNetCore;
 [JsonSerializable(typeof(ResetBody))]
 [JsonSerializable(typeof(LogBody))]
 [JsonSerializable(typeof(HashBody))]
+[JsonSerializable(typeof(EffectIdsBody))]
 [JsonSerializable(typeof(FeedFrame))]
 [JsonSerializable(typeof(DashboardBody))]
 [JsonSerializable(typeof(ProblemBody))]

@@ -15,13 +15,14 @@ internal static class CommandText
     public static CommandBody BodyOf(string text) => new("command", Change: text);
 
     /// <summary>The text of the payload of an entry.</summary>
-    public static string Of(ReadOnlyMemory<byte> payload, string group)
+    public static string Of(ReadOnlyMemory<byte> payload, string group, bool isWhole = false)
     {
         var entry = MachineEntry.Read(payload);
-        var (effect, result) = (entry.Effect.In(group), entry.Command.IsEmpty ? "" : $": {Of(entry.Command)}");
+        var command = Of(entry.Command, isWhole);
+        var (effect, result) = (entry.Effect.In(group), entry.Command.IsEmpty ? "" : $": {command}");
         return entry switch
         {
-            { Cause: EntryCause.Client } => Of(entry.Command),
+            { Cause: EntryCause.Client } => command,
             { Cause: EntryCause.Tick, Operator: { } who } => $"{who} retries the effect {effect}",
             { Operator: { } who } => $"{who} gives up the effect {effect}",
             { Cause: EntryCause.Effect } => $"the effect {effect} is done{result}",
@@ -31,14 +32,15 @@ internal static class CommandText
         };
     }
 
-    /// <summary>The name and the beginning of the JSON of a command or an effect; or else its size.</summary>
-    public static string Of(ReadOnlyMemory<byte> typed)
+    /// <summary>The name and the JSON of a command or an effect, or its beginning; or else its size.</summary>
+    public static string Of(ReadOnlyMemory<byte> typed, bool isWhole = false)
     {
         if (TypedBytes.ReasonIn(typed) is { } reason)
             return $"rejected: {reason}";
         if (TypedBytes.NameIn(typed) is not { } name)
             return $"{typed.Length} bytes";
-        return JsonOf(typed) is { Length: > 0 } json ? $"{name} {json}" : $"{name} ({typed.Length} bytes)";
+        var json = isWhole ? Encoding.UTF8.GetString(TypedBytes.JsonIn(typed).Span) : JsonOf(typed);
+        return json.Length > 0 ? $"{name} {json}" : $"{name} ({typed.Length} bytes)";
     }
 
     /// <summary>The beginning of the JSON of a command or an effect.</summary>

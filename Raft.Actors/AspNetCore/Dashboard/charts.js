@@ -67,16 +67,17 @@ export class Graphs {
     this.latency = byId("latency");
   }
 
-  show(model) {
-    const last = model.samples.at(-1);
-    setText(byId("rate-now"), last ? `${count(Math.round(last.rate))}/s` : "–");
+  /** @param {{rate: number | null, latency: number | null}[]} samples one for each second */
+  show(samples) {
+    const last = samples.at(-1);
+    setText(byId("rate-now"), last?.rate != null ? `${count(Math.round(last.rate))}/s` : "–");
     setText(byId("latency-now"), last?.latency != null ? milliseconds(last.latency) : "–");
-    graph(this.rate, model.samples.map((sample) => sample.rate), (value) => count(Math.round(value)), 4);
-    graph(this.latency, model.samples.map((sample) => sample.latency), milliseconds, 4);
+    graph(this.rate, samples.map((sample) => sample.rate), (value) => count(Math.round(value)), 4);
+    graph(this.latency, samples.map((sample) => sample.latency), milliseconds, 4);
   }
 }
 
-const milliseconds = (ms) => ms === 0 ? "0" : ms >= 1000 ? `${(ms / 1000).toFixed(1)} s` : ms >= 10 ? `${Math.round(ms)} ms` : `${ms.toFixed(1)} ms`;
+export const milliseconds = (ms) => ms === 0 ? "0" : ms >= 1000 ? `${(ms / 1000).toFixed(1)} s` : ms >= 10 ? `${Math.round(ms)} ms` : `${ms.toFixed(1)} ms`;
 
 /** A line over the last minute, with gaps where there are no values. */
 function graph(root, values, unit, least) {
@@ -94,7 +95,8 @@ function graph(root, values, unit, least) {
       parts.push(svg("text", { class: "tick", x: left - 6, y: y(top * share) + 4 }, unit(top * share)));
   }
   for (const run of runs(values)) {
-    const line = run.map(([i, value]) => `${x(i).toFixed(1)},${y(value).toFixed(1)}`).join(" ");
+    // A single value becomes a dot.
+    const line = (run.length > 1 ? run : [run[0], run[0]]).map(([i, value]) => `${x(i).toFixed(1)},${y(value).toFixed(1)}`).join(" ");
     parts.push(svg("polygon", { class: "area", points: `${x(run[0][0]).toFixed(1)},${bottom} ${line} ${x(run.at(-1)[0]).toFixed(1)},${bottom}` }));
     parts.push(svg("polyline", { class: "line", points: line }));
   }

@@ -1,51 +1,46 @@
-// In an application, this replaces the card of the store: the state, timers and effects of a RaftMachine, or the ids,
-// events and snapshots of a journal.
+// What the group of an application holds: the state, timers and effects of a RaftMachine, the ids, events and snapshots
+// of a journal, and the commands in its log.
 
-import { byId, count, el, set, setText } from "./dom.js";
+import { brief, byId, code, count, el, link, set, setText, within } from "./dom.js";
+import { Effects } from "./effects.js";
 import { size } from "./health.js";
 import { PagedList, read } from "./list.js";
 
-const LAST_ENTRIES = 8;
+const COMMAND_LENGTH = 400;
+const DEEPEST_INDENT = 20;
 
-const code = (text) => el("code", {}, text ?? "");
-const link = (text, onclick) => el("button", { type: "button", class: "link", onclick }, text === "" ? '""' : text);
 const time = (text) => text ? `${text.slice(0, 19).replace("T", " ")} UTC` : "";
 
 export class Contents {
-  /** @param {{group: string, kind: string, isAdmin: boolean}} description */
-  constructor({ group, kind, isAdmin }) {
-    document.title = `${group} · Raft`;
-    document.body.classList.add("embedded");
-    byId("mode").before(el("a", { href: "../../", title: "All groups" }, "/"), `${group} `);
-    setText(byId("size-of"), "State");
-    this.commands = el("ol", { id: "commands", class: "commands", "aria-label": "The last entries" });
-    byId("rows").after(this.commands);
+  /** @param {boolean} isAdmin whether the user may see data */
+  constructor(isAdmin) {
+    this.title = el("h2", { id: "h-contents" });
     this.tabs = el("div", { class: "buttons small" });
     this.place = el("div", { class: "place" });
-    this.result = el("p", { class: "result", role: "status" });
-    const title = { machine: "State machine", journal: "Journal" }[kind] ?? "State";
-    const card = el("section", { id: "contents", class: "card contents", "aria-labelledby": "h-contents" },
-      el("div", { class: "head" }, el("h2", { id: "h-contents" }, title), this.tabs), this.place, this.result);
-    document.querySelector(".card.store").replaceWith(card);
-    if (!isAdmin || kind === "other") {
-      card.append(el("p", { class: "empty" }, isAdmin ? "The page can show the state only of a RaftMachine and of a journal."
-        : "The state and the commands are only for users who may take a backup."));
-      return;
-    }
-    this.list = new PagedList(card);
-    if (kind === "journal")
-      this.#ids();
+    this.result = el("div", { class: "result", role: "status" });
+    this.element = el("section", { id: "contents", class: "card contents", "aria-labelledby": "h-contents" },
+      el("div", { class: "head" }, this.title, this.tabs), this.place, this.result);
+    if (isAdmin)
+      this.list = new PagedList(this.element);
     else
-      this.#tabs({ State: () => this.#state([]), Timers: () => this.#timers(), Effects: () => this.#effects() });
+      this.element.append(el("p", { class: "empty" }, "The state and the commands are only for users who may take a backup."));
   }
 
-  /** Lists the last entries of the leader's log, or without one those of any node. */
-  showCommands(model) {
-    const { log, logFrom } = (model.leader ?? [...model.nodes.values()].find((node) => node.state))?.state ?? { log: [] };
-    const lines = log.map((entry, at) => `${count(logFrom + at)}  ${entry.what}`).slice(-LAST_ENTRIES).reverse();
-    if (this.listed !== lines.join())
-      this.commands.replaceChildren(...lines.map((line) => el("li", {}, code(line))));
-    this.listed = lines.join();
+  /** Shows a view by the name in the page's address. */
+  open(view, title) {
+    setText(this.title, title);
+    for (const part of [this.tabs, this.place, this.result])
+      part.replaceChildren();
+    if (!this.list)
+      return;
+    ({
+      effects: () => new Effects(this, false), failing: () => new Effects(this, true), timers: () => this.#timers(),
+      state: () => this.#state([]), journal: () => this.#ids(), commands: () => this.#commands(),
+    })[view]();
+  }
+
+  close() {
+    this.list?.close();
   }
 
   /** Shows a button for each view, and opens the first. */
@@ -53,7 +48,6 @@ export class Contents {
     const choose = (name) => {
       for (const button of this.tabs.children)
         set(button, "aria-current", button.textContent === name ? "true" : null);
-      setText(this.result, "");
       views[name]();
     };
     this.tabs.replaceChildren(...Object.keys(views).map((name) => el("button", { type: "button", onclick: () => choose(name) }, name)));
@@ -76,48 +70,32 @@ export class Contents {
     this.list.open({
       url: `v1/state?path=${encodeURIComponent(pointer)}`,
       empty: "It is empty.",
-      headings: ["Key", "JSON", "Items"],
-      cellsOf: ({ key, json, items, isSingle }) =>
-        [!isSingle && (items > 0 || json.endsWith("…")) ? link(key, () => this.#state([...path, key])) : key, code(json), items === null ? "" : count(items)],
+      headings: ["Key", "Value", "Items"],
+      cellsOf: ({ key, json, preview, items, isSingle }) =>
+        [!isSingle && (items > 0 || json.endsWith("…")) ? link(key, () => this.#state([...path, key])) : key, code(preview ?? json), items === null ? "" : count(items)],
     });
   }
 
   #timers() {
-    this.place.replaceChildren();
     this.list.open({
       url: "v1/timers",
       empty: "There are no timers.",
       headings: ["Timer", "Due", "Command"],
-      cellsOf: ({ name, dueAt, dueInMs, command }) => [name, dueAt ? time(dueAt) : `in ${span(dueInMs)}`, code(command)],
+      cellsOf: ({ name, dueAt, dueInMs, command }) => [name, dueAt ? time(dueAt) : dueInMs > 0 ? within(dueInMs) : "now", code(command)],
     });
   }
 
-  #effects() {
-    this.place.replaceChildren();
+  #commands() {
+    // The rows would move while the user reads them.
+    this.tabs.replaceChildren(el("button", { type: "button", onclick: () => this.#commands() }, "Refresh"));
     this.list.open({
-      url: "v1/effects",
-      empty: "No effect is waiting.",
-      headings: ["Effect", "Content", "Attempts", "Last error", ""],
-      cellsOf: ({ id, type, json, attempts, running, lastError }) => [
-        id, code(`${type} ${json}`), attempts === null ? "" : `${count(attempts)}${running ? ", running" : ""}`,
-        el("span", { class: "unhealthy" }, lastError ?? ""),
-        el("div", { class: "buttons small" },
-          el("button", { type: "button", "aria-label": `Retry ${id} now`, disabled: running ? "" : null, onclick: () => this.#order("POST", id, "/retry", "runs again") }, "Retry now"),
-          el("button", { type: "button", class: "danger", "aria-label": `Give up ${id}`, onclick: () => this.#giveUp(id) }, "Give up")),
-      ],
+      url: "v1/commands",
+      once: true,
+      empty: "The log is empty.",
+      headings: ["Entry", "Term", "Command"],
+      cellsOf: ({ index, term, committed, text }) =>
+        [link(count(index), () => showEntry(index)), `${count(term)}${committed ? "" : ", not committed"}`, code(brief(text, COMMAND_LENGTH))],
     });
-  }
-
-  #giveUp(id) {
-    if (confirm(`Give up the effect ${id}? It never runs again, and the state machine gets no result. An earlier attempt may have done its work.`))
-      this.#order("DELETE", id, "", "is given up");
-  }
-
-  async #order(method, id, path, done) {
-    const { index, detail } = await read(`v1/effects/${encodeURIComponent(id)}${path}`, { method });
-    setText(this.result, index ? `${id} ${done}, by entry ${count(index)}.` : detail);
-    set(this.result, "class", `result ${index ? "good" : "bad"}`);
-    this.list.load();
   }
 
   #ids() {
@@ -147,7 +125,24 @@ export class Contents {
   }
 }
 
-function span(ms) {
-  const [unit, name] = [[86_400_000, "days"], [3_600_000, "hours"], [60_000, "min"]].find(([one]) => ms >= 2 * one) ?? [1000, "s"];
-  return `${count(Math.round(ms / unit))} ${name}`;
+async function showEntry(index) {
+  const { text, detail } = await read(`v1/commands/${index}`);
+  setText(byId("h-entry"), `Entry ${count(index)}`);
+  setText(byId("entry-text"), text === undefined ? detail : indented(text));
+  byId("entry").showModal();
+}
+
+/** Puts each member of the JSON in a text on a line of its own. JSON.parse would round large numbers. */
+function indented(text) {
+  const start = text.indexOf('{"');
+  if (start < 0 || !text.endsWith("}"))
+    return text;
+  let depth = 0;
+  const line = () => `\n${"  ".repeat(Math.max(0, Math.min(depth, DEEPEST_INDENT)))}`;
+  return text.slice(0, start) + text.slice(start).replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],:]/g, (token) => {
+    if (token.length > 1)
+      return token;
+    depth += "{[".includes(token) - "}]".includes(token);
+    return token === ":" ? ": " : "}]".includes(token) ? line() + token : token + line();
+  });
 }

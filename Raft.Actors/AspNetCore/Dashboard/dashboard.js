@@ -2,8 +2,8 @@
 
 import { ask, askWithToken, showTokenButton } from "./access.js";
 import { Actions } from "./actions.js";
+import { Application } from "./application.js";
 import { Graphs, Timeline } from "./charts.js";
-import { Contents } from "./contents.js";
 import { Demo } from "./demo.js";
 import { byId, count, el, reducedMotion, setText } from "./dom.js";
 import { Feed } from "./feed.js";
@@ -12,6 +12,7 @@ import { describe, keepPage } from "./keep.js";
 import { Logs } from "./logs.js";
 import { Model } from "./model.js";
 import { Player } from "./player.js";
+import { notice } from "./problems.js";
 import { Ring } from "./ring.js";
 import { Store } from "./store.js";
 import { largestGroup, story } from "./story.js";
@@ -45,8 +46,8 @@ const listed = (nodes) => JSON.stringify(Object.entries(nodes).sort());
 function reloadWhenNodesChange(page, shown) {
   let before = shown;
   setInterval(async () => {
-    if (!(page.live.autopilot || page.group) || page.player.model || document.hidden || byId("browser").open
-      || document.activeElement?.closest("#form, #contents form"))
+    if (!(page.live.autopilot || page.group) || page.player.model || document.hidden
+      || document.querySelector("#browser[open], #entry[open], #contents :checked") || document.activeElement?.closest("#form, #contents form"))
       return;
     const now = await ask("v1/dashboard").then((answer) => answer.json()).then(({ nodes }) => listed(nodes)).catch(() => shown);
     if (now !== shown && now === before)
@@ -64,13 +65,13 @@ class Page {
     this.tape = new Tape(names);
     this.#build(this.live);
     this.timeline = new Timeline();
-    this.graphs = new Graphs();
+    this.graphs = group ? null : new Graphs();
     // Of the nodes that can reach each other, the node that served this page is the first.
     const alive = () => largestGroup([...this.live.nodes.values()], demo)
       .sort((a, b) => (b.name === self) - (a.name === self))
       .map(({ name, state }) => ({ name, origin: origins.get(name), applied: state?.applied ?? 0 }));
     this.store = group ? null : new Store(alive, (list) => this.#take({ t: Date.now(), ...list }), () => this.live.slow);
-    this.contents = group ? new Contents(group) : null;
+    this.application = group ? new Application(group, this.live) : null;
     this.player = new Player(this.tape, () => this.#showModel(this.player.model));
     byId("kill-leader").addEventListener("click", () => {
       if (this.live.leader)
@@ -80,7 +81,7 @@ class Page {
       new Tour(demo, this.live, origins);
     this.drawnAt = this.chartedAt = this.tickedAt = 0;
     this.feed = new Feed(origins, (record) => this.#take(record), group !== null);
-    this.health = new Health(origins, this.live, (record) => this.#take(record));
+    this.health = group ? null : new Health(origins, this.live, (record) => this.#take(record), self, demo !== null);
     requestAnimationFrame((now) => this.#frame(now));
   }
 
@@ -134,10 +135,13 @@ class Page {
     const model = this.#model;
     // The state of the demo is the current one, and a recording shows an earlier one.
     const demo = this.player.model ? null : this.demo;
-    this.ring.launch(model.takeMessages(), model, demo);
+    const messages = model.takeMessages();
     if (this.player.model)
       this.live.takeMessages();
-    this.ring.tick(model.now, model);
+    if (this.application?.showsRing ?? true) {
+      this.ring.launch(messages, model, demo);
+      this.ring.tick(model.now, model);
+    }
     if (now - this.drawnAt > DRAW_MS)
       this.#draw(now, model, demo);
   }
@@ -147,10 +151,10 @@ class Page {
     this.ring.show(model, demo);
     this.logs.show(model, demo);
     this.selected?.show(demo);
-    this.health.show(model);
+    this.health?.show(model);
     this.store?.show(model.list);
     this.store?.refresh();
-    this.contents?.showCommands(model);
+    this.application?.show();
     setText(byId("fact-leader"), model.leader?.name ?? model.witness?.state.leader ?? "none");
     setText(byId("fact-term"), count(model.term));
     setText(byId("fact-commit"), count(model.commit));
@@ -163,9 +167,12 @@ class Page {
     if (now - this.chartedAt > CHART_MS) {
       this.chartedAt = now;
       this.timeline.show(model);
-      this.graphs.show(model);
+      this.graphs?.show(model.samples);
     }
   }
 }
 
-start().catch((error) => setText(byId("story"), `The page cannot start: ${error.message}`));
+start().catch((error) => {
+  setText(byId("story"), "");
+  byId("problems").replaceChildren(notice(`The page cannot start: ${error.message}`));
+});

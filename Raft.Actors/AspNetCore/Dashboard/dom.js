@@ -32,6 +32,27 @@ export function set(element, name, value) {
   }
 }
 
+/** Replaces the children only after a change of their data: a screen reader announces each new one. */
+export function replace(element, data, make) {
+  const text = JSON.stringify(data);
+  if (element.dataset.shown === text)
+    return;
+  element.dataset.shown = text;
+  element.replaceChildren(...data.map(make));
+}
+
+/** A user's data, in a font for code. */
+export const code = (text) => el("code", {}, text ?? "");
+
+/** A button that looks like a link. */
+export const link = (text, onclick) => el("button", { type: "button", class: "link", onclick }, text === "" ? '""' : text);
+
+/** A time from now on, in its largest useful unit. */
+export function within(ms) {
+  const [unit, name] = [[86_400_000, "days"], [3_600_000, "hours"], [60_000, "min"]].find(([one]) => ms >= 2 * one) ?? [1000, "s"];
+  return `in ${count(Math.max(1, Math.round(ms / unit)))} ${name}`;
+}
+
 /** The beginning of a text: a value can have a mebibyte. */
 export const brief = (text, most) => text.length > most ? `${text.slice(0, most)}…` : text;
 

@@ -3,6 +3,7 @@
 import { askWithToken, showTokenButton } from "./access.js";
 import { byId, count, el } from "./dom.js";
 import { PagedList } from "./list.js";
+import { problemLine } from "./problems.js";
 
 const KINDS = { machine: "RaftMachine", journal: "journal" };
 
@@ -12,10 +13,13 @@ const list = new PagedList(byId("groups"));
 list.open({
   url: "v1/groups",
   empty: "This process has no node. A process finds the groups of AddRaftGroup, and those of the ActorSystem among its services.",
-  headings: ["Group", "Kind", "This node", "Leader", "Members", "Health"],
+  headings: ["Group", "Kind", "This node", "Leader", "Members", "Problems"],
   cellsOf: (group) => [
     el("a", { href: `groups/${encodeURIComponent(group.name)}/` }, group.name), KINDS[group.kind] ?? "state machine",
     `${group.node}, ${group.role ?? "starting"}`, group.leader ? `${group.leader}, term ${count(group.term)}` : "none",
-    count(group.members), el("span", { class: group.health }, group.problem ? `${group.health}: ${group.problem}` : group.health),
+    count(group.members),
+    // Behind a load balancer, a process of an earlier version can answer.
+    !group.problems ? group.problem ?? group.health
+      : group.problems.length > 0 ? el("ul", {}, ...group.problems.map(problemLine)) : el("span", { class: "healthy" }, "none"),
   ],
 });

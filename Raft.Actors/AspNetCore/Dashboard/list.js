@@ -6,7 +6,10 @@ import { count, el, set, setText } from "./dom.js";
 const ROWS = 50;
 const REFRESH_MS = 2000;
 
-/** @typedef {{url: string, headings: string[], cellsOf: (item: object) => (Node | string)[], empty: string, once?: boolean}} View */
+/**
+ * @typedef {{url: string, headings: (Node | string)[], cellsOf: (item: object) => (Node | string)[], empty: string,
+ *   once?: boolean, shown?: (part: object) => void}} View
+ */
 
 export class PagedList {
   constructor(parent) {
@@ -26,8 +29,17 @@ export class PagedList {
     this.#turn(() => this.starts = [0]);
   }
 
+  /** Stops reading. */
+  close() {
+    this.loads++;
+    this.view = null;
+    clearTimeout(this.timer);
+  }
+
   /** Reads the present part again. Without a leader it shows what the node has. */
   async load() {
+    if (!this.view)
+      return;
     const [load, { url, once }, begun] = [++this.loads, this.view, Date.now()];
     clearTimeout(this.timer);
     const address = `${url}${url.includes("?") ? "&" : "?"}from=${this.starts.at(-1)}&count=${ROWS}&timeout=2s`;
@@ -36,7 +48,11 @@ export class PagedList {
       part = { ...await read(`${address}&consistency=stale`), isStale: true };
     if (load !== this.loads)
       return;
+    // The last items of a list have gone.
+    if (part.items?.length === 0 && this.starts.length > 1)
+      return this.#turn(() => this.starts = [0]);
     this.#show(part);
+    this.view.shown?.(part);
     // A list that takes long is read less often.
     const again = () => this.timer = setTimeout(() => document.hidden ? again() : this.load(),
       Math.max(REFRESH_MS, once ? 0 : 5 * Math.min(2000, Date.now() - begun)));
@@ -46,7 +62,6 @@ export class PagedList {
 
   #turn(change) {
     change();
-    this.shown = null;
     this.back.disabled = this.next.disabled = true;
     this.table.replaceChildren();
     setText(this.note, "Loading…");
@@ -63,15 +78,28 @@ export class PagedList {
       : total ? `${count(first + 1)} to ${count(first + items.length)} of ${count(total)}.` : "";
     setText(this.note, [range, note, items && isStale && "No leader confirms this, so it may be old."].filter(Boolean).join(" "));
     set(this.note, "class", items ? "key" : "key bad");
-    // An unchanged table keeps the focus and the selection.
-    if (this.shown === JSON.stringify(items))
-      return;
-    this.shown = JSON.stringify(items);
-    this.table.replaceChildren(...items?.length > 0 ? [
-      el("thead", {}, el("tr", {}, ...headings.map((text) => el("th", { scope: "col" }, text)))),
-      el("tbody", {}, ...items.map((item) =>
-        el("tr", {}, ...cellsOf(item).map((cell, at) => el("td", { "data-label": headings[at] }, cell ?? ""))))),
-    ] : []);
+    if (!(items?.length > 0))
+      return this.table.replaceChildren();
+    if (!this.table.tHead)
+      this.table.append(el("thead", {}, el("tr", {}, ...headings.map((text) => el("th", { scope: "col" }, text)))), el("tbody"));
+    const labels = headings.map((heading) => typeof heading === "string" ? heading : "");
+    updateRows(this.table.tBodies[0], items.map(cellsOf), labels);
+  }
+}
+
+/** Replaces only the cells that have changed, so that the others keep the focus and the selection. */
+export function updateRows(body, rows, labels) {
+  while (body.rows.length > rows.length)
+    body.lastChild.remove();
+  for (const [at, cells] of rows.entries()) {
+    const row = body.rows[at] ?? body.insertRow();
+    for (const [column, content] of cells.entries()) {
+      const [cell, before] = [el("td", { "data-label": labels[column] }, content ?? ""), row.cells[column]];
+      if (!before)
+        row.append(cell);
+      else if (!before.isEqualNode(cell))
+        before.replaceWith(cell);
+    }
   }
 }
 

@@ -45,7 +45,7 @@ export class Logs {
       this.#cells(row, node, first, fits);
       const { state } = node;
       setText(row.facts, state ? facts(state, row.picked) : "");
-      setText(row.version, node.status && node.status.version !== "-" ? versionOf(node.status) : "");
+      setText(row.version, node.status ? versionOf(node.status) : "");
       row.actions?.show(demo);
     }
   }

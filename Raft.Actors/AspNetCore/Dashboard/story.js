@@ -93,7 +93,8 @@ function replication(model, nodes, missing, majority, origins) {
   if (model.nodes.size === 1)
     return origins ? `${leads} This page shows one node: set raft.host.dashboard.nodes to show the others.` : leads;
   const behind = nodes.find((node) => node !== leader && node.link === "open" && node.state && leader.state.last - node.state.last > 2);
-  if (behind && !missing)
+  // In an application the states of the members are read at different times.
+  if (behind && !missing && origins)
     return `${leads} ${behind.name} lacks ${leader.state.last - behind.state.last} entries and catches up.`;
   if (leader.state.last > leader.state.commit)
     return `${leader.name} sends new entries to its followers. They are committed when ${model.majority} of ${nodes.length} nodes have them on disk. ${missing}`.trim();

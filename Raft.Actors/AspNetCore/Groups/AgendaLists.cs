@@ -4,10 +4,11 @@ using Microsoft.AspNetCore.Http;
 using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 
-/// <summary>The timers and effects of a <c>RaftMachine</c>, and an operator's orders for an effect.</summary>
+/// <summary>The timers of a <c>RaftMachine</c>, and an operator's orders for an effect.</summary>
 internal static class AgendaLists
 {
     /// <exception cref="IOException">The node has stopped.</exception>
@@ -28,31 +29,11 @@ internal static class AgendaLists
         });
     }
 
-    /// <summary>The effects, the oldest first. Only the leader knows their attempts.</summary>
-    public static async Task<ListPart> Effects(GroupSite site, ListRequest asked, CancellationToken cancel)
-    {
-        var all = MachineOf(site).Last.Agenda.Effects;
-        var shown = all.Skip((int)Math.Min(asked.From, all.Count)).Take(asked.Count).ToList();
-        var progress = await AskLeader(site.Group, [.. shown.Select(effect => effect.Id)], asked.Timeout, cancel);
-        var items = shown.Select((effect, at) => new JsonObject
-        {
-            ["id"] = effect.Id.In(site.Group.Name),
-            ["type"] = effect.Kind,
-            ["json"] = CommandText.JsonOf(effect.Effect),
-            ["attempts"] = progress?[at].Attempts,
-            ["running"] = progress?[at].IsRunning,
-            ["lastError"] = progress?[at].Error,
-        });
-        return new ListPart(
-            [.. items], ListPart.NextOf(all.Count, asked.From, asked.Count), all.Count,
-            progress is null && shown.Count > 0 ? "No leader reports the attempts now." : null);
-    }
-
     /// <summary>The error of one of the oldest effects, or null. So a follower's overview shows it too.</summary>
     public static async Task<string?> FailureAtLeader(RaftGroup group, CancellationToken cancel)
     {
         var oldest = GroupSite.CoreOf(group)?.Last.Agenda.Effects.Take(100).Select(effect => effect.Id) ?? [];
-        return (await AskLeader(group, [.. oldest], TimeSpan.FromSeconds(1), cancel))?
+        return (await EffectList.Progress(group, [.. oldest], TimeSpan.FromSeconds(1), cancel))?
             .Select(progress => progress.Error).FirstOrDefault(error => error is not null);
     }
 
@@ -63,18 +44,22 @@ internal static class AgendaLists
             return;
         var name = (string)context.Request.RouteValues["id"]!;
         var user = OperatorAccess.UserOf(context);
-        await (await OrderOne(site, name, cause, user, asked.Timeout, context.RequestAborted) switch
-        {
-            (_, CommandAnswer.Committed done) =>
-                ContentsApi.Send(context, new JsonObject { ["id"] = name, ["index"] = done.Index }),
-            (OrderOutcome.NoEffect, _) =>
-                Problems.NotFound(context, $"There is no effect '{name}'. It may have succeeded meanwhile."),
-            (OrderOutcome.Running, _) =>
-                Problems.Conflict(context, $"An attempt of {name} is running. Retry it when that has failed."),
-            (_, CommandAnswer.Failed failed) => Problems.Of(context, new CommandAnswer.Refused(failed.Reason)),
-            var (_, other) => Problems.Of(context, other),
-        });
+        var (outcome, answer) = await OrderOne(site, name, cause, user, asked.Timeout, context.RequestAborted);
+        await (answer is CommandAnswer.Committed done
+            ? ContentsApi.Send(context, new JsonObject { ["id"] = name, ["index"] = done.Index })
+            : Problems.Write(context, ProblemOf(name, outcome, answer)));
     }
+
+    /// <summary>Why an order of <see cref="OrderOne"/> has not succeeded.</summary>
+    public static ProblemBody ProblemOf(string name, OrderOutcome outcome, CommandAnswer answer) => outcome switch
+    {
+        OrderOutcome.NoEffect => new(
+            "Not found", StatusCodes.Status404NotFound,
+            $"There is no effect '{name}'. It may have succeeded meanwhile."),
+        OrderOutcome.Running => Problems.BodyOf(
+            new CommandAnswer.Refused($"An attempt of {name} is running. Retry it when that has failed.")),
+        _ => Problems.BodyOf(answer is CommandAnswer.Failed failed ? new CommandAnswer.Refused(failed.Reason) : answer),
+    };
 
     /// <summary>Orders one effect, and returns the result of the order's entry.</summary>
     /// <param name="site">The request.</param>
@@ -93,14 +78,6 @@ internal static class AgendaLists
         var answer = await site.Group.Client.Execute(entry.Write(), timeout, cancel);
         return (EffectOrder.OutcomeOf(answer), answer);
     }
-
-    private static async Task<List<EffectProgress>?> AskLeader(
-        RaftGroup group, List<EffectId> ids, TimeSpan timeout, CancellationToken cancel) =>
-        ids.Count > 0 && group.Link.Role.Now?.Leader is { } leader && MemberClients.Of(group).Find(leader) is { } client
-        && await client.Read(EffectAttempts.QueryFor(ids), ReadConsistency.Stale, timeout, cancel)
-            is ReadAnswer.Value answer
-            ? EffectAttempts.Read(answer.Result)
-            : null;
 
     private static EffectId? IdOf(string name) => name.Split('-') is [.., var index, var number]
         && long.TryParse(index, CultureInfo.InvariantCulture, out var one)

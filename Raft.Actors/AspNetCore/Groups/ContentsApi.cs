@@ -12,7 +12,8 @@ internal readonly record struct ListRequest(long From, int Count, TimeSpan Timeo
 
 /// <summary>
 /// What a group holds: the state, timers and effects of a <c>RaftMachine</c>, and the ids, events and snapshots of a
-/// journal. Each list comes in parts, from an immutable view, so the node's thread has no work with it.
+/// journal; and its commands. Each list comes in parts. Those of the state come from an immutable view, so the node's
+/// thread has no work with them.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle")]
 internal sealed class ContentsApi
@@ -28,7 +29,11 @@ internal sealed class ContentsApi
             new StatePages(machine).At(RequestReader.Target(context)["path"] ?? "", asked.From, asked.Count))),
         ("GET", "/v1/timers", (site, context) => OfMachine(site, context, "", (machine, asked) =>
             AgendaLists.Timers(machine, site.Group.Link.ClockMs, asked))),
+        ("GET", "/v1/commands", Commands),
+        ("GET", "/v1/commands/{index}", CommandList.SendOne),
         ("GET", "/v1/effects", Effects),
+        ("POST", "/v1/effects/retry", (site, context) => EffectOrders.Serve(site, context, EntryCause.Tick)),
+        ("POST", "/v1/effects/give-up", (site, context) => EffectOrders.Serve(site, context, EntryCause.Effect)),
         ("POST", "/v1/effects/{id}/retry", (site, context) => AgendaLists.Order(site, context, EntryCause.Tick)),
         ("DELETE", "/v1/effects/{id}", (site, context) => AgendaLists.Order(site, context, EntryCause.Effect)),
         ("GET", "/v1/journal/ids", Ids),
@@ -80,8 +85,18 @@ internal sealed class ContentsApi
 
     private static async Task Effects(GroupSite site, HttpContext context)
     {
-        if (await Begin(site, context, "machine") is { } asked)
-            await Answer(context, async () => await AgendaLists.Effects(site, asked, context.RequestAborted));
+        if (await Begin(site, context, "machine", "failing") is not { } asked)
+            return;
+        var failing = RequestReader.Target(context)["failing"];
+        await (failing is null or "true" or "false"
+            ? Answer(context, async () => await EffectList.Part(site, asked, failing == "true", context.RequestAborted))
+            : Problems.BadRequest(context, "failing must be true or false."));
+    }
+
+    private static async Task Commands(GroupSite site, HttpContext context)
+    {
+        if (await Read(context) is { } asked)
+            await Answer(context, async () => await CommandList.Part(site, asked, context.RequestAborted));
     }
 
     private static async Task Ids(GroupSite site, HttpContext context)
@@ -98,7 +113,8 @@ internal sealed class ContentsApi
         {
             part = await read();
         }
-        catch (Exception broken) when (broken is IOException or InvalidDataException or ObjectDisposedException)
+        catch (Exception broken)
+            when (broken is IOException or InvalidDataException or ObjectDisposedException or TimeoutException)
         {
             await Problems.NoAnswer(context, broken.Message);
             return;

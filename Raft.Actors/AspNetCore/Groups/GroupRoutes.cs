@@ -34,6 +34,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             "Not the store", StatusCodes.Status421MisdirectedRequest,
             "This is an application with embedded groups, and not the key-value store. Name one with --group.")));
         AddForGroup(routes, Group, "GET", "/v1/dashboard", onlyLooks: true, Describe);
+        AddForGroup(routes, Group, "GET", "/v1/activity", onlyLooks: true, ActivityApi.Serve);
         foreach (var route in AdminRoute.OfAnyNode.Append(AdminRoute.Backup).Append(AdminRoute.Events))
             AddForGroup(routes, Group, route.Method, route.Path, route.OnlyLooks, route.Serve);
         foreach (var route in AdminRoute.OfAnyNode)

@@ -59,6 +59,10 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
     public static string KindOf(RaftGroup group) =>
         group.Journal is not null ? "journal" : MachineOf(group) is RaftMachine ? "machine" : "other";
 
+    /// <summary>What a command does. Unless it is asked for whole, a long one is cut.</summary>
+    public static string TextOf(RaftGroup group, ReadOnlyMemory<byte> command, bool isWhole = false) =>
+        group.Journal?.Describe(command) ?? CommandText.Of(command, group.Name, isWhole);
+
     public override Task<NodePicture?> Picture(CancellationToken cancel) => GroupNode.PictureOf(client, cancel);
 
     // A status does not carry the version of its process.
@@ -86,7 +90,7 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
         Func<ReadOnlyMemory<byte>, string>? summary = isAdmin ? command => NodeFeed.Shorten(TextOf(command)) : null;
         return Task.FromResult(new EventStream(summary, static () => { }, ending.Token)
         {
-            Others = new MemberEvents(group, Feed, summary).Run,
+            Others = new MemberEvents(group, Feed, isAdmin).Run,
             IsDown = () => group.Stopped.IsCompleted,
         });
     }
@@ -94,6 +98,5 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
     private static IStateMachine? MachineOf(RaftGroup group) =>
         group.Link.Machine is { IsCompletedSuccessfully: true } created ? created.Result : null;
 
-    private string TextOf(ReadOnlyMemory<byte> command) =>
-        group.Journal?.Describe(command) ?? CommandText.Of(command, group.Name);
+    private string TextOf(ReadOnlyMemory<byte> command) => TextOf(group, command);
 }

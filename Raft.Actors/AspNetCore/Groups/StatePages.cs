@@ -9,11 +9,11 @@ namespace Raft.AspNetCore;
 
 /// <summary>
 /// The state of a <c>RaftMachine</c> as a tree, level by level: the members of a record, or a part of a collection.
-/// An item has the beginning of its JSON, so the size of an answer does not depend on that of the state.
+/// An item has the beginning of its JSON and of a preview, so an answer's size does not depend on that of the state.
 /// </summary>
 internal sealed class StatePages(MachineCore machine)
 {
-    private const int ValueBytes = 500, LeafBytes = 64 << 10;
+    private const int ValueBytes = 500, PreviewLength = 240, LeafBytes = 64 << 10;
 
     private readonly JsonFormat _format = machine.Handlers.Bytes.Format!;
     private readonly Part _state = new("", machine.Last.State, machine.Handlers.State);
@@ -45,6 +45,9 @@ internal sealed class StatePages(MachineCore machine)
         ? null
         : value?.GetType().GetInterface(typeof(IEnumerable<>).Name)?.GenericTypeArguments[0];
 
+    private static bool IsMap(Type type) => type.GetProperty("Keys") is not null
+        && type.GetInterface(typeof(IEnumerable<>).Name)?.GenericTypeArguments[0].Name == typeof(KeyValuePair<,>).Name;
+
     private static long CountOf(IEnumerable items) => items is ICollection known ? known.Count
         : items.GetType().GetProperty("Count")?.GetValue(items) as int? ?? items.Cast<object>().LongCount();
 
@@ -57,11 +60,9 @@ internal sealed class StatePages(MachineCore machine)
                 members.Count);
         if (ItemTypeOf(part.Value) is not { } type)
             return null;
-        var (all, isPair) = ((IEnumerable)part.Value!, type.Name == typeof(KeyValuePair<,>).Name);
+        var all = (IEnumerable)part.Value!;
         var items = all.Cast<object?>().Skip(skipped);
-        var (key, value) = isPair && all.GetType().GetProperty("Keys") is not null
-            ? (type.GetProperty("Key"), type.GetProperty("Value"))
-            : default;
+        var (key, value) = IsMap(all.GetType()) ? (type.GetProperty("Key"), type.GetProperty("Value")) : default;
         return (key is null
             ? items.Select((item, at) => new Part($"{from + at}", item, type))
             : items.Select(pair => new Part(
@@ -81,8 +82,46 @@ internal sealed class StatePages(MachineCore machine)
         {
             ["key"] = part.Name.Length > LeafBytes ? $"{part.Name[..ValueBytes]}…" : part.Name,
             ["json"] = isWhole ? json : $"{json}…",
+            ["preview"] = Below(part, 0) is null ? null : Preview(part, PreviewLength),
             ["items"] = Below(part, 0)?.Total,
         };
+    }
+
+    /// <summary>
+    /// The beginning of a value as a programmer would write it. In the stored JSON, a map is a list of pairs. Here the
+    /// outermost one has a line for each key.
+    /// </summary>
+    private string Preview(Part part, int room)
+    {
+        if (Below(part, 0) is not var (items, total))
+        {
+            var (json, isWhole) = JsonOf(part, Math.Max(room, 20));
+            return isWhole ? json : $"{json}…";
+        }
+
+        var type = part.Value!.GetType();
+        var isRecord = _format.MembersOf(type).Count > 0;
+        var hasNames = isRecord || IsMap(type);
+        // The kind of a record in a hierarchy is part of its data.
+        var text = new StringBuilder(isRecord && type != part.Type && !type.IsValueType ? $"{type.Name} " : "");
+        var (open, comma, close) = !hasNames ? ("[", ", ", "]")
+            : !isRecord && total > 0 && room == PreviewLength ? ("", "\n", "")
+            : ("{", ", ", "}");
+        var start = text.Append(open).Length;
+        foreach (var item in items)
+        {
+            text.Append(text.Length > start ? comma : "");
+            if (text.Length + (hasNames ? item.Name.Length : 0) >= room)
+            {
+                text.Append('…');
+                break;
+            }
+
+            text.Append(isRecord ? $"{item.Name}: " : hasNames ? $"{item.Name} → " : "");
+            text.Append(Preview(item, room - text.Length));
+        }
+
+        return text.Append(close).ToString();
     }
 
     private (string Json, bool IsWhole) JsonOf(Part part, int mostBytes)

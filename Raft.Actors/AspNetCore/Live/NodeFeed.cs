@@ -202,7 +202,8 @@ internal sealed class NodeFeed(string node, ConsensusSettings settings, IDemoNet
         }
     }
 
-    private static string Describe(LogEntry entry, Func<ReadOnlyMemory<byte>, string>? commandOf) => entry.Kind switch
+    /// <summary>What an entry does. Without <paramref name="commandOf"/>, a command stays hidden.</summary>
+    public static string Describe(LogEntry entry, Func<ReadOnlyMemory<byte>, string>? commandOf) => entry.Kind switch
     {
         EntryKind.NoOp => "a new leader's no-op",
         EntryKind.OpenSession => "opens a client's session",

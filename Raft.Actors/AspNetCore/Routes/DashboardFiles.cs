@@ -25,7 +25,7 @@ internal static partial class DashboardFiles
         return Task.CompletedTask;
     }
 
-    /// <summary>Sends a page with relative links, which work below any path and behind any proxy.</summary>
+    /// <summary>Sends an application's page. Its links are relative, to work below any path and any proxy.</summary>
     /// <param name="context">The request.</param>
     /// <param name="file">The name of the page.</param>
     /// <param name="root">The way from the page to the folder that has <c>dashboard/</c>.</param>
@@ -38,6 +38,7 @@ internal static partial class DashboardFiles
         var policy = context.Response.Headers.ContentSecurityPolicy.ToString();
         var html = Encoding.UTF8.GetString(Files[file])
             .Replace($"\"/{Prefix}", $"\"{root}{Prefix}", StringComparison.Ordinal)
+            .Replace("<body>", "<body class=\"embedded\">", StringComparison.Ordinal)
             .Replace("<script ", $"<script {NonceFor("script", policy)}", StringComparison.Ordinal)
             .Replace("<link ", $"<link {NonceFor("style", policy)}", StringComparison.Ordinal);
         await context.Response.WriteAsync(html, context.RequestAborted);

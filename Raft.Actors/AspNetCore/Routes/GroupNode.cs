@@ -72,25 +72,28 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
             var status = await client.Status(StatusTimeout, cancel);
             var from = Math.Max(1, status.LastIndex - NodePicture.TailEntries + 1);
             var page = await client.ReadLog(from, NodePicture.TailEntries, StatusTimeout, cancel);
-            return new NodePicture
-            {
-                Node = status.Node,
-                At = TimeSpan.Zero,
-                Role = status.Role,
-                Term = status.Term,
-                Leader = status.Leader,
-                VotedFor = status.VotedFor,
-                Voters = status.Configuration.Voters,
-                CommitIndex = status.CommitIndex,
-                AppliedIndex = status.AppliedIndex,
-                LastIndex = page.Entries is [.., var last] ? last.Index : status.LastIndex,
-                SnapshotIndex = status.SnapshotIndex,
-                Tail = page.Entries,
-            };
+            return PictureOf(status, page.Entries);
         }
         catch (TimeoutException)
         {
             return null;
         }
     }
+
+    /// <summary>The state of a node with a status, and with the last entries of its log.</summary>
+    public static NodePicture PictureOf(NodeStatus status, IReadOnlyList<LogEntry> tail) => new()
+    {
+        Node = status.Node,
+        At = TimeSpan.Zero,
+        Role = status.Role,
+        Term = status.Term,
+        Leader = status.Leader,
+        VotedFor = status.VotedFor,
+        Voters = status.Configuration.Voters,
+        CommitIndex = status.CommitIndex,
+        AppliedIndex = status.AppliedIndex,
+        LastIndex = tail is [.., var last] ? last.Index : status.LastIndex,
+        SnapshotIndex = status.SnapshotIndex,
+        Tail = tail,
+    };
 }

@@ -21,12 +21,15 @@ internal static class Problems
         Write(context, new ProblemBody("Bad request", StatusCodes.Status400BadRequest, Sentence(detail)));
 
     /// <summary>The answer for every result of an order except success.</summary>
-    public static Task Of(HttpContext context, CommandAnswer answer) => answer switch
+    public static Task Of(HttpContext context, CommandAnswer answer) => Write(context, BodyOf(answer));
+
+    /// <summary>The problem of <see cref="Of"/>.</summary>
+    public static ProblemBody BodyOf(CommandAnswer answer) => answer switch
     {
-        CommandAnswer.Refused refused => Conflict(context, Sentence(refused.Reason)),
-        CommandAnswer.MembersChanged => Write(
-            context, BodyOf(new KeyValueReply.Busy("Another membership change was committed first. Try again."))),
-        _ => Write(context, BodyOf(KeyValueStore.Failure(answer))),
+        CommandAnswer.Refused refused => new("Refused", StatusCodes.Status409Conflict, Sentence(refused.Reason)),
+        CommandAnswer.MembersChanged =>
+            BodyOf(new KeyValueReply.Busy("Another membership change was committed first. Try again.")),
+        _ => BodyOf(KeyValueStore.Failure(answer)),
     };
 
     /// <summary>The problem for a reply that the commands of any group can get.</summary>

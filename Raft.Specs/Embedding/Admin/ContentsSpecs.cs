@@ -20,6 +20,8 @@ public sealed class ContentsSpecs
         var end = await shop.Json($"/v1/state?path=/Numbered&from={many - 3}&count=2");
 
         Assert.Equal(["Shop ", "ById 1", $"Numbered {many}"], Rows(top, "key", "items"));
+        Assert.Equal("a/b~c → {Seats: 3, Notes: [\"paid\"]}", Rows(top, "preview")[1]);
+        Assert.Matches(@"(?s)^0 → 0\n1 → -1\n.{200,240}\n…$", Rows(top, "preview")[2]);
         Assert.InRange(top.ToJsonString().Length, 500, 5000);
         Assert.Equal([$"{many - 3} {3 - many}", $"{many - 2} {2 - many}"], Rows(end, "key", "json"));
         Assert.Equal((many - 1, many), ((int)end["next"]!, (int)end["total"]!));
@@ -61,6 +63,59 @@ public sealed class ContentsSpecs
         Assert.Contains($"the admin retries the effect {ids[0]}", log, StringComparison.Ordinal);
         Assert.Equal(["ana"], shop.Carrier.Shipped.Distinct());
         Assert.Equal(404, (int)(await shop.Json($"/v1/effects/{ids[1]}", node, "DELETE"))["status"]!);
+    }
+
+    [Fact]
+    public async Task Through_a_follower_an_operator_counts_the_failing_effects_and_gives_up_several()
+    {
+        await using var shop = await new ShopCluster(3).Start();
+        foreach (var name in (string[])["ana", "bob", "eve"])
+            await shop.Orders().Send(new PlaceOrder(name, 1, Ships: true));
+        var node = shop.Follower();
+
+        var activity = await Wait.For(
+            "all have failed", () => shop.Json("/v1/activity", node), now => (int?)now["failingEffects"] == 3);
+        var part = await Wait.For(
+            "they pause", () => shop.Json("/v1/effects?failing=true&from=1", node),
+            list => Rows(list, "nextAttemptInMs") is [not ("" or "0"), not ("" or "0")]);
+        var ids = Rows(part, "id");
+        var results = await GiveUp($$"""{"ids":["{{ids[0]}}","orders-1-9","{{ids[1]}}","{{ids[0]}}"]}""");
+
+        Assert.Equal((3, 3), ((int)activity["timers"]!, (int)activity["effects"]!));
+        Assert.InRange((int)activity["leader"]!["commands"]!, 3, 6);
+        Assert.InRange((double)activity["leader"]!["commandMs"]!, 0.01, Wait.Limit.TotalMilliseconds);
+        Assert.Equal(["{\"Id\":\"bob\"}", "{\"Id\":\"eve\"}"], Rows(part, "json"));
+        Assert.Equal([$"{ids[0]} 200", "orders-1-9 404", $"{ids[1]} 200"], Rows(results, "id", "status"));
+        Assert.Equal(["{\"Id\":\"ana\"}"], Rows(await shop.Json("/v1/effects", node), "json"));
+        await Wait.For("one fails", () => shop.Json("/v1/activity", node), now => (int?)now["failingEffects"] == 1);
+        foreach (var wrong in (string[])["{}", "[]", """{"ids":[]}""", """{"ids":[null]}""", """{"ids":[1]}"""])
+            Assert.Equal(400, (int?)(await GiveUp(wrong))["status"]);
+
+        async Task<JsonNode> GiveUp(string json)
+        {
+            using var answer = await shop.Post("/groups/orders/v1/effects/give-up?timeout=60s", json, node);
+            return JsonNode.Parse(await answer.Content.ReadAsStringAsync())!;
+        }
+    }
+
+    [Fact]
+    public async Task The_latest_commands_come_first_and_each_can_be_read_whole()
+    {
+        await using var shop = await new ShopCluster().Start();
+        var ids = "abcd".Select(letter => new string(letter, 400_000)).ToList();
+        foreach (var id in ids)
+            await shop.Orders().Send(new PlaceOrder(id, 1));
+
+        var latest = await shop.Json("/v1/commands?count=3");
+        var earlier = await shop.Json($"/v1/commands?from={latest["next"]}");
+        var whole = await shop.Json($"/v1/commands/{latest["items"]![0]!["index"]}");
+
+        Assert.Equal("dcb", string.Concat(Rows(latest, "text").Select(text => text[100])));
+        Assert.InRange(latest.ToJsonString().Length, 6000, 7000);
+        Assert.Equal(('a', "1"), (Rows(earlier, "text")[0][100], Rows(earlier, "index")[^1]));
+        Assert.Equal($$"""order {"Id":"{{ids[3]}}","Seats":1,"Ships":false}""", (string?)whole["text"]);
+        foreach (var wrong in (string[])["0", "999", "-1", "x"])
+            Assert.Equal(404, (int?)(await shop.Json($"/v1/commands/{wrong}"))["status"]);
     }
 
     [Fact]

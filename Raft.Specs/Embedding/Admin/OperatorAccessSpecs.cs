@@ -18,7 +18,7 @@ public sealed class OperatorAccessSpecs
     private static readonly string[] ForViewers =
     [
         "GET /", "GET /dashboard/{file}", "GET /v1/groups", "GET /v1/status", $"GET {Group}",
-        $"GET {Group}/v1/dashboard", $"GET {Group}/v1/events",
+        $"GET {Group}/v1/dashboard", $"GET {Group}/v1/events", $"GET {Group}/v1/activity",
         .. ((string[])["status", "members", "hash"]).SelectMany(
             path => (string[])[$"GET {Group}/v1/{path}", $"GET {Member}/v1/{path}"]),
     ];
@@ -36,7 +36,8 @@ public sealed class OperatorAccessSpecs
         foreach (var (method, pattern) in routes)
         {
             var path = (pattern == Group ? $"{pattern}/" : pattern).Replace("{group}", "orders")
-                .Replace("{member}", "n0").Replace("{file}", "dom.js").Replace("{node}", "n9").Replace("{id}", "x");
+                .Replace("{member}", "n0").Replace("{file}", "dom.js").Replace("{node}", "n9").Replace("{id}", "x")
+                .Replace("{index}", "1");
             var (isFile, mayLook) = (pattern == "/dashboard/{file}", ForViewers.Contains($"{method} {pattern}"));
             Assert.Equal(
                 (pattern, isFile ? 0 : 401, isFile ? 0 : 403, mayLook ? 0 : 403, 0),

@@ -126,9 +126,9 @@ internal sealed class ShopCluster : IAsyncDisposable
     }
 
     /// <summary>Sends JSON as an administrator.</summary>
-    public async Task<HttpResponseMessage> Post(string path, string json)
+    public async Task<HttpResponseMessage> Post(string path, string json, int node = 0)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, Root() + path);
+        using var request = new HttpRequestMessage(HttpMethod.Post, Root(node) + path);
         (request.Content, request.Headers.Authorization) = (new StringContent(json), new("Bearer", "admin"));
         return await _http.SendAsync(request);
     }

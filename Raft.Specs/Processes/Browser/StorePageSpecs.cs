@@ -123,12 +123,12 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
         var page = await node.Open();
         await Shows(page, "#fact-size", "of 256 KiB");
         Assert.Matches(@"^\d+\.\d+\.\d+", await DemoPage.Text(page, ".row .version"));
-        Assert.Equal("", await DemoPage.Text(page, "#alarms"));
+        Assert.Equal("", await DemoPage.Text(page, "#problems"));
 
         await node.Put("z", Encoding.ASCII.GetBytes(new string('z', 300_000)));
         try
         {
-            await Shows(page, "#alarms", "NOSPACE");
+            await Shows(page, "#problems", "raft.max-state-size");
             await DemoPage.Shoot(page, "full");
             await page.ClickAsync("#details");
             await Shows(page, "#health-nodes", "of 256 KiB");
@@ -139,7 +139,7 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
             await node.Delete("z");
         }
 
-        await Wait.Until("the alarm ends", async () => await DemoPage.Text(page, "#alarms") == "");
+        await Wait.Until("the alarm ends", async () => await DemoPage.Text(page, "#problems") == "");
     }
 
     [BrowserFact]

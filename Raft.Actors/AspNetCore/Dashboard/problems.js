@@ -1,0 +1,21 @@
+// Shows the problems that a node reports. The node judges its group, and the page adds no verdict of its own.
+
+import { code, el } from "./dom.js";
+
+/** @typedef {{code: string, severity: string, member?: string, message: string, remedy?: string, command?: string}} Problem */
+
+const toneOf = (severity) => severity === "critical" ? "critical" : "warning";
+
+/** A {@link Problem} with its cure. The troubleshooting page has a section for each code. */
+export const problemItem = ({ code: name, severity, member, message, remedy, command }) => el("li", { class: toneOf(severity) },
+  el("p", { class: "about" }, el("span", { class: "severity" }, severity), el("b", {}, member ?? ""), code(name)),
+  el("p", {}, message),
+  el("p", { class: "remedy" }, remedy ?? ""),
+  command ? el("code", { class: "command" }, command) : "");
+
+/** A {@link Problem} in one line. */
+export const problemLine = ({ severity, message }) =>
+  el("li", { class: toneOf(severity) }, el("span", { class: "severity" }, `${severity}: `), message);
+
+/** An item that says why the page has no list. */
+export const notice = (text) => el("li", {}, text);
