@@ -25,6 +25,7 @@ public sealed class RaftGroup : IClientSource
         Settings = settings;
         Client = client;
         Local = local;
+        Judge = new GroupProblems(name);
         _leadership = new Lazy<Leadership>(() => new Leadership(system, name, settings.Node, Node, Link.Role));
         Nodes.Add(Node, this);
     }
@@ -75,6 +76,9 @@ public sealed class RaftGroup : IClientSource
 
     /// <summary>The node, as the clients of its group see it.</summary>
     internal OwnNode Own { get; }
+
+    /// <summary>Derives the group's problems. The store has other commands, and its own limit for a lag.</summary>
+    internal GroupProblems Judge { get; set; }
 
     /// <summary>The contents of a journal for persistent actors; null for any other group.</summary>
     internal Machines.IJournalContents? Journal { get; set; }

@@ -43,6 +43,7 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly NodeLauncher _launcher;
     private readonly ShardCounts _counts;
+    private readonly Lazy<IReadOnlyList<NodeCertificate>> _certificates;
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
@@ -54,6 +55,8 @@ public sealed class RaftGroupsExtension : IExtension
         SystemDefaults.AddTo(system);
         Remoting.ConnectionCheck.Start(system);
         LostMessages.Watch(system);
+        _certificates = new(() => Remoting.AkkaTls.CertificatesOf(system));
+        GroupHealth.Export(this, system);
 
         // For all groups together, because a task cannot be removed when its group stops.
         var shutdown = CoordinatedShutdown.Get(system);
@@ -295,6 +298,8 @@ public sealed class RaftGroupsExtension : IExtension
             CheckIsFree(setup.Group);
             var neighbours = NeighboursOf(setup.Settings.Shard, settings);
             var group = _launcher.Start(setup, settings, Latest(setup.Group)?.Link.Work ?? new(), neighbours);
+            var certificates = _certificates.Value;
+            group.Link.Health.Certificates = () => certificates;
             _groups[setup.Group] = group;
             if (_starts.Remove(setup.Group, out var awaited))
                 awaited.SetResult(group);

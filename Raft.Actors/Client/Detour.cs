@@ -24,7 +24,6 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
 
     private readonly MemberSearch<NodeId> _search = new();
     private IPeers? _peers;
-    private NodeStatus? _member;                // the last status of the chosen member
     private ClusterConfiguration? _heard;       // the members may change after the own node has stopped
     private KnownHistory? _seen;
     private TimeSpan _askAt = TimeSpan.MinValue;
@@ -34,7 +33,7 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
     public OwnNode? Own { get; private set; }
 
     /// <summary>The member that gets the requests in its place, or null.</summary>
-    public NodeId? Member => _member?.Node;
+    public NodeId? Member => Chosen?.Node;
 
     /// <summary>The history to which the sessions belong, or 0.</summary>
     public long History => _search.History;
@@ -45,6 +44,18 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
     /// </summary>
     public bool IsUnproven { get; private set; }
 
+    /// <summary>The last status of the chosen member. The node's list of problems names that member.</summary>
+    private NodeStatus? Chosen
+    {
+        get;
+        set
+        {
+            if (field?.Node != value?.Node)
+                Own?.Link.Health.ServedBy = value?.Node.Value;
+            field = value;
+        }
+    }
+
     private bool GoesAround => IsUnproven || Own is { CannotServe: true };
 
     /// <summary>Changes to the latest node. Returns whether that is another one.</summary>
@@ -53,7 +64,7 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         if (latest() is not { } next || ReferenceEquals(next, Own))
             return false;
         ReadHistory();
-        (_heard, Own, _peers, _member) = (_heard ?? Own?.Link.Members, next, null, null);
+        (_heard, Own, _peers, Chosen) = (_heard ?? Own?.Link.Members, next, null, null);
         IsUnproven = History != 0;
         return true;
     }
@@ -67,7 +78,7 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         var before = (Member, IsUnproven);
         ReadHistory();
         if (!GoesAround)
-            (_member, _heard) = (null, null);
+            (Chosen, _heard) = (null, null);
         else if (asks && now >= _askAt && (IsUnproven || Own!.HasOthers))
             Ask(now, Own!);
         return before != (Member, IsUnproven);
@@ -84,13 +95,13 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
             && HistoryIdentity.NameOf(id, status.Configuration.Epoch) is var name
             && name == MemberSearch<NodeId>.HistoryOf(status))
             _search.Expect(name);
-        var (before, isChosen) = (_member, Member == status.Node);
+        var (before, isChosen) = (Chosen, Member == status.Node);
         var fitness = _search.Judge(status, status.Node, [.. status.Configuration.Members.Keys], Own!.IsGuest);
         if (fitness != Fitness.Foreign)
             _peers.UpdateMembers(status.Configuration);
         if (isChosen && fitness is Fitness.Foreign or Fitness.Stalled)
         {
-            _member = null;
+            Chosen = null;
             return true;
         }
 
@@ -98,7 +109,7 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         // to its leader, which saves two messages for each command.
         if (fitness != Fitness.Serves || !(before is null || isChosen || before.Leader == status.Node))
             return false;
-        (_member, _heard, _unanswered) = (status, status.Configuration, 0);
+        (Chosen, _heard, _unanswered) = (status, status.Configuration, 0);
         return before?.Term != status.Term;
     }
 
@@ -106,9 +117,9 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
     /// <returns>Whether it was that of the chosen member.</returns>
     public bool ConnectionLost(Address address)
     {
-        if (_member is null || _peers!.At(address) != _member.Node)
+        if (Chosen is null || _peers!.At(address) != Chosen.Node)
             return false;
-        (_member, _askAt) = (null, TimeSpan.MinValue);
+        (Chosen, _askAt) = (null, TimeSpan.MinValue);
         return true;
     }
 
@@ -117,8 +128,8 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
     /// <param name="mayLeave">Whether another member may get it.</param>
     public ClientAnswer? Send(ClientCall call, bool mayLeave)
     {
-        if (mayLeave && _member is not null)
-            return SendAway(call, _member.Node);
+        if (mayLeave && Chosen is not null)
+            return SendAway(call, Chosen.Node);
         if ((Own is null ? "this process has no node of the group" : Own.EndedBecause) is { } reason)
             return Requests.Refusal(call, mayLeave ? $"no other member serves, and {reason}" : reason);
         if (IsUnproven && call.Request is ClientCommand or OpenSession)
@@ -143,7 +154,7 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
             return;
         var name = HistoryIdentity.NameOf(known.Id, epoch);
         if (name != History)
-            (_member, _heard) = (null, null);
+            (Chosen, _heard) = (null, null);
         _search.Expect(name);
         (_seen, IsUnproven) = (known, false);
     }
@@ -151,12 +162,12 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
     private void Ask(TimeSpan now, OwnNode own)
     {
         _askAt = now + Interval;
-        if (_member is not null && ++_unanswered > MostUnanswered)
-            _member = null;
+        if (Chosen is not null && ++_unanswered > MostUnanswered)
+            Chosen = null;
         _peers ??= own.Peers.ForClient();
         IEnumerable<NodeId> asked;
-        if (_member is { Leader: { } leader })
-            asked = [_member.Node, leader];
+        if (Chosen is { Leader: { } leader })
+            asked = [Chosen.Node, leader];
         else
         {
             List<ClusterConfiguration> known = [.. own.Known, _heard ?? ClusterConfiguration.Empty];

@@ -36,9 +36,11 @@ internal sealed class EffectRunner(
 
     private long NowMs => (long)client.Time.GetElapsedTime(_begun).TotalMilliseconds;
 
-    private string? Problem =>
-        isHeld && _agenda.Effects.Count > 0 ? $"held effects: {_agenda.Effects.Count}, because raft.hold-effects is on"
-        : _effects.Problem is { } one ? $"failing effects: {_effects.Failing}. {one}"
+    private Symptom? Problem =>
+        isHeld && _agenda.Effects.Count is > 0 and var held
+            ? new(ProblemCode.EffectsHeld, null, $"{Effects(held)} held, because raft.hold-effects is on.")
+        : _effects.Problem is { } one
+            ? new(ProblemCode.EffectsFailing, null, $"{Effects(_effects.Failing)} failing.") { Detail = one }
         : null;
 
     public static Props Props(
@@ -49,7 +51,7 @@ internal sealed class EffectRunner(
 
     protected override void PostStop()
     {
-        client.Link!.EffectProblem = null;
+        client.Link!.Health.Effects = null;
         _metrics.End();
         client.Time.CancelSoon(_deposed);
     }
@@ -73,7 +75,7 @@ internal sealed class EffectRunner(
         foreach (var attempt in _effects.Take(isHeld ? Agenda.Empty : _agenda, nowMs))
             _ = Run(attempt, Self);
         _metrics.Show(_agenda.TimerCount, _agenda.Effects.Count, _effects.Failing);
-        client.Link!.EffectProblem = Problem;
+        client.Link!.Health.Effects = Problem;
         if (_effects.DueMs >= _wakeMs)
             return;
         _wakeMs = _effects.DueMs;
@@ -108,6 +110,8 @@ internal sealed class EffectRunner(
                 "The command of the effect '{0}' {1} in group {2} has failed at entry {3}, and is not tried again: {4}",
                 effect.Kind, IdOf(effect), group, failed.Index, failed.Reason);
     }
+
+    private static string Effects(int count) => count == 1 ? "1 effect is" : $"{count} effects are";
 
     // EF Core and HttpClient wrap the real cause.
     private static string TextOf(Exception failure) => failure.GetBaseException() is var cause && cause != failure

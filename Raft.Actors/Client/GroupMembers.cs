@@ -39,7 +39,9 @@ public sealed class GroupMembers
 
     /// <summary>
     /// Adds a voter. It is a learner until it has caught up. A member that has lost its disk gets its place back in the
-    /// same way, but start its node first: for a voter that is down, it succeeds with index 0 and changes nothing.
+    /// same way, but start its node first. The call succeeds only when the member has acknowledged entries from its
+    /// present disk, or when it changes the address or the priority of a voter. A member of another history is refused,
+    /// and so is one whose version cannot apply the log.
     /// </summary>
     public Task<CommandAnswer> AddVoter(
         Member member, TimeSpan timeout, long? expectedIndex = null, CancellationToken cancel = default) =>

@@ -252,6 +252,8 @@ internal sealed partial class Leader : Role
         _transfer.EndWhenOverdue(turn);
         if (!_transfer.IsInProgress && _change.Identify(_replication, turn.Now) is { } identified)
             Install(identified, turn);
+        if (!_transfer.IsInProgress && _change.RefuseUnfit(turn) is { } withoutUnfit)
+            Install(withoutUnfit, turn);
         if (!_transfer.IsInProgress && Replica.History.Missing() is { } id)
             Append([_clock.NewEntry(EntryKind.NoOp, turn.Now).Proposing(id)], turn);
         // After the last entry of this heartbeat: without that entry the transferee would lose the election.

@@ -18,6 +18,9 @@ internal interface INodeEffects
     /// <summary>Null unless other nodes use the same snapshot store, and it can save their marks together.</summary>
     IMarkSharing? MarkSharing => null;
 
+    /// <summary>What the node's process has observed outside of its turns, for its status.</summary>
+    IEnumerable<Symptom> Symptoms => [];
+
     /// <summary>How long the application's thread pool has kept a trivial task waiting. A call starts one.</summary>
     TimeSpan PoolDelay() => TimeSpan.Zero;
 

@@ -13,9 +13,6 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
 
     private readonly SortedDictionary<NodeId, (TimeSpan HeardAt, TimeSpan AnswerAt)> _strangers = [];
 
-    // The alarm outlasts a stranger that was emptied and has joined this history. These have not.
-    private readonly HashSet<NodeId> _stillStrange = [];
-
     private enum Sender
     {
         Ours,
@@ -71,8 +68,6 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         var sender = Judge(received);
         if (sender == Sender.Ours)
         {
-            if (_stillStrange.Count > 0 && received.Message is AppendReply or SnapshotReply)
-                _stillStrange.Remove(received.From);
             effects.RecordSender(received);
             node.Memory.Heard(received.From, received.Shortage);
             node.WallClock.Heard(received);
@@ -90,18 +85,6 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     public bool Admits(ClientCall call) =>
         call.History == 0 || (Replica.History.Name is var own && (own == 0 || own == call.History));
 
-    /// <summary>
-    /// Why a request cannot make a member a working voter, or null: the node at its address has another history, so it
-    /// ignores this leader, whatever the configuration says.
-    /// </summary>
-    public string? RefusalOf(ChangeMembership change) =>
-        change.ChangedNode is { } added && _stillStrange.Contains(added) && change.Voters.Contains(added)
-        && Ledger.Configuration.Members.GetValueOrDefault(added) is { } known
-        && change.Members.Any(member => member.Node == added && member.Place == known.Place)
-            ? $"{added} has the data of another history, so {node.Settings.Node} ignores it. Stop it, move its data "
-                + "folder aside, start it empty, and add it again"
-            : null;
-
     /// <summary>Ends the alarm for the strangers that have become silent.</summary>
     public void TurnEnded()
     {
@@ -109,10 +92,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             return;
         foreach (var stranger in Strangers)
         {
-            if (node.Now - _strangers[stranger].HeardAt <= Memory)
-                continue;
-            _strangers.Remove(stranger);
-            _stillStrange.Remove(stranger);
+            if (node.Now - _strangers[stranger].HeardAt > Memory)
+                _strangers.Remove(stranger);
         }
 
         Publish();
@@ -175,7 +156,9 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         // An earlier version cannot read the answer.
         var answers = received is { History: not null, Message: not OtherHistory } && now >= known.AnswerAt;
         _strangers[received.From] = (now, answers ? now + AnswerInterval : known.AnswerAt);
-        _stillStrange.Add(received.From);
+        // Only an answer proves that the stranger is at the member's address.
+        if (received.Message is OtherHistory)
+            (node.Role as Leader)?.Peers.GetValueOrDefault(received.From)?.HasOtherHistory = true;
         if (answers)
             effects.Reply(received, new OtherHistory(0));
         Publish();

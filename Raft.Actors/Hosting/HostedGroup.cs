@@ -41,6 +41,9 @@ internal sealed class HostedGroup(
     /// <summary>The group, or null before its start.</summary>
     public RaftGroup? Group => _group;
 
+    // The application can start a stopped group again.
+    private RaftGroup? Latest => _group is { } first ? RaftGroups.Get(first.System).Latest(name) ?? first : null;
+
     /// <summary>Starts the node, and returns its group. Later calls return the same group.</summary>
     /// <exception cref="RaftConfigException">A setting is not valid.</exception>
     public RaftGroup StartIn(ActorSystem system)
@@ -58,34 +61,10 @@ internal sealed class HostedGroup(
     }
 
     /// <summary>Whether the node runs.</summary>
-    public HealthCheckResult Live() => Live(_group);
-
-    /// <summary>Whether a node runs.</summary>
-    public static HealthCheckResult Live(RaftGroup? group) => group switch
-    {
-        null => HealthCheckResult.Unhealthy("the node has not started"),
-        { Stopped: { IsFaulted: true } end } => HealthCheckResult.Unhealthy(end.Exception!.GetBaseException().Message),
-        { Stopped.IsCompleted: true } => HealthCheckResult.Unhealthy("the node has stopped"),
-        _ => HealthCheckResult.Healthy(),
-    };
+    public HealthCheckResult Live() => NodeChecks.Live(Latest);
 
     /// <summary>Whether the node can serve requests.</summary>
-    public HealthCheckResult Ready() => _group is { } group ? Ready(group) : Live();
-
-    /// <summary>Whether a node that has been started can serve requests.</summary>
-    public static HealthCheckResult Ready(RaftGroup group) => (group.Link.Serving, group.Link) switch
-    {
-        _ when group.Stopped.IsCompleted => Live(group),
-        ({ IsReady: false } serving, var link) => HealthCheckResult.Unhealthy(
-            serving.Problem(link.Divergence, link.OtherHistories)
-            + (serving.Has(Hindrances.NoLeader) && group.Autopilot is { } doing ? $" Autopilot: {doing}" : "")),
-        (_, { OtherHistories: { } others }) => HealthCheckResult.Degraded(NodeStatus.HistoryAlarm(others)),
-        (_, { Divergence: { } divergence }) => HealthCheckResult.Degraded(divergence.ToString()),
-        (_, { SnapshotProblem: { } problem }) => HealthCheckResult.Degraded(
-            $"the log grows, because a snapshot would not restore the state: {problem}"),
-        (_, { EffectProblem: { } problem }) => HealthCheckResult.Degraded(problem),
-        _ => HealthCheckResult.Healthy($"{group.Link.Role.Now?.Leader} is the leader"),
-    };
+    public HealthCheckResult Ready() => NodeChecks.Ready(Latest);
 
     private RaftGroup Start(ActorSystem system)
     {

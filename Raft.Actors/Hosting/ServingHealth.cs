@@ -15,7 +15,7 @@ internal static class ServingHealth
     /// <summary>Healthy while the own node is ready, and degraded while other members serve in its place.</summary>
     public static async Task<HealthCheckResult> Of(RaftGroup group)
     {
-        var own = HostedGroup.Ready(group);
+        var own = NodeChecks.Ready(group);
         if (own.Status != HealthStatus.Unhealthy)
             return HealthCheckResult.Healthy(own.Description);
         return group.Own.CannotServe && await ReachesMajority(group).ConfigureAwait(false)

@@ -12,7 +12,7 @@ internal static class ShardsHealth
 
     /// <summary>Whether the members in this process run. There are no shards before their start.</summary>
     public static HealthCheckResult Live(IReadOnlyList<RaftGroup> shards) => Combine(
-        shards, shards.Select(shard => shard.Own.IsElsewhere ? HealthCheckResult.Healthy() : HostedGroup.Live(shard)));
+        shards, shards.Select(shard => shard.Own.IsElsewhere ? HealthCheckResult.Healthy() : NodeChecks.Live(shard)));
 
     /// <summary>Whether this process can serve all keys, each with its own member if it has one.</summary>
     public static async Task<HealthCheckResult> Ready(IReadOnlyList<RaftGroup> shards) =>
@@ -25,14 +25,14 @@ internal static class ShardsHealth
             .ConfigureAwait(false));
 
     private static async Task<HealthCheckResult> Ready(RaftGroup shard) =>
-        !shard.Own.IsElsewhere ? HostedGroup.Ready(shard)
+        !shard.Own.IsElsewhere ? NodeChecks.Ready(shard)
         : await ServingHealth.ReachesMajority(shard).ConfigureAwait(false) ? HealthCheckResult.Healthy()
         : HealthCheckResult.Unhealthy("this host is no member, and reaches none that has a leader");
 
     private static HealthCheckResult Combine(IReadOnlyList<RaftGroup> shards, IEnumerable<HealthCheckResult> results)
     {
         if (shards.Count == 0)
-            return HostedGroup.Live(null);
+            return NodeChecks.Live(null);
         var problems = shards.Zip(results, (shard, result) => (Shard: shard, Result: result))
             .Where(one => one.Result.Status != HealthStatus.Healthy).OrderBy(one => one.Result.Status).ToList();
         var failed = problems.FindAll(one => one.Result.Status == HealthStatus.Unhealthy);

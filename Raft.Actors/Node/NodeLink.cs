@@ -14,12 +14,8 @@ internal sealed class NodeLink(TimeProvider time)
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _stopped = Timing.SystemTime.NewSource<bool>(time);
     private volatile Protocol.ClusterConfiguration? _members;
-    private volatile string? _snapshotProblem;
-    private volatile string? _effectProblem;
     private volatile Protocol.Divergence? _divergence;
-    private volatile IReadOnlyList<Protocol.NodeId>? _otherHistories;
     private volatile Protocol.Hindrances _hindrances = Protocol.Serving.Starting.Hindrances;
-    private volatile string? _doubt;
     private volatile bool _isDeleted;
     private volatile bool _hasEnded;
     private volatile KnownHistory? _history;
@@ -72,19 +68,11 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>Completes after <see cref="RaftGroup.Stopped"/>. In virtual time it needs no thread pool.</summary>
     public Task Stopped => _stopped.Task;
 
-    /// <summary>Why the last snapshot could not replace the log, or null.</summary>
-    public string? SnapshotProblem
-    {
-        get => _snapshotProblem;
-        set => _snapshotProblem = value;
-    }
+    /// <summary>Whether the node has run, and does not now.</summary>
+    public bool IsSuspended => _hasEnded;
 
-    /// <summary>On the leader: why effects fail, or null.</summary>
-    public string? EffectProblem
-    {
-        get => _effectProblem;
-        set => _effectProblem = value;
-    }
+    /// <summary>The facts for the node's list of problems.</summary>
+    public NodeHealth Health { get; } = new(time);
 
     /// <summary>The members whose states differ, or null.</summary>
     public Protocol.Divergence? Divergence
@@ -93,18 +81,11 @@ internal sealed class NodeLink(TimeProvider time)
         set => _divergence = value;
     }
 
-    /// <summary>The nodes of other histories that the node hears, or null.</summary>
-    public IReadOnlyList<Protocol.NodeId>? OtherHistories
-    {
-        get => _otherHistories;
-        set => _otherHistories = value;
-    }
-
     /// <summary>What the node may serve, as of its last turn.</summary>
     public Protocol.Serving Serving
     {
-        get => new(_hindrances) { Doubt = _doubt };
-        set => (_doubt, _hindrances) = (value.Doubt, value.Hindrances);
+        get => new(_hindrances);
+        set => _hindrances = value.Hindrances;
     }
 
     /// <summary>Observes the turns of a node whose setup has no observer, or null.</summary>

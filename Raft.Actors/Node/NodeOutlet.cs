@@ -15,12 +15,17 @@ namespace Raft.Actors.Node;
 /// <param name="enter">Called when the role changes.</param>
 internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Role> enter) : TurnObserver
 {
+    /// <summary>How old the status for health checks may be, unless something has changed that they show.</summary>
+    private static readonly TimeSpan StatusInterval = TimeSpan.FromMilliseconds(250);
+
     private readonly EventStream _events = actor.System.EventStream;
     private readonly NodeLink _link = setup.Link;
     private MachineOutlet? _machine;
     private NodeDriver _driver = null!;
     private (NodeRole, bool, long, NodeId?, bool, bool)? _published;
     private ClusterConfiguration? _members;
+    private TimeSpan _statusDueAt;
+    private Serving _shown;
 
     public override void Started(NodeDriver driver)
     {
@@ -29,7 +34,8 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
             (_machine ??= new MachineOutlet(driver, machine, _link, actor, setup)).Update();
         enter(driver.Role);
         Publish();
-        (_link.Divergence, _link.OtherHistories) = (null, null);
+        ShowStatus();
+        _link.Divergence = null;
         _link.Changes.Replaced();
         _link.HasStarted();
     }
@@ -63,20 +69,21 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
         if (isInstalled)
             _link.Changes.Replaced();
         else
-            _link.SnapshotProblem = null;
+            _link.Health.SnapshotProblem = null;
     }
 
-    public override void CannotRestore(long index, string problem) => _link.SnapshotProblem = problem;
+    public override void CannotRestore(long index, string problem) => _link.Health.SnapshotProblem = problem;
 
     public override void Compared(Divergence? divergence)
     {
         var before = _link.Divergence;
         _link.Divergence = divergence;
+        _statusDueAt = TimeSpan.MinValue;
         if (before is { StopsServing: true } && divergence is not { StopsServing: true })
             _link.Changes.Replaced();           // the subscribers have missed commands
     }
 
-    public override void MetOtherHistories(IReadOnlyList<NodeId>? nodes) => _link.OtherHistories = nodes;
+    public override void MetOtherHistories(IReadOnlyList<NodeId>? nodes) => ShowStatus();
 
     /// <summary>The node stops or is suspended.</summary>
     public void End()
@@ -85,9 +92,19 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
         _link.HasEnded();
     }
 
+    private void ShowStatus()
+    {
+        (_shown, _statusDueAt) = (_driver.Serving, _driver.Now + StatusInterval);
+        _link.Health.Show(NodeReport.Status(_driver));
+        if (_shown.IsReady)
+            _link.Health.ServedBy = null;
+    }
+
     private void Publish()
     {
         var replica = _driver.Role.Replica;
+        if (_shown != _driver.Serving || _driver.Now >= _statusDueAt)
+            ShowStatus();
         _link.Serving = _driver.Serving;
         if (_link.History is not { Epoch: not null })
             _link.History = replica.Ledger.History is { } own ? new(own.Id, replica.Ledger.DataEpoch)

@@ -33,6 +33,8 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     public IMarkSharing? MarkSharing => _marks is { HasSeveralNodes: true } ? this : null;
 
+    public IEnumerable<Symptom> Symptoms => _setup.Link.Health.Symptoms(_setup.Settings.Node, _setup.Link.CannotServe);
+
     private string? SnapshotFile =>
         SqliteSnapshotStore.FileOf(Context.System.Settings.Config.GetConfig(SnapshotPluginId));
 

@@ -107,14 +107,21 @@ public sealed record NodeStatus : ClientAnswer
         Doubt = Doubt,
     };
 
-    /// <summary>The alarm of a node under repair.</summary>
-    internal const string RepairAlarm = "The node has given up its state, and waits until a leader sends it again. Do "
-        + "not remove the node: its journal can have acknowledged writes. If there is no leader, start the voters that "
-        + "are down.";
+    /// <summary>What the node has observed, apart from the facts above. Empty from versions before 0.5.0.</summary>
+    internal IReadOnlyList<Symptom> Symptoms { get; init; } = [];
 
-    /// <summary>Why a node without a recent round trip is not ready.</summary>
-    internal const string CutOffProblem = "The node has had no recent round trip to its leader, or as the leader to a "
-        + "majority. Check that the nodes can connect to each other in both directions.";
+    /// <summary>The node's own address in its settings, or null if they have none.</summary>
+    internal string? ListedAddress { get; init; }
+
+    /// <summary>The end of a sentence about nodes of another history.</summary>
+    internal const string OfOtherHistory = "whose data is of another history: a second cluster began from empty disks, "
+        + "an edited raft.members, a restore or a recovery.";
+
+    /// <summary>The alarm about full leases.</summary>
+    internal const string LeasesAlarm = "The leases have filled their share of raft.memory: new leases are refused.";
+
+    /// <summary>Whether the state has reached <c>raft.max-state-size</c>.</summary>
+    internal bool IsOverSize => StateBytes >= MaxStateBytes;
 
     /// <summary>Whether the node knows that its configuration is committed. False from earlier versions.</summary>
     internal bool AreMembersCommitted { get; init; }
@@ -125,24 +132,39 @@ public sealed record NodeStatus : ClientAnswer
         : $"{HistoryAlarm(OtherHistories)} {StateAlarm()}".TrimEnd();
 
     /// <summary>Why the node is not ready, apart from its lag; or null.</summary>
-    internal string? Problem() => Serving.WithAnyLag().Problem(Divergence, OtherHistories);
+    /// <param name="group">The name of an embedded group, for the command that helps.</param>
+    internal string? Problem(string? group = null) =>
+        GroupProblems.WhyNotReady(Node, new GroupProblems(group, long.MaxValue).Of(this));
 
     /// <summary>The alarm about nodes of other histories.</summary>
     internal static string HistoryAlarm(IReadOnlyList<NodeId> others) =>
-        $"This node ignores {string.Join(", ", others)}, whose data is of another history: a second cluster began from "
-        + "empty disks, an edited raft.members, a restore or a recovery. Each side may hold writes that the other "
-        + "lacks, so delete no data folder. Stop the side that clients should not use, move its folders aside, start "
-        + "its nodes empty, and add them again. If the side to keep has no majority, recover it first (raft recover).";
+        $"This node ignores {string.Join(", ", others)}, {OfOtherHistory} {Remedies.ChooseHistory}";
+
+    /// <summary>The status of a node that has not read its disk.</summary>
+    internal static NodeStatus Unstarted(NodeId node) => new()
+    {
+        Node = node,
+        Role = NodeRole.Follower,
+        Term = 0,
+        Leader = null,
+        VotedFor = null,
+        CommitIndex = 0,
+        AppliedIndex = 0,
+        LastIndex = 0,
+        SnapshotIndex = 0,
+        Hindrances = Serving.Starting.Hindrances,
+        Configuration = ClusterConfiguration.Empty,
+        Peers = [],
+    };
 
     private string? StateAlarm() => AwaitsRepair
-        ? RepairAlarm
+        ? $"{ServingSymptoms.Repairing} {Remedies.AwaitRepair}"
         : Divergence is null ? RoomAlarm() : $"{Divergence} {RoomAlarm()}".TrimEnd();
 
-    private string? RoomAlarm() => SizeAlarm()
-        ?? (AreLeasesFull ? "The leases have filled their share of raft.memory: new leases are refused." : null);
+    private string? RoomAlarm() => SizeAlarm() ?? (AreLeasesFull ? LeasesAlarm : null);
 
     /// <summary>The alarm about a full state, or null.</summary>
-    internal string? SizeAlarm() => StateBytes >= MaxStateBytes
+    internal string? SizeAlarm() => IsOverSize
         ? string.Create(
             System.Globalization.CultureInfo.InvariantCulture,
             $"The state takes {StateBytes} bytes, and raft.max-state-size is {MaxStateBytes}: writes are refused.")

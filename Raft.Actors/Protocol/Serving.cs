@@ -56,8 +56,8 @@ internal enum Hindrances
 }
 
 /// <summary>
-/// What a node may serve. This is the only rule for that: probes, health checks, the status, watches, stale reads and
-/// forwarding all ask it.
+/// What a node may serve. This is the only rule for that: watches, stale reads and forwarding ask it, and so does the
+/// list of problems, from which probes and health checks select.
 /// </summary>
 /// <param name="Hindrances">The facts.</param>
 internal readonly record struct Serving(Hindrances Hindrances)
@@ -65,17 +65,12 @@ internal readonly record struct Serving(Hindrances Hindrances)
     /// <summary>The reason of a node that is no member.</summary>
     public const string Removed = "the node was removed from the group: use another node";
 
-    /// <summary>The problem of a node that only lacks a leader.</summary>
-    public const string NoLeader = "No leader is known.";
-
     /// <summary>The reason of a node that has not applied its data.</summary>
     public const string NotReplayed = "the node has not replayed its data since its start, and needs a leader for that";
 
     /// <summary>The reason of a restored node that is alone.</summary>
     public const string AwaitsVoters = "the node was restored or recovered, and waits until a majority of the members "
         + "has joined it. Start the others with empty data folders, or repeat the command and tell it to run alone";
-
-    private const string NoMajority = " If no majority has the cluster's data any more, see raft recover.";
 
     /// <summary>A node that has not read its disk yet.</summary>
     public static Serving Starting { get; } = new(Hindrances.NoLeader | Hindrances.NotReplayed);
@@ -98,36 +93,4 @@ internal readonly record struct Serving(Hindrances Hindrances)
 
     /// <summary>Whether it has one of these hindrances.</summary>
     public bool Has(Hindrances any) => (Hindrances & any) != 0;
-
-    /// <summary>The same node without its lag, for the store: that has a setting for the lag of a ready node.</summary>
-    public Serving WithAnyLag() => this with { Hindrances = Hindrances & ~Hindrances.Behind };
-
-    /// <summary>Why the node is not ready and what to do, in sentences; null if it is ready.</summary>
-    /// <param name="divergence">The members whose states differ, or null.</param>
-    /// <param name="otherHistories">The nodes of other histories that it hears, or null.</param>
-    public string? Problem(Divergence? divergence, IReadOnlyList<NodeId>? otherHistories)
-    {
-        var others = otherHistories is null ? "" : $" {NodeStatus.HistoryAlarm(otherHistories)}";
-        return IsReady ? null
-            : Has(Hindrances.Diverged) ? divergence?.ToString() ?? "The state of the node differs from the majority."
-            : Has(Hindrances.Repairing) ? NodeStatus.RepairAlarm
-            : Has(Hindrances.Removed) ? "The node was removed from the cluster. Use another node, or add it again."
-            : Has(Hindrances.OtherDisk) ? "The node has lost its disk, so the others ignore it. Add it again: "
-                + "raft add, or Members.AddVoter on another node." + (Has(Hindrances.NoLeader) ? NoMajority : "")
-            : Doubt is not null ? $"No leader is known. The node is empty, and founds no cluster: {Doubt}."
-            : Has(Hindrances.AwaitsHistory) ? "No leader is known. The node is empty, and founds no cluster because "
-                + "another member has the data of one." + NoMajority
-            : Has(Hindrances.AwaitsFounders) ? "No leader is known. The node is empty, and founds a cluster when all "
-                + "of raft.members run and are empty too (raft.founders)."
-            : Has(Hindrances.AwaitsAdding) ? "No leader is known. The node is empty, and waits until a cluster adds it"
-                + $": raft add, or Members.AddVoter on another node. Check its name and address.{NoMajority}{others}"
-            : Has(Hindrances.OtherAddress) ? "No leader is known. The cluster knows this node at another address than "
-                + $"its raft.members. If it has moved, tell the cluster with raft add, or with raft move.{others}"
-            : Has(Hindrances.NoLeader) ? NoLeader + others
-            : Has(Hindrances.Outnumbered) ? $"The voters of this node's history are no majority.{others}"
-            : Has(Hindrances.AwaitsVoters) ? $"T{AwaitsVoters[1..]}."
-            : Has(Hindrances.CutOff) ? NodeStatus.CutOffProblem
-            : Has(Hindrances.Behind) ? "The node is catching up with its leader."
-            : "The node has no data yet.";
-    }
 }

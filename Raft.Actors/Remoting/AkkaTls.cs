@@ -1,9 +1,11 @@
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport.DotNetty;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Remoting;
 
@@ -35,6 +37,31 @@ internal static class AkkaTls
                 ? $"that this machine does not trust ({string.Join(", ", problems)})"
                 : null;
         }
+    }
+
+    /// <summary>The certificate that a system shows its peers; none without TLS, or if only Akka finds it.</summary>
+    public static IReadOnlyList<NodeCertificate> CertificatesOf(ActorSystem system)
+    {
+        var tcp = system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp");
+        if (tcp?.GetBoolean("enable-ssl") != true || system.Settings.Setup.Get<PeerHandshake>().HasValue)
+            return [];
+        if (system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true } setup)
+            return [Describe(setup.Value.Certificate)];
+        try
+        {
+            using var own = Load(tcp.GetConfig("ssl.certificate"), out _);
+            return [Describe(own)];
+        }
+        catch (Exception unknown) when (unknown is ConfigurationException or CryptographicException or IOException)
+        {
+            return [];
+        }
+
+        static NodeCertificate Describe(X509Certificate2 own) => new("peers", own.NotAfter.ToUniversalTime())
+        {
+            Start = own.NotBefore.ToUniversalTime(),
+            Advice = $"Replace the certificate of {Section}, and restart one process at a time.",
+        };
     }
 
     /// <summary>Whether the settings search a store or a folder for the certificate, which only Akka can do.</summary>

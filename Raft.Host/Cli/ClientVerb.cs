@@ -120,6 +120,9 @@ internal abstract class ClientVerb : Verb
     /// <summary>The nodes' addresses: those on the command line, else in the environment, else the demo's.</summary>
     protected IReadOnlyList<Uri> Nodes(ParseResult line) => NodesOf(line.GetValue(_nodes));
 
+    /// <summary>The value of <c>--nodes</c>, or null.</summary>
+    protected string? GivenNodes(ParseResult line) => line.GetValue(_nodes);
+
     private bool UsesDemoNodes(ParseResult line) =>
         line.GetValue(_nodes) is null
         && string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(NodesVariable));

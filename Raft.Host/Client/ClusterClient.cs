@@ -104,6 +104,17 @@ public sealed class ClusterClient : IDisposable
     public async Task<ClusterView> GetMemberStatus(CancellationToken cancel) =>
         await Complete(await GetStatus(FirstAnswerTimeout, cancel), _timeout, cancel);
 
+    /// <summary>As <see cref="GetMemberStatus"/>, and then lets one node collect the problems of all members.</summary>
+    internal async Task<ClusterView> GetProblems(CancellationToken cancel)
+    {
+        var view = await GetMemberStatus(cancel);
+        if (view.Collector is not { } asked)
+            return view;
+        var uri = new Uri(RootOf(asked.Address) + "/v1/status?problems=group");
+        var again = await StatusProbe.Ask(_http, asked.Address, uri, FirstAnswerTimeout, cancel);
+        return again.Status?.Problems is { } all ? view.With(asked, all) : view;
+    }
+
     /// <summary>The names of the members that are not among these nodes.</summary>
     /// <param name="asked">The answers of the nodes of this client.</param>
     /// <param name="cancel">Cancels the requests.</param>

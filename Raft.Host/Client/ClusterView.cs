@@ -14,6 +14,32 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
     /// <summary>What autopilot does on the leader, or waits for; null while it is off, and without a leader.</summary>
     public string? Autopilot => HasLeader ? Latest?.Autopilot : null;
 
+    /// <summary>
+    /// The problems of the group: those that the node with the latest information has collected, and those of nodes
+    /// that it does not reach, such as a removed one.
+    /// </summary>
+    internal IReadOnlyList<GroupProblemBody> Problems
+    {
+        get
+        {
+            var lists = ByInformation.Where(status => status.Problems is not null).ToList();
+            var first = lists.FirstOrDefault()?.Problems ?? [];
+            var others = lists.Skip(1).SelectMany(status => status.Problems!.Where(problem =>
+                problem.Member == status.Node && problem.Code != ProblemCode.NoLeader.Name()
+                && first.All(one => one.Member != status.Node || one.Code == ProblemCode.MemberSilent.Name())));
+            return [.. first.Concat(others).DistinctBy(problem => (problem.Code, problem.Member))];
+        }
+    }
+
+    /// <summary>The node to ask for the problems of all members, or null if none has a list.</summary>
+    internal NodeView? Collector => ByInformation.FirstOrDefault(status => status.Problems is not null) is { } best
+        ? Nodes.First(node => ReferenceEquals(node.Status, best))
+        : null;
+
+    /// <summary>The same view with another list of problems for one node.</summary>
+    internal ClusterView With(NodeView asked, IReadOnlyList<GroupProblemBody> problems) => new(
+        [.. Nodes.Select(one => one == asked ? one with { Status = one.Status! with { Problems = problems } } : one)]);
+
     /// <summary>A member, from the node with the latest information; null if it is not one, or is that node.</summary>
     public PeerBody? Find(string member) => Latest?.Peers.FirstOrDefault(peer => peer.Node == member);
 
@@ -71,7 +97,7 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         if (latest is { Peers.Count: 0, LastIndex: 0 })
             return $"{latest.Node} is not a member of a cluster yet. "
                 + $"Send {ProgramName.Typed} add to a member of the cluster.";
-        if (latest is { LastIndex: 0, Problem: { } empty and not Serving.NoLeader })
+        if (latest is { LastIndex: 0, Problem: { } empty } && HasReasonToWait(latest))
             return empty;
         var voters = latest.Peers.Where(peer => peer.Role != "learner").Select(peer => peer.Node).ToHashSet();
         var others = Nodes.SelectMany(node => node.Status?.Peers ?? []);
@@ -94,8 +120,16 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         .SelectMany(node => node.Status?.Peers ?? []).Where(peer => voters.Contains(peer.Node))
         .Select(peer => peer.Address).Distinct().Order(StringComparer.Ordinal);
 
-    // The leader has the latest information; without one, the node with the latest term.
-    private StatusBody? Latest => Nodes.Select(node => node.Status).OfType<StatusBody>()
-        .OrderByDescending(status => status.Term).ThenByDescending(status => status.Role == "leader")
-        .ThenByDescending(status => status.LastIndex).FirstOrDefault();
+    // A version without the list has only its sentence.
+    private static bool HasReasonToWait(StatusBody empty) => empty.Problems?.Any(one => one.Member == empty.Node
+        && ProblemCodes.Find(one.Code) is ProblemCode.NotFounded or ProblemCode.MemberNotAdded or ProblemCode.DiskLost)
+        ?? empty.Problem != ServingSymptoms.NoLeader;
+
+    private StatusBody? Latest => ByInformation.FirstOrDefault();
+
+    // The leader has the latest information; without one, the node with the latest term. A restored node that nobody
+    // follows has a later term than any leader, so the terms alone would mislead.
+    private IEnumerable<StatusBody> ByInformation => Nodes.Select(node => node.Status).OfType<StatusBody>()
+        .OrderByDescending(status => status.Leader is not null).ThenByDescending(status => status.Term)
+        .ThenByDescending(status => status.Role == "leader").ThenByDescending(status => status.LastIndex);
 }

@@ -166,9 +166,9 @@ public sealed class HttpServer : IAsyncDisposable
             new QuotasApi(users, operations, requests).Map(app);
         }
         other?.Map(app);
-        var site = new StoreSite(operations, requests, monitor);
+        var site = new StoreSite(operations, service, requests, monitor);
         site.Map(app);
-        var probes = await Observe(app, settings, operations, site, monitor, identities);
+        var probes = await Observe(app, settings, service, site, monitor);
         RejectedRequests.Watch(app);
         await app.StartAsync();
         return new HttpServer(app, probes, other, service);
@@ -182,6 +182,7 @@ public sealed class HttpServer : IAsyncDisposable
         return new StoreService(store, node, identities, watches, audit)
         {
             MaxCommandBytes = settings.MaxCommandBytes,
+            WhyNotReady = settings.Readiness.Problem,
             Responses = settings.Responses ?? MemoryBudget.ForResponses(limits.MaxResponseMemory, memory),
             Spools = new SpoolFolder(settings.SpoolFolder, limits.MaxResponseDisk),
             Connections = MemoryBudget.ForConnections(
@@ -193,10 +194,9 @@ public sealed class HttpServer : IAsyncDisposable
 
     /// <summary>Adds the health checks and the metrics. Returns their second port, or null.</summary>
     private static async Task<WebApplication?> Observe(
-        WebApplication app, HttpSettings settings, INodeOperations operations, StoreSite site, NodeMonitor? monitor,
-        Identities identities)
+        WebApplication app, HttpSettings settings, StoreService service, StoreSite site, NodeMonitor? monitor)
     {
-        var (probes, metrics) = (new ProbesApi(operations, settings.Readiness, identities), new MetricsApi(site));
+        var (probes, metrics) = (new ProbesApi(service), new MetricsApi(site));
         app.Lifetime.ApplicationStopped.Register(metrics.Dispose);
         probes.Map(app);
         metrics.Map(app);

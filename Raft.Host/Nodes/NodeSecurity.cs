@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Configuration;
@@ -61,18 +62,28 @@ internal sealed record NodeSecurity(
     /// <summary>Whether a setting lets the node listen beyond this machine without protection.</summary>
     public static bool MayBeOpen(Config config) => new SettingsReader(config).Switch(Acceptance);
 
-    /// <summary>The certificates that the node uses now.</summary>
-    public IReadOnlyList<UsedCertificate> Certificates()
+    /// <summary>The certificates that the node uses now, and why others would refuse them.</summary>
+    /// <param name="host">The name or address at which the peers connect to the node.</param>
+    public IReadOnlyList<NodeCertificate> Certificates(string host)
     {
-        var used = new List<UsedCertificate>();
+        var used = new List<NodeCertificate>();
         if (Http is not null)
-            used.Add(new("clients", Http.Current().Identity.Certificate.NotAfter.ToUniversalTime()));
-        if (Peers is not null)
-            used.Add(new("peers", Peers.Identity().Certificate.NotAfter.ToUniversalTime()));
+            used.Add(Describe("clients", Http.Current().Identity.Certificate, Unused(Http.Problem)));
+        if (Peers is null)
+            return used;
+        var (own, trust) = (Peers.Identity(), Peers.Nodes());
+        var refusal = PemFiles.Problem(own.Certificate, own.Between, trust, forServers: true, forClients: true)
+            ?? (PemFiles.IsFor(own.Certificate, host) ? null : $"is not for {host}, where its peers connect");
+        used.Add(Describe("peers", own.Certificate, refusal ?? Unused(Own?.Problem)));
         // During a change of the authority its file has the old one too.
-        if (Nodes is not null)
-            used.Add(new("authority", Nodes.Current().Authority.Max(one => one.NotAfter).ToUniversalTime()));
+        used.Add(Describe("authority", trust.Authority.MaxBy(one => one.NotAfter)!, Unused(Nodes?.Problem)));
         return used;
+
+        static string? Unused(string? problem) =>
+            problem is null ? null : $"has a changed file that the node cannot use, since that {problem}";
+
+        static NodeCertificate Describe(string use, X509Certificate2 one, string? refusal) =>
+            new(use, one.NotAfter.ToUniversalTime()) { Start = one.NotBefore.ToUniversalTime(), Refusal = refusal };
     }
 
     /// <summary>Sets the callbacks for changed files.</summary>
@@ -152,13 +163,18 @@ internal sealed record NodeSecurity(
             return null;
         var clients = config.GetString($"{HttpSection}.client-authority", "").Length > 0;
         var isOptional = !new SettingsReader(config).Switch($"{HttpSection}.require-client-certificate");
+        X509Certificate2? shown = null;
         return Reloaded(config, HttpSection, ["certificate", "key", "client-authority", "revoked"], () =>
         {
             var identity = IdentityOf(config, HttpSection)!;
-            if (!PemFiles.IsForServers(identity.Certificate))
+            // A valid certificate stays in use until its successor is valid too.
+            var lapse = shown is null || PemFiles.Lapse(shown) is not null
+                ? null
+                : PemFiles.Lapse(identity.Certificate);
+            if ((PemFiles.IsForServers(identity.Certificate) ? lapse : "is not valid for servers") is { } wrong)
                 throw new RaftConfigException(
-                    $"{HttpSection}.certificate", config.GetString($"{HttpSection}.certificate"),
-                    "is not valid for servers");
+                    $"{HttpSection}.certificate", config.GetString($"{HttpSection}.certificate"), wrong);
+            shown = identity.Certificate;
             return new HttpTls(
                 identity,
                 clients ? TrustOf(config, HttpSection, "client-authority") with { IsOptional = isOptional } : null);

@@ -1,28 +1,27 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Raft.Actors.Metrics;
+using Raft.Actors.Protocol;
 
 namespace Raft.Host.Security;
 
-/// <summary>A certificate that a node uses.</summary>
-/// <param name="Use">Who sees it: <c>clients</c> or <c>peers</c>; or <c>authority</c>, which signs them.</param>
-/// <param name="End">When it expires.</param>
-internal sealed record UsedCertificate(string Use, DateTimeOffset End);
-
-/// <summary>Shows when a node's certificates expire, as a metric, and in its log from 30 days before.</summary>
+/// <summary>
+/// Watches a node's certificates. It shows their ends as a metric and in the log, and keeps them for its status.
+/// </summary>
 internal sealed class CertificateExpiry : IDisposable
 {
-    private static readonly TimeSpan Notice = TimeSpan.FromDays(30);
-    private static readonly TimeSpan Interval = TimeSpan.FromDays(1);
+    private static readonly TimeSpan ReadInterval = TimeSpan.FromSeconds(5), WarningInterval = TimeSpan.FromDays(1);
 
     private static readonly Meter Meter = new(NodeMetrics.MeterName);
     private static readonly ConcurrentDictionary<CertificateExpiry, bool> Living = new();
 
     private readonly string _node;
-    private readonly Func<IReadOnlyList<UsedCertificate>> _used;
+    private readonly Func<IReadOnlyList<NodeCertificate>> _used;
     private readonly TimeProvider _clock;
     private readonly Action<string> _warn;
     private readonly ITimer _timer;
+    private readonly ITimer? _reader;
+    private volatile IReadOnlyList<NodeCertificate> _latest = [];
 
     static CertificateExpiry() => Meter.CreateObservableGauge(
         "raft.certificate.expires", () => Living.Keys.SelectMany(one => one.Measure()), "s",
@@ -34,36 +33,39 @@ internal sealed class CertificateExpiry : IDisposable
     /// <param name="clock">The clock.</param>
     /// <param name="warn">Gets a sentence for each certificate that expires soon.</param>
     public CertificateExpiry(
-        string node, Func<IReadOnlyList<UsedCertificate>> used, TimeProvider clock, Action<string> warn)
+        string node, Func<IReadOnlyList<NodeCertificate>> used, TimeProvider clock, Action<string> warn)
     {
         (_node, _used, _clock, _warn) = (node, used, clock, warn);
         Check();
-        _timer = clock.CreateTimer(_ => Check(), null, Interval, Interval);
+        _timer = clock.CreateTimer(_ => Check(), null, WarningInterval, WarningInterval);
+        // Changed files are read only when they are used, and a node may go for weeks without a new connection.
+        _reader = Latest.Count == 0 ? null : clock.CreateTimer(_ => Read(), null, ReadInterval, ReadInterval);
         Living[this] = true;
     }
+
+    /// <summary>The certificates as of a few seconds ago, each with the way to renew it.</summary>
+    public IReadOnlyList<NodeCertificate> Latest => _latest;
 
     public void Dispose()
     {
         Living.TryRemove(this, out _);
         _timer.Dispose();
+        _reader?.Dispose();
     }
+
+    private void Read() => _latest = [.. _used().Select(one => one with { Advice = $"To renew it: {Renewal(one)}." })];
+
+    private string Renewal(NodeCertificate one) => one.Use == "authority"
+        ? "raft init --renew ca, and copy ca.pem to all nodes and clients"
+        : $"raft init --renew {_node}, and copy its files";
 
     private void Check()
     {
+        Read();
         var now = _clock.GetUtcNow();
-        foreach (var one in _used().Where(one => one.End - now < Notice))
-        {
-            var what = one.Use == "authority"
-                ? "the CA's certificate"
-                : $"the node's certificate for {one.Use}";
-            var end = $"{(one.End < now ? "expired" : "expires")} on {one.End:yyyy-MM-dd}";
-            var remedy = one.Use switch
-            {
-                "authority" => "raft init --renew ca, and copy ca.pem to all nodes and clients",
-                _ => $"raft init --renew {_node}, and copy its files",
-            };
-            _warn($"{what} {end}. To renew it: {remedy}");
-        }
+        foreach (var one in Latest.Where(one => one.End - now < NodeCertificate.Notice))
+            _warn($"{one.Name} {(one.End < now ? "expired" : "expires")} on {one.End:yyyy-MM-dd}. To renew it: "
+                + Renewal(one));
     }
 
     private IEnumerable<Measurement<double>> Measure() => _used().Select(one => new Measurement<double>(

@@ -125,6 +125,19 @@ internal static class PemFiles
             };
     }
 
+    /// <summary>Whether a certificate names a host, as TLS checks it.</summary>
+    public static bool IsFor(X509Certificate2 certificate, string host)
+    {
+        try
+        {
+            return certificate.MatchesHostname(host.Trim('[', ']'));
+        }
+        catch (Exception unclear) when (unclear is ArgumentException or CryptographicException)
+        {
+            return true;                        // then only the peers can tell
+        }
+    }
+
     /// <summary>Why a certificate is not valid now, as the end of a sentence; null if it is.</summary>
     public static string? Lapse(X509Certificate2 certificate)
     {

@@ -18,7 +18,7 @@ internal sealed class ReloadedFiles<T>
     private readonly TimeProvider _clock;
     private volatile T _current;
     private string _text;
-    private string _problem = "";
+    private volatile string _problem = "";
     private long _checkedAt;
 
     /// <param name="key">The setting with their names, or the section of those settings.</param>
@@ -35,6 +35,9 @@ internal sealed class ReloadedFiles<T>
 
     /// <summary>Gets null if a new value is used, or the reason why changed files are not used.</summary>
     public Action<string?> Changed { get; set; } = _ => { };
+
+    /// <summary>Why the files are not used as they are now, as of the last <see cref="Current"/>; or null.</summary>
+    public string? Problem => _problem.Length > 0 ? _problem : null;
 
     /// <summary>The current value. It can be a second old.</summary>
     public T Current()

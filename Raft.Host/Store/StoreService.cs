@@ -60,6 +60,9 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>Gets the refusals by limits.</summary>
     public required LimitLog Limits { get; init; }
 
+    /// <summary>Says why a node with a <see cref="Status"/> is not ready, for the probes of all protocols.</summary>
+    public required Func<NodeStatus?, string?> WhyNotReady { get; init; }
+
     /// <summary>The memory that clients use now.</summary>
     public long UsedBytes => Responses.Used + Connections.Used + Bodies.Used + _watches.HeldBytes;
 
@@ -107,10 +110,19 @@ internal sealed partial class StoreService : IDisposable
     /// <param name="isWatch">Whether the request also needs a node that gets the next changes.</param>
     public RefusalException? NotServing(bool isWatch = false) =>
         _node.Divergence is { StopsServing: true } found ? new(Refusal.Diverged, found.ToString())
-        : Serving is var now && now.Has(Hindrances.Removed) ? new(Refusal.Removed, now.Problem(null, null)!)
-        : isWatch && now.IsStalled
-            ? new(Refusal.Stalled, now.Problem(null, null)!)
+        : Serving is var now && now.Has(Hindrances.Removed) ? new(Refusal.Removed, WhyStalled(now))
+        : isWatch && now.IsStalled ? new(Refusal.Stalled, WhyStalled(now))
         : null;
+
+    /// <summary>The node's status, with what the store adds to its symptoms; null if it does not answer.</summary>
+    public async Task<NodeStatus?> Status(CancellationToken cancel)
+    {
+        var now = await _node.Status(cancel);
+        // Without a leader it cannot get its users, and that is the cause to name.
+        return now is { Leader: not null } && Identities.Problem is { } problem
+            ? now with { Symptoms = [.. now.Symptoms, new(ProblemCode.Starting, now.Node, problem)] }
+            : now;
+    }
 
     /// <summary>
     /// The hash of this node's keys at a revision, and that revision; 0 means the present one. A node that differs from
@@ -125,9 +137,6 @@ internal sealed partial class StoreService : IDisposable
         return _watches.HashAt(revision) ?? throw RefusalException.Of(new KeyValueReply.Rejected(
             revision > Revision ? StoreProblem.FutureRevision : StoreProblem.Compacted, Revision));
     }
-
-    /// <summary>The node's status; null if it does not answer in time.</summary>
-    public Task<NodeStatus?> Status(CancellationToken cancel) => _node.Status(cancel);
 
     /// <summary>Waits until the node has applied all that was committed before. Returns null, or why not.</summary>
     public Task<string?> CatchUp(TimeSpan timeout, CancellationToken cancel) => _node.CatchUp(timeout, cancel);
@@ -287,4 +296,8 @@ internal sealed partial class StoreService : IDisposable
 
         return revision;
     }
+
+    private static string WhyStalled(Serving serving) =>
+        ServingSymptoms.Of(serving, null, null).Select(one => one.Sentence).FirstOrDefault(ServingSymptoms.NoLeader)
+        + " Use another node.";
 }

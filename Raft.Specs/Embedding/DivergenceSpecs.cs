@@ -29,7 +29,7 @@ public sealed class DivergenceSpecs
         Assert.All(cluster.Nodes, node =>
         {
             Assert.Equal([new NodeId(odd.Name)], Status(cluster, node).Divergence!.Nodes);
-            Assert.Equal(HealthStatus.Degraded, HostedGroup.Ready(node.Group()).Status);
+            Assert.Equal(HealthStatus.Degraded, NodeChecks.Ready(node.Group()).Status);
             Assert.Contains(cluster.Log, line => line.Contains($"//{node.Name}/", StringComparison.Ordinal)
                 && line.Contains($"the state of {odd.Name} differs from the majority", StringComparison.Ordinal));
             Add(cluster, node);
@@ -64,7 +64,7 @@ public sealed class DivergenceSpecs
         var leader = cluster.WaitForLeader();
         Assert.NotSame(odd, leader);
         Assert.All(cluster.Nodes, node => Assert.Equal(node == odd, Status(cluster, node).Divergence!.StopsServing));
-        Assert.Equal(HealthStatus.Unhealthy, HostedGroup.Ready(odd.Group()).Status);
+        Assert.Equal(HealthStatus.Unhealthy, NodeChecks.Ready(odd.Group()).Status);
         var read = cluster.Wait(odd.Group().Client.Read(KeyValues.Get("balance").Query, ReadConsistency.Stale, Limit));
         Assert.Contains("differs from the majority", Assert.IsType<ReadAnswer.Unavailable>(read).Reason);
         Assert.IsType<CommandAnswer.Refused>(
@@ -155,7 +155,7 @@ public sealed class DivergenceSpecs
         cluster.Advance(Limit);
 
         Assert.All(_machines.Values, machine => Assert.Equal(1, ((Sum)machine).Total));
-        Assert.All(cluster.Nodes, node => Assert.Equal(HealthStatus.Healthy, HostedGroup.Ready(node.Group()).Status));
+        Assert.All(cluster.Nodes, node => Assert.Equal(HealthStatus.Healthy, NodeChecks.Ready(node.Group()).Status));
     }
 
     [Fact]

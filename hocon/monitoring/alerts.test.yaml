@@ -14,6 +14,20 @@ tests:
       - { eval_time: 4m, alertname: RaftDown }
       - { eval_time: 4m, alertname: RaftOneFailureFromStop }
 
+  - name: Two nodes know that a member has lost its disk, and one alert has the severity of that problem
+    interval: 5s
+    input_series:
+      - { series: 'raft_problems{job="raft",group="kv",node="node-1",code="disk-lost",severity="critical",member="node-3"}', values: "1x60" }
+      - { series: 'raft_problems{job="raft",group="kv",node="node-3",code="disk-lost",severity="critical",member="node-3"}', values: "1x60" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RaftProblem
+        exp_alerts:
+          - exp_labels: { severity: critical, job: raft, group: kv, code: disk-lost, member: node-3 }
+            exp_annotations:
+              summary: "kv has the problem disk-lost node-3"
+              action: "Run raft status. It says what is wrong, and prints the command that cures it."
+
   - name: A cluster without a leader, in which one node is down
     interval: 5s
     input_series:

@@ -3,6 +3,15 @@
 groups:
   - name: raft
     rules:
+      # Each code of troubleshooting.md, apart from those with a rule below. Those rules also work for nodes before 0.5.0.
+      - alert: RaftProblem
+        expr: >-
+          max by (job, group, code, severity, member) (raft_problems{code!~"no-leader|diverged|outvoted|other-history|state-full"})
+        for: 1m
+        annotations:
+          summary: "{{ $labels.group }} has the problem {{ $labels.code }} {{ $labels.member }}"
+          action: "Run raft status. It says what is wrong, and prints the command that cures it."
+
       - alert: RaftNoLeader
         expr: sum by (job, group) (raft_role == bool 2) == 0
         for: 15s

@@ -8,6 +8,7 @@ namespace Raft.AspNetCore;
 
 /// <summary>Reads and writes the bodies of the routes without reflection.</summary>
 [JsonSerializable(typeof(StatusBody))]
+[JsonSerializable(typeof(IReadOnlyList<GroupProblemBody>))]
 [JsonSerializable(typeof(MembersBody))]
 [JsonSerializable(typeof(IReadOnlyList<MemberBody>))]
 [JsonSerializable(typeof(TransferBody))]

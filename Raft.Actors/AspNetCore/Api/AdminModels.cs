@@ -19,7 +19,15 @@ public sealed record MemberBody(string Node, string Address, string? Role = null
 /// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index = null);
+public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index = null)
+{
+    /// <summary>
+    /// What the leader has verified about the member of a POST: <c>added</c> if it has its role, and as a voter has
+    /// acknowledged entries; <c>moved</c> or <c>changed</c> if only its address or its priority is committed. Absent if
+    /// the leader is older than 0.5.0.
+    /// </summary>
+    public string? Result { get; init; }
+}
 
 /// <summary>The next leader; without <c>to</c>, the voter with the longest log.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]

@@ -60,11 +60,15 @@ public sealed record StatusBody(
     /// <summary>Present while the node is not ready: the reason, and what to do. Its lag is not among them.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>The problems, the most severe first. Versions before 0.5.0 have no such list.</summary>
+    public IReadOnlyList<GroupProblemBody>? Problems { get; init; }
+
     /// <summary>The body for a node's status.</summary>
     /// <param name="status">The status.</param>
     /// <param name="autopilot">What autopilot does, or waits for; null while it is off.</param>
     /// <param name="level">The highest feature level of the node's state machine, if it is known.</param>
-    internal static StatusBody From(NodeStatus status, string? autopilot, int? level) => new(
+    /// <param name="group">The name of an embedded group; null for the store.</param>
+    internal static StatusBody From(NodeStatus status, string? autopilot, int? level, string? group = null) => new(
         status.Node.Value,
         status.Role switch
         {
@@ -85,7 +89,7 @@ public sealed record StatusBody(
         autopilot)
     {
         Diverged = status.Divergence is { StopsServing: true } ? true : null,
-        Problem = status.Problem(),
+        Problem = status.Problem(group),
         History = status.History,
         OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
         Version = OwnVersion,
@@ -99,6 +103,25 @@ public sealed record StatusBody(
     // After the + comes the commit.
     internal static string OwnVersion { get; } = typeof(StatusBody).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
+}
+
+/// <summary>A problem of a group, and its cure.</summary>
+/// <param name="Code">Its kind, such as <c>member-silent</c>. The page on troubleshooting explains each.</param>
+/// <param name="Severity"><c>critical</c> or <c>warning</c>.</param>
+/// <param name="Member">The node that has it; absent if the whole group has it.</param>
+/// <param name="Message">What is wrong.</param>
+/// <param name="Remedy">What to do.</param>
+/// <param name="Command">The command with which the remedy ends; absent if no command helps.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record GroupProblemBody(
+    string Code, string Severity, string? Member, string Message, string Remedy, string? Command = null)
+{
+    /// <summary>The bodies for a list, with or without the text that may quote the state.</summary>
+    internal static IReadOnlyList<GroupProblemBody> Of(IEnumerable<GroupProblem> problems, bool withDetail) =>
+    [
+        .. problems.Select(one => new GroupProblemBody(
+            one.Code.Name(), one.Severity, one.Member?.Value, one.Message(withDetail), one.Remedy, one.Command)),
+    ];
 }
 
 /// <summary>An alarm, with its name in etcd. It ends with its cause.</summary>

@@ -29,14 +29,6 @@ internal static class AgendaLists
         });
     }
 
-    /// <summary>The error of one of the oldest effects, or null. So a follower's overview shows it too.</summary>
-    public static async Task<string?> FailureAtLeader(RaftGroup group, CancellationToken cancel)
-    {
-        var oldest = GroupSite.CoreOf(group)?.Last.Agenda.Effects.Take(100).Select(effect => effect.Id) ?? [];
-        return (await EffectList.Progress(group, [.. oldest], TimeSpan.FromSeconds(1), cancel))?
-            .Select(progress => progress.Error).FirstOrDefault(error => error is not null);
-    }
-
     /// <summary>Retries an effect now or gives it up, with an entry of the log that names the operator.</summary>
     public static async Task Order(GroupSite site, HttpContext context, EntryCause cause)
     {

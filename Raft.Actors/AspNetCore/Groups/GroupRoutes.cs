@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -52,13 +53,16 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         },
         AdminJson.Bodies.DashboardBody);
 
-    /// <summary>The reason of a warning can quote the state.</summary>
-    private static async Task<JsonObject> Summary(RaftGroup group, bool isAdmin, CancellationToken cancel)
+    /// <summary>A group's row in the overview. Only an administrator gets text that may quote the state.</summary>
+    private static async Task<JsonObject> Summary(RaftGroup group, bool isAdmin)
     {
-        var (role, live) = (group.Link.Role.Now, HostedGroup.Live(group));
-        var health = live.Status == HealthStatus.Healthy ? HostedGroup.Ready(group) : live;
-        if (health.Status == HealthStatus.Healthy && await AgendaLists.FailureAtLeader(group, cancel) is { } failure)
-            health = HealthCheckResult.Degraded(failure);
+        var (role, own) = (group.Link.Role.Now, NodeChecks.Ready(group));
+        // This process only holds the place of such a shard, and has no member of it.
+        var isGuest = group.Link.Shard is not null && group.Own.IsElsewhere;
+        var problems = isGuest ? [] : await MemberProblems.Of(group, group.KnownStatus());
+        var health = !isGuest && own.Status == HealthStatus.Unhealthy ? own
+            : problems is [var first, ..] ? HealthCheckResult.Degraded(first.Text(withDetail: true))
+            : HealthCheckResult.Healthy();
         return new JsonObject
         {
             ["name"] = group.Name,
@@ -70,6 +74,8 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             ["members"] = group.Link.Members?.Members.Count ?? 0,
             ["health"] = health.Status.ToString().ToLowerInvariant(),
             ["problem"] = isAdmin && health.Status != HealthStatus.Healthy ? health.Description : null,
+            ["problems"] = JsonSerializer.SerializeToNode(
+                GroupProblemBody.Of(problems, isAdmin), AdminJson.Bodies.IReadOnlyListGroupProblemBody),
         };
     }
 
@@ -87,7 +93,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         }
 
         var shown = await Task.WhenAll(all.Skip((int)Math.Min(asked.From, all.Count)).Take(asked.Count)
-            .Select(group => Summary(group, isAdmin, context.RequestAborted)));
+            .Select(group => Summary(group, isAdmin)));
         await ContentsApi.Send(
             context, new ListPart([.. shown], ListPart.NextOf(all.Count, asked.From, asked.Count), all.Count));
     }

@@ -25,6 +25,12 @@ internal abstract class AdminSite(IRunningNode node, RequestReader requests)
     /// <summary>The node's state; null if it does not answer in time.</summary>
     public abstract Task<NodePicture?> Picture(CancellationToken cancel);
 
+    /// <summary>The node's status, with the symptoms that only its server knows; null if it does not answer.</summary>
+    public virtual Task<NodeStatus?> Status(CancellationToken cancel) => node.Status(cancel);
+
+    /// <summary>Whether this client may see text that quotes the state.</summary>
+    public virtual bool SeesState(HttpContext context) => false;
+
     /// <summary>The status as this client may see it.</summary>
     public abstract StatusBody StatusOf(HttpContext context, NodeStatus status);
 

@@ -44,6 +44,9 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
         }
     }
 
+    Task<IReadOnlyList<GroupProblem>> IRunningNode.Problems(NodeStatus status, bool ofAllMembers) =>
+        ofAllMembers ? MemberProblems.Of(group, status) : Task.FromResult(group.Judge.Of(status));
+
     public Task<string?> CatchUp(TimeSpan timeout, CancellationToken cancel) =>
         CatchUp(new Freshness(ReadConsistency.Linearizable), timeout, cancel);
 

@@ -33,6 +33,10 @@ public interface IRunningNode
     /// <summary>The node's status; null if it does not answer in time.</summary>
     Task<NodeStatus?> Status(CancellationToken cancel);
 
+    /// <summary>The problems in a status of this node, and if asked those that the other members know.</summary>
+    internal Task<IReadOnlyList<GroupProblem>> Problems(NodeStatus status, bool ofAllMembers) =>
+        Task.FromResult(new GroupProblems(null).Of(status));
+
     /// <summary>
     /// Waits until this node has applied everything that was committed before. Returns null then, or the reason why it
     /// cannot.

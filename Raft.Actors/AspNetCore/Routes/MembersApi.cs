@@ -68,8 +68,12 @@ internal sealed class MembersApi(AdminSite site)
         var (answer, members) = await site.Node.Members.Change(wish, timeout, cancel: context.RequestAborted);
         await (answer switch
         {
-            CommandAnswer.Committed { Index: 0 } => Write(context, new MembersBody(Membership.Of(members!))),
-            CommandAnswer.Committed done => Write(context, new MembersBody(Membership.Of(members!), done.Index)),
+            CommandAnswer.Committed done => Write(
+                context,
+                new MembersBody(Membership.Of(members!), done.Index == 0 ? null : done.Index)
+                {
+                    Result = MemberEvidence.In(done),
+                }),
             CommandAnswer.Refused when members is null => Problems.NotFound(context, notFound),
             _ => Problems.Of(context, answer),
         });

@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.Http;
+using Raft.Actors.Protocol;
+using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 
@@ -6,14 +8,21 @@ namespace Raft.AspNetCore;
 internal static class StatusApi
 {
     /// <summary>The reason if a node does not report its status.</summary>
-    public const string NoStatus = "The node does not report its status: it is busy, or suspended.";
+    public const string NoStatus = ServingSymptoms.NoStatus;
 
     public static async Task Serve(AdminSite site, HttpContext context)
     {
-        if (await site.Node.Status(context.RequestAborted) is { } now)
-            await context.Response.WriteAsJsonAsync(
-                site.StatusOf(context, now), AdminJson.Bodies.StatusBody, cancellationToken: context.RequestAborted);
-        else
+        var asked = context.Request.Query["problems"];
+        if (asked.Count > 0 && asked != "group")
+            await Problems.BadRequest(context, "problems must be group, or absent for those that this node knows.");
+        else if (await site.Status(context.RequestAborted) is not { } now)
             await Problems.NotReady(context, NoStatus);
+        else
+        {
+            var problems = await site.Node.Problems(now, ofAllMembers: asked.Count > 0);
+            await context.Response.WriteAsJsonAsync(
+                site.StatusOf(context, now) with { Problems = GroupProblemBody.Of(problems, site.SeesState(context)) },
+                AdminJson.Bodies.StatusBody, cancellationToken: context.RequestAborted);
+        }
     }
 }

@@ -55,7 +55,7 @@ internal sealed class MembershipChange(
             other => !other.IsDone([.. caller.Change.Voters])
                 || (other.Returning?.Member.Node == request.Change.ChangedNode && other.Returning is not null
                     && other.Returning != caller.Returning),
-            new CommandAnswer.NotCommitted("another membership change replaced this one"), turn);
+            _ => new CommandAnswer.NotCommitted("another membership change replaced this one"), turn);
         return Begin(caller);
     }
 
@@ -85,7 +85,8 @@ internal sealed class MembershipChange(
                 is not { Returning: var (returning, votes) } caller)
             return null;
         _callers.Remove(caller);
-        return Begin(new Caller(caller.Ticket, Reconfiguration.With(Configuration, returning, votes)));
+        return Begin(
+            new Caller(caller.Ticket, Reconfiguration.With(Configuration, returning, votes), MemberEvidence.Added));
     }
 
     /// <summary>
@@ -98,8 +99,33 @@ internal sealed class MembershipChange(
             return;
         End(
             caller => caller.IsDone(Configuration.Voters) && caller.Returning is null,
-            new CommandAnswer.Committed(replica.Ledger.ConfigurationIndex, replica.Ledger.Term, default), turn);
+            caller => Committed(replica.Ledger.ConfigurationIndex, caller.Evidence), turn);
         IsInProgress = Configuration.Target is not null || _callers.Count > 0;
+    }
+
+    /// <summary>
+    /// Refuses the requests that wait for a learner which has answered, and cannot become a voter. Returns the
+    /// configuration in which it stays a learner, or null.
+    /// </summary>
+    public ClusterConfiguration? RefuseUnfit(Turn turn)
+    {
+        if (!MayContinue || Configuration is not { IsJoint: false, Target: { } target })
+            return null;
+        foreach (var node in target.Except(Configuration.Voters))
+        {
+            bool IsFor(Caller caller) => caller.Change.ChangedNode == node && caller.Returning is null;
+            if (!_callers.Exists(IsFor) || WhyUnfit(node) is not { } why
+                || Reconfiguration.As(Configuration, node, votes: false) is not { } undone
+                || Reconfiguration.Refuse(Configuration, undone) is not null)
+                continue;
+            End(IsFor, _ => new CommandAnswer.Refused($"{why}. Until then it stays a learner"), turn);
+            End(
+                other => other.Change.ChangedNode is null && other.Change.Voters.Contains(node),
+                _ => new CommandAnswer.Refused(why), turn);
+            return Reconfiguration.Begin(Configuration, undone);
+        }
+
+        return null;
     }
 
     /// <summary>
@@ -127,7 +153,7 @@ internal sealed class MembershipChange(
 
     /// <summary>This node is not the leader any more: the outcome of the change is unknown.</summary>
     public void Abandon(Turn turn) =>
-        End(_ => true, new CommandAnswer.Unknown("the next leader continues the membership change"), turn);
+        End(_ => true, _ => new CommandAnswer.Unknown("the next leader continues the membership change"), turn);
 
     /// <summary>The member that a request adds or changes, or null.</summary>
     private static Member? AddedBy(ChangeMembership change) =>
@@ -139,12 +165,25 @@ internal sealed class MembershipChange(
     private Caller CallerOf(ChangeMembers request) =>
         AddedBy(request.Change) is { } added && peers.GetValueOrDefault(added.Node) is { HasOtherDisk: true }
         && Reconfiguration.Without(Configuration, added.Node) is { } removal
-            ? new Caller(request.Ticket, removal)
+            ? new Caller(request.Ticket, removal, null)
             {
                 Returning = (added with { Incarnation = 0, Levels = default },
                     request.Change.Voters.Contains(added.Node)),
             }
-            : new Caller(request.Ticket, request.Change);
+            : new Caller(request.Ticket, request.Change, EvidenceOf(request.Change));
+
+    /// <summary>What the commit of a change proves. A new voter has caught up by then, but no other member.</summary>
+    private string? EvidenceOf(ChangeMembership change) => AddedBy(change) switch
+    {
+        null => null,
+        var added when !Configuration.IsMember(added.Node)
+            || Configuration.Voters.Contains(added.Node) != change.Voters.Contains(added.Node) => MemberEvidence.Added,
+        var added when Configuration.Members[added.Node].Place != added.Place => MemberEvidence.Moved,
+        var added => change.Voters.Contains(added.Node) ? MemberEvidence.Changed : MemberEvidence.Added,
+    };
+
+    private CommandAnswer.Committed Committed(long index, string? evidence) =>
+        new(index, replica.Ledger.Term, MemberEvidence.Write(evidence));
 
     private ClusterConfiguration Begin(Caller caller)
     {
@@ -173,12 +212,35 @@ internal sealed class MembershipChange(
             return new CommandAnswer.Busy("another membership change is in progress");
         if ((Reconfiguration.Refuse(Configuration, asked) ?? Reconfiguration.Refuse(Configuration, first)) is { } why)
             return new CommandAnswer.Refused(why);
-        if (AddedBy(first) is not { Node: var node } || !Reconfiguration.IsDone(Configuration, first))
+        if (AddedBy(first) is not { Node: var node } added)
             return WithoutMajority(first, now);
-        return Responds(node, now) is null && Configuration.Members[node].Incarnation != 0
-            ? new CommandAnswer.Busy($"{node} has not shown yet whether it still has its disk")
-            : new CommandAnswer.Committed(0, replica.Ledger.Term, default);
+        var votes = first.Voters.Contains(node);
+        // Its operator may just have mended it, so the client tries again until its time is up.
+        if (votes && Configuration.Members.GetValueOrDefault(node)?.Place == added.Place && WhyUnfit(node) is { } unfit)
+            return Responds(node, now) == true
+                ? new CommandAnswer.Refused(unfit)
+                : new CommandAnswer.NotCommitted(unfit);
+        if (!Reconfiguration.IsDone(Configuration, first))
+            return WithoutMajority(first, now);
+        return (votes ? WithoutEvidence(node, now) : null)
+            ?? (Responds(node, now) is null && Configuration.Members[node].Incarnation != 0
+                ? new CommandAnswer.Busy($"{node} has not shown yet whether it still has its disk")
+                : Committed(0, MemberEvidence.Added));
     }
+
+    /// <summary>The answer for a voter that has not just acknowledged entries from its disk, or null.</summary>
+    private CommandAnswer? WithoutEvidence(NodeId voter, TimeSpan now) => peers.GetValueOrDefault(voter) switch
+    {
+        null => null,                           // this leader
+        _ when Responds(voter, now) == false => new CommandAnswer.NotCommitted(
+            $"{voter} is a voter already, but does not respond at {Configuration.Members[voter].Address}. Start it. If "
+            + "it has lost its disk, add it again then"),
+        { Match: > 0, AnsweredAt: { } at } when now - at < replica.Settings.ElectionTimeoutMin => null,
+        _ => new CommandAnswer.Busy($"{voter} has not shown yet that it has the log on its present disk"),
+    };
+
+    private string? WhyUnfit(NodeId node) =>
+        peers.GetValueOrDefault(node) is { } progress ? MemberJudge.WhyUnfit(replica, node, progress) : null;
 
     /// <summary>The refusal of a change after which no majority of the voters would respond, or null.</summary>
     private CommandAnswer? WithoutMajority(ChangeMembership change, TimeSpan now)
@@ -226,10 +288,10 @@ internal sealed class MembershipChange(
         .Select(node => Reconfiguration.Ahead(Configuration, node, HasStarted))
         .FirstOrDefault(next => next is not null);
 
-    private void End(Predicate<Caller> which, CommandAnswer outcome, Turn turn)
+    private void End(Predicate<Caller> which, Func<Caller, CommandAnswer> outcome, Turn turn)
     {
         foreach (var caller in _callers.FindAll(which))
-            turn.Answer(caller.Ticket, outcome);
+            turn.Answer(caller.Ticket, outcome(caller));
         _callers.RemoveAll(which);
     }
 
@@ -256,14 +318,15 @@ internal sealed class MembershipChange(
             return true;
         var (log, most) = (replica.Ledger.Log, replica.Settings.ElectionTimeoutMin);
         if (!peers.TryGetValue(node, out var progress) || progress.Match == 0 || progress.Match < log.BaseIndex
-            || progress.AnsweredAt is not { } answered || now - answered >= most)
+            || progress.AnsweredAt is not { } answered || now - answered >= most
+            || progress.HasOtherDisk || WhyUnfit(node) is not null)
             return false;
         return progress.Match == log.LastIndex
             || clockMs(now) - log[progress.Match + 1].ClockMs < most.TotalMilliseconds;
     }
 
     /// <summary>A request that has no answer yet.</summary>
-    private sealed record Caller(long Ticket, ChangeMembership Change)
+    private sealed record Caller(long Ticket, ChangeMembership Change, string? Evidence)
     {
         /// <summary>The member that is added with its new disk when this change has removed it, or null.</summary>
         public (Member Member, bool Votes)? Returning { get; init; }

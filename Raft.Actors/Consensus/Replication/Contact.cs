@@ -42,6 +42,9 @@ internal sealed class Contact
         now - (_owedSince ?? now) <= settings.HeartbeatInterval * 2 || MovedAt > now ? true
         : now - _owedSince > settings.ElectionTimeoutMax ? false : null;
 
+    /// <summary>Whether the follower has owed an answer for some time, and has taken no bytes meanwhile.</summary>
+    public bool IsSilentFor(TimeSpan time, TimeSpan now) => now - _owedSince > time && !(now - MovedAt < time);
+
     /// <summary>Whether the follower has owed an answer for so long that it can serve no client.</summary>
     public bool IsCutOff(TimeSpan now, ConsensusSettings settings) => now - _owedSince > CutOffAfter(settings);
 }

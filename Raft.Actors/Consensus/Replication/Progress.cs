@@ -24,6 +24,14 @@ internal sealed class Progress(long next, long firstRound = 0)
     private long _inFlightBytes;
     private long _refusalsFrom;                 // refusals of requests before this one are late
     private long _matchedBefore;                // the last request that was sent before Match was known
+    private Answerer _answerer;
+
+    private enum Answerer
+    {
+        Member,
+        OtherDisk,
+        OtherHistory,
+    }
 
     /// <summary>
     /// The matchIndex of the paper: the highest index that is known to be durable on the follower. It never decreases
@@ -47,7 +55,18 @@ internal sealed class Progress(long next, long firstRound = 0)
     public long Incarnation { get; set; }
 
     /// <summary>Whether its latest answer came from another disk than the member's, and so was ignored.</summary>
-    public bool HasOtherDisk { get; set; }
+    public bool HasOtherDisk
+    {
+        get => _answerer == Answerer.OtherDisk;
+        set => _answerer = value ? Answerer.OtherDisk : Answerer.Member;
+    }
+
+    /// <summary>Whether its latest answer says that it belongs to another history.</summary>
+    public bool HasOtherHistory
+    {
+        get => _answerer == Answerer.OtherHistory;
+        set => _answerer = value ? Answerer.OtherHistory : Answerer.Member;
+    }
 
     /// <summary>How the leader replicates to the follower.</summary>
     public ProgressState State { get; private set; } = ProgressState.Probe;
@@ -86,14 +105,14 @@ internal sealed class Progress(long next, long firstRound = 0)
     {
         if (AnsweredAt is not { } last || now - last > longestBreak)
             AnsweredSince = now;
-        (AnsweredAt, HasOtherDisk) = (now, false);
+        (AnsweredAt, _answerer) = (now, Answerer.Member);
         Contact.Answered();
     }
 
     /// <summary>Whether the follower responds with the member's disk; null if it is too early to say.</summary>
     public bool? Responds(TimeSpan now, ConsensusSettings settings) => Contact.Responds(now, settings) switch
     {
-        _ when HasOtherDisk => false,
+        _ when _answerer != Answerer.Member => false,
         true when AnsweredAt is null => null,
         var known => known,
     };

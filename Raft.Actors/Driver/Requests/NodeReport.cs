@@ -6,7 +6,9 @@ namespace Raft.Actors.Driver;
 /// <summary>The answers of a node about its state.</summary>
 internal static class NodeReport
 {
-    public static NodeStatus Status(INodeState node)
+    /// <param name="node">The node.</param>
+    /// <param name="outside">The symptoms that its process has observed, or null.</param>
+    public static NodeStatus Status(INodeState node, IEnumerable<Symptom>? outside = null)
     {
         var (ledger, replica, leader) = (node.Ledger, node.Role.Replica, node.Role as Leader);
         var configuration = ledger.Configuration;
@@ -32,6 +34,8 @@ internal static class NodeReport
             IsCutOff = node.Serving.Has(Hindrances.CutOff),
             Hindrances = node.Serving.Hindrances & ~Hindrances.CutOff,
             Doubt = node.Serving.Doubt,
+            Symptoms = [.. NodeSymptoms.Of(node), .. outside ?? []],
+            ListedAddress = node.Settings.ListedMembers.Members.GetValueOrDefault(node.Settings.Node)?.Address,
             Divergence = node.Comparison.Divergence,
             History = HistoryIdentity.TextOf(ledger),
             OtherHistories = node.Gate.Strangers,

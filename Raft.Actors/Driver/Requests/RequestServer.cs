@@ -126,10 +126,6 @@ internal sealed class RequestServer(
                 return new Read(
                     Admit(call, caller), read.Consistency, TimeSpan.FromMilliseconds(read.MaxStalenessMs),
                     node.Applier.IndexOf(read.MinIndex ?? 0));
-            case ChangeMembership change when node.Gate.RefusalOf(change) is { } stranger:
-                // Its operator may just have emptied it, so the client tries again until its time is up.
-                requests.Answer(caller, new CommandAnswer.NotCommitted(stranger));
-                break;
             case ChangeMembership change:
                 return new ChangeMembers(Admit(call, caller), change);
             case TransferLeadership order: return new StartTransfer(Admit(call, caller), order.To);
@@ -137,7 +133,7 @@ internal sealed class RequestServer(
             case FreeSpace: snapshots.FreeFor(caller); break;
             case GetBackup: snapshots.TakeFor(caller, wantsImage: true); break;
             case ResetState reset: StateReset.Serve(reset, caller, node, thread); break;
-            case GetStatus: caller.Answer(NodeReport.Status(node)); break;
+            case GetStatus: caller.Answer(NodeReport.Status(node, effects.Symptoms)); break;
             case ReadLog read: caller.Answer(NodeReport.Page(node, read)); break;
             case GetStateHash get: caller.Answer(NodeReport.Hash(node, get, restorer.IsBusy)); break;
             default:

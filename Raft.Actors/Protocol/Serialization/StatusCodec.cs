@@ -37,6 +37,9 @@ internal static class StatusCodec
         to.Number(34, status.CommandMicroseconds);
         to.Number(40, (long)status.Hindrances);
         to.Text(41, status.Doubt ?? "");
+        foreach (var symptom in status.Symptoms)
+            SymptomCodec.Write(to, 42, symptom);
+        to.Text(43, status.ListedAddress ?? "");
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -50,7 +53,8 @@ internal static class StatusCodec
         var hindrances = Hindrances.None;
         bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
         var areLeasesFull = false;
-        string? history = null, doubt = null;
+        string? history = null, doubt = null, listedAddress = null;
+        List<Symptom> symptoms = [];
         List<NodeId>? otherHistories = null;
         List<PeerStatus> peers = [];
         var configuration = ClusterConfiguration.Empty;
@@ -79,6 +83,8 @@ internal static class StatusCodec
                 case 30: isCutOff = from.Flag(); break;
                 case 40: hindrances = (Hindrances)from.SmallNumber(); break;
                 case 41: doubt = from.Text(); break;
+                case 42: SymptomCodec.ReadInto(symptoms, from.Message()); break;
+                case 43: listedAddress = from.Text(); break;
                 case 18: areMembersCommitted = from.Flag(); break;
                 case 31: isMemoryFull = from.Flag(); break;
                 case 32: areLeasesFull = from.Flag(); break;
@@ -109,6 +115,8 @@ internal static class StatusCodec
             IsCutOff = isCutOff,
             Hindrances = hindrances,
             Doubt = doubt,
+            Symptoms = symptoms,
+            ListedAddress = listedAddress,
             AreMembersCommitted = areMembersCommitted,
             IsMemoryFull = isMemoryFull,
             AreLeasesFull = areLeasesFull,

@@ -8,8 +8,6 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft add NODE ADDRESS</c>.</summary>
 internal sealed class AddVerb : MembershipVerb
 {
-    private const long SilentMs = 1000;
-
     private readonly Argument<string> _node = new("NODE") { Description = "Its name (raft.node in its configuration)" };
 
     private readonly Argument<string> _address = new("ADDRESS")
@@ -51,31 +49,25 @@ internal sealed class AddVerb : MembershipVerb
         var member = new MemberBody(node, address, role, line.GetValue(_priority));
         var before = new ClusterView(await cluster.GetStatus(cancel)).Find(node);
         var answer = await SetMember(cluster, member, cancel);
-        if (answer.Ok && before is not null && HostNames.PlaceOf(before.Address) == HostNames.PlaceOf(address)
-            && role == "voter" && await IsSilent(cluster, node, cancel))
-        {
-            WriteError(line, $"{node} is a voter already, but does not respond. Start it. If it has lost its disk, "
-                + "run this command again then");
-            return ExitCode.Unavailable;
-        }
-
         if (answer.Problem.Outcome != "unknown" || answer.IsForeign
             || await Progress(cluster, node, before, cancel) is not { } progress)
-            return Report(line, answer, output => output.WriteLine($"{node} added as {role}"));
+            return Report(line, answer, output => output.WriteLine(Done(member, answer, before)));
         WriteError(line, progress);
         return ExitCode.Unknown;
     }
 
-    /// <summary>
-    /// Whether the leader has not heard from a member for a while, and the member is not ready either.
-    /// </summary>
-    private static async Task<bool> IsSilent(ClusterClient cluster, string node, CancellationToken cancel)
-    {
-        var view = await cluster.GetMemberStatus(cancel);
-        var leader = view.Nodes.FirstOrDefault(one => one.Status?.Role == "leader")?.Status;
-        return leader?.Peers.FirstOrDefault(peer => peer.Node == node) is { LastHeardMs: null or > SilentMs }
-            && !view.Nodes.Any(one => one.Status is { Problem: null, Leader: not null } own && own.Node == node);
-    }
+    /// <summary>Says what the leader has verified, and no more.</summary>
+    private static string Done(MemberBody member, HttpAnswer answer, PeerBody? before) =>
+        answer.Read(ApiJson.Bodies.MembersBody).Result switch
+        {
+            MemberEvidence.Moved => $"{member.Node} has the address {member.Address} now. Start it there with its "
+                + "data. If it has lost its disk, start it empty, and run this command again",
+            MemberEvidence.Changed => $"{member.Node} has the priority {member.Priority ?? 1} now",
+            null when member.Role == "voter" && before?.Role == "voter" =>
+                $"{member.Node} is listed as a voter at {member.Address}, but the leader's version does not check "
+                + $"whether it works. If it stays without data, {CommandLine.ProgramName} remove it and add it again",
+            _ => $"{member.Node} added as {member.Role}",
+        };
 
     /// <summary>The progress of the change, from the leader; null if it is not known.</summary>
     /// <param name="cluster">The nodes to ask.</param>

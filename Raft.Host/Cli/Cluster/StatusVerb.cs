@@ -16,8 +16,8 @@ internal sealed class StatusVerb : ClientVerb
     public StatusVerb()
         : base(
             "status",
-            "Show every member: role, term, leader, position in the log, version. The nodes of --nodes name the other "
-                + "members. Exit code 1 without a leader, and a line with the reason.",
+            "Show every member: role, term, leader, position in the log, version. Then list the problems, each with "
+                + "its cure. The nodes of --nodes name the other members. Exit code 1 without a leader.",
             "raft status",
             "raft status --json",
             "raft status --nodes https://shop/raft --group bank   # a group of an application",
@@ -30,7 +30,7 @@ internal sealed class StatusVerb : ClientVerb
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);
-        var view = await cluster.GetMemberStatus(cancel);
+        var view = await cluster.GetProblems(cancel);
         if (WantsJson(line))
             line.InvocationConfiguration.Output.WriteLine(Json(view.Nodes));
         else if (IsTerminal(line))
@@ -42,17 +42,8 @@ internal sealed class StatusVerb : ClientVerb
         {
             if (view.Autopilot is { } autopilot)
                 WriteError(line, $"autopilot: {autopilot}");
-            foreach (var node in view.Nodes.Where(node => node.Status?.Alarm is not null))
-                WriteError(line, $"{node.Name}: {node.Status!.Alarm}");
-            // Without a leader all nodes have the same problem, and the last line explains it.
-            foreach (var node in view.Nodes.Where(
-                node => node.Status is { Problem: not null, Alarm: null, Leader: not null }))
-                WriteError(line, $"{node.Name}: {node.Status!.Problem}");
-            foreach (var node in view.VotersWithoutData)
-                WriteError(line, view.OtherAddress(node) is { } other
-                    ? $"{node} has no data: {other}"
-                    : $"{node} has no data. If its disk was lost, the others ignore it until you add it again. "
-                        + "If most disks were lost, see raft recover");
+            foreach (var text in ProblemLines.Of(view, GivenNodes(line)))
+                WriteError(line, text);
             if (view.WhyNoLeader() is not { } why)
                 return ExitCode.Done;
             WriteError(line, why);

@@ -7,20 +7,16 @@ using Serving = Raft.Host.Etcd.Protocol.HealthCheckResponse.Types.ServingStatus;
 namespace Raft.Host.Etcd;
 
 /// <summary>
-/// The health check of gRPC. A node serves while it reaches a leader and answers requests for keys. A full one does:
-/// clients must reach it to delete keys. There are no services with a health of their own.
+/// The health check of gRPC. It has the verdict of <c>/readyz</c>, so a full node serves: clients must reach it to
+/// delete keys. There are no services with a health of their own.
 /// </summary>
 internal sealed class HealthCalls(NodeMonitor monitor, StoreService service) : Health.HealthBase
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private Serving Now =>
-        service.Serving.WithAnyLag().IsReady && service.NotServing() is null
-        && service.Identities.Problem is null ? Serving.Serving : Serving.NotServing;
-
-    public override Task<HealthCheckResponse> Check(HealthCheckRequest request, ServerCallContext context) =>
+    public override async Task<HealthCheckResponse> Check(HealthCheckRequest request, ServerCallContext context) =>
         request.Service.Length == 0
-            ? Task.FromResult(new HealthCheckResponse { Status = Now })
+            ? new HealthCheckResponse { Status = await Now(context.CancellationToken) }
             : throw new RpcException(new Status(StatusCode.NotFound, "unknown service"));
 
     public override async Task Watch(
@@ -30,10 +26,13 @@ internal sealed class HealthCalls(NodeMonitor monitor, StoreService service) : H
             context.CancellationToken, monitor.Watches.Closed);
         for (var last = Serving.Unknown; !end.IsCancellationRequested;)
         {
-            var now = request.Service.Length == 0 ? Now : Serving.ServiceUnknown;
+            var now = request.Service.Length == 0 ? await Now(context.CancellationToken) : Serving.ServiceUnknown;
             if (now != last)
                 await responseStream.WriteAsync(new HealthCheckResponse { Status = last = now });
             await Task.Delay(CheckInterval, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    private async Task<Serving> Now(CancellationToken cancel) =>
+        service.WhyNotReady(await service.Status(cancel)) is null ? Serving.Serving : Serving.NotServing;
 }

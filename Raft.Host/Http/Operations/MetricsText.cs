@@ -23,6 +23,7 @@ internal sealed class MetricsText : IDisposable
     private static readonly string[] FalseCounters =
         ["dotnet.thread_pool.thread.count", "dotnet.thread_pool.queue.length"];
 
+    private readonly Lock _rendering = new();
     private readonly MeterListener _listener = new();
     private readonly ConcurrentDictionary<Instrument, Family> _instruments = new();
 
@@ -46,6 +47,19 @@ internal sealed class MetricsText : IDisposable
     /// <summary>All metrics, one line per series, in the order of their names.</summary>
     internal string Render()
     {
+        lock (_rendering)
+            return Observe();
+    }
+
+    private string Observe()
+    {
+        // An observed series ends when its instrument no longer reports it, such as a problem that is cured.
+        foreach (var (instrument, family) in _instruments)
+        {
+            if (instrument.IsObservable)
+                family.Clear();
+        }
+
         _listener.RecordObservableInstruments();
         var text = new StringBuilder();
         foreach (var (instrument, family) in _instruments.OrderBy(i => i.Key.Name, StringComparer.Ordinal))
@@ -124,6 +138,8 @@ internal sealed class MetricsText : IDisposable
         private readonly Lock _gate = new();
 
         public (KeyValuePair<string, object?>[] Tags, string Labels, Series Series)[] All { get; private set; } = [];
+
+        public void Clear() => All = [];
 
         public Series Of(ReadOnlySpan<KeyValuePair<string, object?>> tags) => Find(tags) ?? Add(tags);
 

@@ -9,10 +9,8 @@ using Raft.Host.Store;
 namespace Raft.Host.Http;
 
 /// <summary>Whether a node is alive, ready and healthy: in its own forms, and in those of etcd.</summary>
-/// <param name="node">Returns the status.</param>
-/// <param name="readiness">Decides whether the node is ready.</param>
-/// <param name="identities">Knows whether the node has caught up since its start.</param>
-internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Identities identities)
+/// <param name="store">Returns the status, and decides whether the node is ready.</param>
+internal sealed class ProbesApi(StoreService store)
 {
     // HAProxy's checks send OPTIONS.
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Options];
@@ -28,8 +26,8 @@ internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Ident
 
     private async Task Ready(HttpContext context)
     {
-        var now = await node.Status(context.RequestAborted);
-        if (Problem(now) is { } problem)
+        var now = await store.Status(context.RequestAborted);
+        if (store.WhyNotReady(now) is { } problem)
             await Problems.NotReady(context, problem);
         else
             await Write(context, new HealthBody("ready", now?.Alarm()));
@@ -38,7 +36,7 @@ internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Ident
     // A full node is ready, as in etcd: clients must reach it to delete keys.
     private async Task ReadyAsText(HttpContext context)
     {
-        var problem = Problem(await node.Status(context.RequestAborted));
+        var problem = store.WhyNotReady(await store.Status(context.RequestAborted));
         if (problem is not null)
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
         await WriteLine(context, problem ?? "ok");
@@ -46,7 +44,7 @@ internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Ident
 
     private async Task Health(HttpContext context)
     {
-        var reason = ReasonOf(await node.Status(context.RequestAborted), context.Request.Query);
+        var reason = ReasonOf(await store.Status(context.RequestAborted), context.Request.Query);
         if (reason is not null)
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
         context.Response.ContentType = "application/json";
@@ -54,28 +52,28 @@ internal sealed class ProbesApi(INodeOperations node, Readiness readiness, Ident
             reason is null ? """{"health":"true"}""" : $$"""{"health":"false","reason":"{{reason}}"}""");
     }
 
-    private string? Problem(NodeStatus? now) => readiness.Problem(now) ?? identities.Problem;
-
-    /// <summary>Why the node is not healthy, or null. Only its own alarms count: the others serve on.</summary>
-    private string? ReasonOf(NodeStatus? now, IQueryCollection query)
+    /// <summary>
+    /// Why the node is not healthy in the words of etcd, or null. Only its own problems count, because the others serve
+    /// on, and a lag does not.
+    /// </summary>
+    internal static string? ReasonOf(NodeStatus? now, IQueryCollection query)
     {
         if (now is null)
             return "NO STATUS";
-        if (now.Serving.Has(Hindrances.Removed))
+        var codes = new GroupProblems(null, long.MaxValue).Of(now)
+            .Where(problem => problem.Member == now.Node || problem.Member is null).Select(problem => problem.Code)
+            .ToList();
+        if (codes.Contains(ProblemCode.MemberRemoved))
             return "REMOVED";
-        if (now.SizeAlarm() is not null && !query["exclude"].Contains(AlarmBody.NoSpace))
+        if (codes.Contains(ProblemCode.StateFull) && !query["exclude"].Contains(AlarmBody.NoSpace))
             return $"ALARM {AlarmBody.NoSpace}";
-        if (now.Serving.Has(Hindrances.Diverged | Hindrances.Repairing)
+        if (codes.RemoveAll(code => code is ProblemCode.Outvoted or ProblemCode.Repairing) > 0
             && !query["exclude"].Contains(AlarmBody.Corrupt))
             return $"ALARM {AlarmBody.Corrupt}";
         // Probes of liveness ask in this way. A restart does not bring a leader back.
-        if (query["serializable"] == "true")
+        if (query["serializable"] == "true" || !codes.Exists(code => code.StopsServing()))
             return null;
-        if (now.Serving.Has(Hindrances.NoLeader | Hindrances.CutOff))
-            return "RAFT NO LEADER";
-        // The alarms above are left, if the probe excludes them.
-        var others = ~(Hindrances.Diverged | Hindrances.Repairing);
-        return !now.Serving.WithAnyLag().Has(others) && identities.Problem is null ? null : "NOT CAUGHT UP";
+        return now.Leader is null || codes.Contains(ProblemCode.CutOff) ? "RAFT NO LEADER" : "NOT CAUGHT UP";
     }
 
     private static Task Write(HttpContext context, HealthBody body) =>

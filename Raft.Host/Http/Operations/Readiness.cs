@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Protocol;
 
@@ -12,10 +11,15 @@ public sealed class Readiness(int maxApplyLag)
     /// <summary>The reason if a node does not report its status.</summary>
     public const string NoStatus = AspNetCore.StatusApi.NoStatus;
 
+    private const string Stops = "The node stops.";
+
     private static readonly TimeSpan LongestQuiet = TimeSpan.FromSeconds(2);
 
     private volatile bool _isStopping;
     private long _requestAt;
+
+    /// <summary>Derives the problems of the store.</summary>
+    internal GroupProblems Judge { get; } = new(null, maxApplyLag);
 
     /// <summary>Makes a stopping node not ready, so that new clients use other nodes.</summary>
     public void Stop() => _isStopping = true;
@@ -48,16 +52,8 @@ public sealed class Readiness(int maxApplyLag)
 
     /// <summary>Why the node is not ready, in a sentence; null if it is ready.</summary>
     /// <param name="now">The node's status; null if it did not answer.</param>
-    public string? Problem(NodeStatus? now)
-    {
-        if (_isStopping)
-            return "The node stops.";
-        if (now is null)
-            return NoStatus;
-        if (now.Problem() is { } problem)
-            return problem;
-        return now.ApplyLag() <= maxApplyLag ? null : string.Create(
-            CultureInfo.InvariantCulture,
-            $"{now.ApplyLag()} committed entries are not applied yet, and raft.host.max-apply-lag is {maxApplyLag}.");
-    }
+    public string? Problem(NodeStatus? now) =>
+        _isStopping ? Stops
+        : now is null ? NoStatus
+        : GroupProblems.WhyNotReady(now.Node, Judge.Of(now));
 }

@@ -14,9 +14,10 @@ namespace Raft.Host.Http;
 
 /// <summary>The routes for operators, with the commands, rights and budgets of the store.</summary>
 /// <param name="node">The node.</param>
+/// <param name="service">The store.</param>
 /// <param name="requests">Reads the requests.</param>
 /// <param name="monitor">Has the feed, the numbers of the store and the demo's network; or null.</param>
-internal sealed class StoreSite(INodeOperations node, RequestReader requests, NodeMonitor? monitor)
+internal sealed class StoreSite(INodeOperations node, StoreService service, RequestReader requests, NodeMonitor? monitor)
     : AdminSite(node, requests)
 {
     // A byte of a command becomes a character, and then up to six bytes of JSON in a buffer that doubles.
@@ -44,6 +45,10 @@ internal sealed class StoreSite(INodeOperations node, RequestReader requests, No
             ? body with { Keys = keys, Leases = leases, Watchers = watchers }
             : body;
     }
+
+    public override Task<NodeStatus?> Status(CancellationToken cancel) => service.Status(cancel);
+
+    public override bool SeesState(HttpContext context) => Callers.Of(context).Allows(Demand.Admin);
 
     public override StatusBody StatusOf(HttpContext context, NodeStatus status) =>
         WithSpeed(StatusOf(status, Callers.Of(context).Allows(Demand.ReadAll)));

@@ -57,7 +57,7 @@ public sealed class OperatorAccessSpecs
     {
         await using var shop = await new ShopCluster().Start();
         await shop.Orders().Send(new PlaceOrder("secret", 1, Ships: true));
-        await Wait.Until("the effect has failed", () => shop.Group(0).Link.EffectProblem is not null);
+        await Wait.Until("the effect has failed", () => shop.Group(0).Link.Health.Effects is not null);
 
         Assert.Contains("secret", await FirstLine("/groups/orders/v1/events", "admin"), StringComparison.Ordinal);
         Assert.Contains("is closed", await FirstLine("/v1/groups", "admin"), StringComparison.Ordinal);

@@ -98,12 +98,12 @@ public sealed class AgendaSpecs
 
         cluster.Pass(10);                       // after 0, 0.5, 1.5, 3.5 and 7.5 s
         Assert.Equal(("c", 5, 2), (cluster.Agreed(), runs.Count, Failing()));
-        Assert.Equal(HealthStatus.Degraded, HostedGroup.Ready(leader).Status);
+        Assert.Equal(HealthStatus.Degraded, NodeChecks.Ready(leader).Status);
         Assert.Contains($"{runs[0].Id} has failed: no stamps", Assert.Single(cluster.Log));
         cluster.Pass(10);
 
         Assert.Equal(("c a b", 0), (cluster.Agreed(), Failing()));
-        Assert.Equal(HealthStatus.Healthy, HostedGroup.Ready(leader).Status);
+        Assert.Equal(HealthStatus.Healthy, NodeChecks.Ready(leader).Status);
     }
 
     [Fact]

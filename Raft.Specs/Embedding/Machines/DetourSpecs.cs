@@ -232,7 +232,7 @@ public sealed class DetourSpecs : IDisposable
         Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Degraded), ReadyAndServing());
 
         (HealthStatus, HealthStatus) ReadyAndServing() => (
-            HostedGroup.Ready(own.Group()).Status,
+            NodeChecks.Ready(own.Group()).Status,
             _cluster.Wait(_cluster.Start(() => ServingHealth.Of(own.Group()))).Status);
     }
 

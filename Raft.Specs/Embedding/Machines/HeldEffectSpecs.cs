@@ -27,9 +27,9 @@ public sealed class HeldEffectSpecs
 
         Assert.Equal(("rang", 0), (cluster.Agreed(), _sent.Count));
         Assert.Equal(3, cluster.Log.Count(line => line.Contains("raft.hold-effects is on")));
-        var health = HostedGroup.Ready(cluster.WaitForLeader().Group());
+        var health = NodeChecks.Ready(cluster.WaitForLeader().Group());
         Assert.Equal(HealthStatus.Degraded, health.Status);
-        Assert.StartsWith("held effects: 1", health.Description);
+        Assert.StartsWith("1 effect is held", health.Description);
     }
 
     [Fact]

@@ -25,14 +25,14 @@ public sealed class SnapshotCheckSpecs
             Toggle(name);
 
         Assert.IsType<CommandAnswer.Refused>(cluster.Snapshot(node));
-        Assert.Equal(HealthStatus.Degraded, HostedGroup.Ready(node.Group()).Status);
+        Assert.Equal(HealthStatus.Degraded, NodeChecks.Ready(node.Group()).Status);
         Assert.Contains(cluster.Log, line => line.Contains("keeps its log", StringComparison.Ordinal));
 
         cluster.Restart(node);
         cluster.WaitForLeader();
         Assert.Equal(3, Toggle(key));
         Assert.IsType<CommandAnswer.Committed>(cluster.Snapshot(node));
-        Assert.Equal(HealthStatus.Healthy, HostedGroup.Ready(node.Group()).Status);
+        Assert.Equal(HealthStatus.Healthy, NodeChecks.Ready(node.Group()).Status);
 
         long Toggle(string name) =>
             cluster.Wait(new TypedClient<string, string, long>(node.Group()).Execute(name, Calls.Limit)).Value;

@@ -124,8 +124,8 @@ public sealed class TestClusterSpecs
 
         cluster.Heal();
 
-        cluster.AdvanceUntil(() => HostedGroup.Ready(late.Group()).Description!.Contains("catching up"));
-        cluster.AdvanceUntil(() => HostedGroup.Ready(late.Group()).Status == HealthStatus.Healthy);
+        cluster.AdvanceUntil(() => NodeChecks.Ready(late.Group()).Description!.Contains("catching up"));
+        cluster.AdvanceUntil(() => NodeChecks.Ready(late.Group()).Status == HealthStatus.Healthy);
         var (members, name, wait) = (leader.Group().Client.Members, new NodeId(late.Name), TimeSpan.FromMinutes(1));
         Assert.IsType<CommandAnswer.Committed>(cluster.Wait(members.Remove(name, wait)));
         Assert.IsType<CommandAnswer.Committed>(

@@ -171,7 +171,7 @@ public sealed class FolderSpecs : IAsyncLifetime
         _node.Group.Node.Tell(Actors.Consensus.CampaignNow.Instance, null);
         var status = await _node.Group.Client.Status(DiskNode.MaxWait);
         Assert.Equal((NodeRole.Follower, 0), (status.Role, status.Term));
-        Assert.Equal(status.Problem(), Actors.Hosting.HostedGroup.Ready(_node.Group).Description);
+        Assert.Equal(status.Problem(), Actors.Hosting.NodeChecks.Ready(_node.Group).Description);
         return status.Problem();
     }
 

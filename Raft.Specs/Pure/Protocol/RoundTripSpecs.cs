@@ -12,11 +12,12 @@ public class RoundTripSpecs
     [
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
         typeof(Divergence), typeof(HashReport), typeof(LostState),
-        typeof(HistoryClaim), typeof(JoinedHistory),
+        typeof(HistoryClaim), typeof(JoinedHistory), typeof(Symptom),
     ];
 
-    // This answer stays in the process, because a state can be larger than a frame.
-    private static readonly Type[] Local = [typeof(BackupTaken)];
+    // These stay in the process: a state can be larger than a frame, and each reader derives the problems itself.
+    private static readonly Type[] Local =
+        [typeof(BackupTaken), typeof(GroupProblem), typeof(GroupProblems), typeof(NodeCertificate)];
 
     public static TheoryData<string> Types => [.. Samples.Types.Select(t => t.FullName!)];
 

@@ -317,6 +317,8 @@ internal sealed class Samples(int seed)
         IsCutOff = Coin(),
         Hindrances = (Hindrances)_random.Next(1 << 14),
         Doubt = _random.Next(8) == 0 ? null : "other data",
+        Symptoms = Coin() ? [] : [new(OneOf<ProblemCode>(), NodeOrNull(), "Bad.") { Detail = "why", Advice = "Go." }],
+        ListedAddress = Coin() ? null : "host:1",
         AreMembersCommitted = Coin() || Coin(),
         History = Coin() ? $"{Number():x16}" : null,
         OtherHistories = Coin() ? [Node(), Node()] : null,

@@ -38,6 +38,7 @@ internal static class Structure
         nameof(NodeStatus.Hindrances), nameof(NodeBootstrapped.FirstPosition), nameof(ClusterConfiguration.Base),
         nameof(ClusterConfiguration.AwaitedVoters), nameof(PositionBase.Jump), nameof(VoteReply.Objects),
         nameof(NodeStatus.Doubt), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
+        nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress),
     ];
 
     /// <summary>The newer parts of a type.</summary>
@@ -66,7 +67,8 @@ internal static class Structure
         orderby property.MetadataToken
         let part = property.GetValue(value)
         where !Later.Contains(property.Name)
-            || (part is not (null or 0L or 0 or false or Hindrances.None or PositionBase(0, 0) { Jump: 0 })
+            || (part is not (null or 0L or 0 or false or Hindrances.None or PositionBase(0, 0) { Jump: 0 }
+                    or IReadOnlyList<Symptom> { Count: 0 })
                 || (part is not null && Nullable.GetUnderlyingType(property.PropertyType) is not null))
         select $"{property.Name} = {Of(part)}";
 }

@@ -155,7 +155,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
             if (group.Stopped.Exception?.GetBaseException() is { } stopped)
                 throw new MachineFault($"A node with the {version} version stops: {stopped.Message}.\n"
                     + "Mark a new member with [Since], and give a new command a Version.");
-            if (group.Link.SnapshotProblem is { } problem)
+            if (group.Link.Health.SnapshotProblem is { } problem)
                 throw new MachineFault($"The {version} version cannot take a snapshot: {problem}.");
         }
     }

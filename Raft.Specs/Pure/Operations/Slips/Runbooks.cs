@@ -6,6 +6,7 @@ namespace Raft.Specs.Pure.Operations;
 internal static class Runbooks
 {
     private const string Restart = "restart", Restore = "restore", Replace = "replace a disk", Recover = "recover";
+    private const string RestoreEach = "restore on each member";
     private const string StartAll = "start all nodes", TakeBackup = "raft backup", RunRestore = "raft restore";
     private const string StartFirst = "start the first node", RunRecover = "raft recover";
 
@@ -32,6 +33,15 @@ internal static class Runbooks
             new("empty the others", (shell, slip) => Empty(shell.Three[1..], slip), [Interrupt, OtherFolder]),
             new(RunRestore, (shell, slip) => shell.Restore(shell.Three[0], slip), [.. OfStart, OtherClock]),
             .. StartOneByOne(),
+        ]),
+        (RestoreEach,
+        [
+            new(TakeBackup, (shell, slip) => shell.Backup(slip), null),
+            new("clients go on writing", (shell, _) => shell.Disaster(), null),
+            new("all disks fail", (shell, _) => Empty(shell.Three, None), null),
+            .. Enumerable.Range(0, 3).Select(i => new RunbookStep(
+                $"restore and start node {i + 1}", (shell, slip) => RestoreOne(shell, shell.Three[i], slip),
+                [Interrupt])),
         ]),
         (Replace,
         [
@@ -61,7 +71,7 @@ internal static class Runbooks
         ]),
         ("two histories",
         [
-            new("a backup is restored on one node", RestoreThird, null),
+            new("a backup is restored on one node", (shell, _) => RestoreOne(shell, shell.Three[2], None), null),
             new("empty that node", (shell, slip) => Empty(shell.Three[2..], slip), [OtherFolder]),
             new("start it empty", (shell, slip) => shell.Start(shell.Three[2], slip, joins: true), OfStart),
             new("raft add", (shell, slip) => shell.Add(shell.Three[2], slip), [Interrupt, OtherNode, OtherName]),
@@ -126,11 +136,11 @@ internal static class Runbooks
             one.MoveFolderAside();
     });
 
-    private static void RestoreThird(Shell shell, Slip none)
+    private static void RestoreOne(Shell shell, Machine machine, Slip slip)
     {
-        shell.Three[2].MoveFolderAside();
-        shell.Restore(shell.Three[2], none);
-        shell.Start(shell.Three[2]);
+        machine.MoveFolderAside();
+        shell.Restore(machine, slip);
+        shell.Start(machine);
     }
 
     private static void Relocate(Machine machine)

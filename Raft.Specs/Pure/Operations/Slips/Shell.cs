@@ -211,9 +211,9 @@ internal sealed class Shell
             return;
         if (slip != Slip.Interrupt)
         {
-            if (_site.Ask(leader, change) is CommandAnswer.NotCommitted { Reason: var reason }
-                && reason.Contains("another history", StringComparison.Ordinal))
-                throw new CommandRefused(reason);
+            if ($"{_site.Ask(leader, change)}" is var answer
+                && answer.Contains("another history", StringComparison.Ordinal))
+                throw new CommandRefused(answer);
             return;
         }
 

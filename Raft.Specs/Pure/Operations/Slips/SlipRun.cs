@@ -38,7 +38,7 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
         "the journal is empty", "has no data: recover from another node", "is not a member of a cluster yet",
         "has the data of the node", "unfinished restore", "another history", "has lost its disk", "was removed",
         "another member has the data", "all of raft.members run and are empty", "waits until a majority",
-        "waits until a cluster adds it", "can connect to each other", "at another address",
+        "waits until a cluster adds it", "no recent round trip", "at another address",
     ];
 
     /// <summary>Runs many seeds on all processors, and returns them in order.</summary>

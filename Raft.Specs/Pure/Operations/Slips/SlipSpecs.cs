@@ -16,7 +16,10 @@ public sealed class SlipSpecs
     {
         // What these slips do depends on earlier restores and on timing, so they get more seeds.
         SlipCase[] delicate =
-            [new("restore", "start the first node", Slip.Interrupt), new("restore", "empty the others", Slip.Skip)];
+        [
+            new("restore", "start the first node", Slip.Interrupt),
+            new("restore on each member", "restore and start node 1", Slip.Repeat),
+        ];
 
         Assert.Equal(48, Run(24, delicate.Contains).Count);
     }

@@ -48,6 +48,8 @@ internal static class LifeMutants
             "Kind: StoredKind.UnfinishedRestore, Sibling: null", "Kind: StoredKind.Unreadable, Sibling: null"),
         new("slip: only the restored node jumps", nameof(HistoryIdentity),
             "var jump = members.Base.Jump;", "var jump = Ledger.Bootstrap!.FirstPosition > 0 ? members.Base.Jump : 0;"),
+        new("slip: a second restore beside running nodes is silent", nameof(PeerGate),
+            "Replica.History.IsRestored &&", "claim.Id == 0 &&"),
     ];
 
     private static IEnumerable<Mutant> ForSpecs =>
@@ -71,8 +73,6 @@ internal static class LifeMutants
         new("a repeated replacement of a disk never ends", nameof(MembershipChange), "node == added", "i < 0"),
         new("a node with a lost disk keeps its watches", nameof(ServingCheck),
             "replica.History.IsOnOtherDisk", "false"),
-        new("a second restore beside running nodes is silent", nameof(PeerGate),
-            "Replica.History.IsRestored &&", "claim.Id == 0 &&") { Spec = nameof(RestoredNodesSpecs) },
         new("an objection does not stop a founding", nameof(Founding), "_objectors.Add(received.From);", ";")
         { Spec = nameof(DoubtSpecs) },
         new("a node with a doubt says that it is empty", nameof(Role),

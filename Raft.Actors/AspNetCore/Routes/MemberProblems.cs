@@ -1,0 +1,57 @@
+using System.Runtime.CompilerServices;
+using Raft.Actors;
+using Raft.Actors.Protocol;
+
+namespace Raft.AspNetCore;
+
+/// <summary>
+/// Asks the other members for their status, because some problems are known only to the leader or to the node that has
+/// them. All pages and commands that ask within a short time share one round of requests.
+/// </summary>
+internal sealed class MemberProblems
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMilliseconds(700), MaxAge = TimeSpan.FromMilliseconds(500);
+
+    private static readonly ConditionalWeakTable<RaftGroup, MemberProblems> Known = [];
+
+    private readonly Lock _gate = new();
+    private Task<NodeStatus?[]>? _round;
+    private long _askedAt;
+
+    /// <summary>The problems of the whole group.</summary>
+    /// <param name="group">The group in this process.</param>
+    /// <param name="known">The status of one node, which takes the place of its answer in the round.</param>
+    public static async Task<IReadOnlyList<GroupProblem>> Of(RaftGroup group, NodeStatus known)
+    {
+        var others = await Known.GetOrCreateValue(group).Round(group);
+        return group.Judge.Of([.. others.Prepend(group.KnownStatus()).Prepend(known).OfType<NodeStatus>()
+            .DistinctBy(status => status.Node)]);
+    }
+
+    private static async Task<NodeStatus?> Ask(MemberClients clients, NodeId member)
+    {
+        try
+        {
+            // Another node may have taken the member's address.
+            return clients.Find(member) is { } client && await client.Status(Limit) is var status
+                && status.Node == member ? status : null;
+        }
+        catch (Exception silent) when (silent is TimeoutException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    private Task<NodeStatus?[]> Round(RaftGroup group)
+    {
+        lock (_gate)
+        {
+            if (_round is not null && (!_round.IsCompleted || group.Time.GetElapsedTime(_askedAt) < MaxAge))
+                return _round;
+            var clients = MemberClients.Of(group);
+            _askedAt = group.Time.GetTimestamp();
+            return _round = Task.WhenAll(clients.Members.Members.Keys.Where(member => member != group.Settings.Node)
+                .Select(member => Ask(clients, member)));
+        }
+    }
+}

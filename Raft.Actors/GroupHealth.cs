@@ -1,0 +1,61 @@
+using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Raft.Actors.Metrics;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors;
+
+/// <summary>
+/// The problems that a process knows of one of its groups. It sends the node no message, so it also works for a node
+/// that has stopped or hangs.
+/// </summary>
+internal static class GroupHealth
+{
+    private static readonly ConditionalWeakTable<RaftGroupsExtension, ActorSystem> Systems = [];
+
+    static GroupHealth() => NodeMetrics.Meter.CreateObservableGauge(
+        "raft.problems", Measure, "{problem}", "1 for each problem that this node knows of, by its code and member");
+
+    /// <summary>Exports the problems of an actor system's groups as a metric, until the system ends.</summary>
+    public static void Export(RaftGroupsExtension groups, ActorSystem system) =>
+        Systems.AddOrUpdate(groups, system);
+
+    /// <summary>The problems, the most severe first.</summary>
+    public static IReadOnlyList<GroupProblem> Problems(this RaftGroup group) => group.Judge.Of(group.KnownStatus());
+
+    /// <summary>The last status that the node has shown, with what has happened since.</summary>
+    public static NodeStatus KnownStatus(this RaftGroup group)
+    {
+        var status = group.Link.Health.Known(group.Settings, group.Link.CannotServe);
+        return EndOf(group) is not { } end ? status : NodeStatus.Unstarted(status.Node) with
+        {
+            Configuration = status.Configuration,
+            Symptoms = [end, .. status.Symptoms.Where(one => one.Code == ProblemCode.FailedOver)],
+        };
+    }
+
+    private static Symptom? EndOf(RaftGroup group) => group switch
+    {
+        { Stopped.Exception: { } failure } => new(ProblemCode.NodeStopped, group.Settings.Node, "The node has failed.")
+        {
+            Detail = failure.GetBaseException().Message,
+        },
+        { Stopped.IsCompleted: true } => new(ProblemCode.NodeStopped, group.Settings.Node, "The node has stopped."),
+        { Link.IsSuspended: true } => new(ProblemCode.NodeStopped, group.Settings.Node, "The node is suspended.")
+        {
+            Advice = "Resume it.",
+        },
+        _ => null,
+    };
+
+    private static IEnumerable<Measurement<long>> Measure() =>
+        from system in Systems
+        where !system.Value.WhenTerminated.IsCompleted
+        from one in system.Key.All
+        where !(one.Link.Shard is not null && one.Own.IsElsewhere) && !one.Link.IsDeleted
+        from problem in one.Problems()
+        select new Measurement<long>(
+            1, new("group", one.Name), new("node", one.Settings.Node.Value), new("code", problem.Code.Name()),
+            new("severity", problem.Severity), new("member", problem.Member?.Value ?? ""));
+}

@@ -1,0 +1,82 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Node;
+
+/// <summary>
+/// What a process knows of its node's health without sending it a message: a recent status, and the symptoms that arise
+/// outside of the node's turns. Any thread may use it.
+/// </summary>
+/// <param name="time">The time of the actor system.</param>
+internal sealed class NodeHealth(TimeProvider time)
+{
+    // Longer than any pause between two turns of a node that works.
+    private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(10);
+
+    private volatile Shown? _shown;
+    private volatile string? _snapshotProblem;
+    private volatile Symptom? _effects;
+    private volatile string? _servedBy;
+
+    /// <summary>Why the last snapshot could not replace the log, or null.</summary>
+    public string? SnapshotProblem
+    {
+        get => _snapshotProblem;
+        set => _snapshotProblem = value;
+    }
+
+    /// <summary>On the leader: the effects that fail or are held, or null.</summary>
+    public Symptom? Effects
+    {
+        get => _effects;
+        set => _effects = value;
+    }
+
+    /// <summary>The member that has last served this process's requests in place of the node, or null.</summary>
+    public string? ServedBy
+    {
+        get => _servedBy;
+        set => _servedBy = value;
+    }
+
+    /// <summary>Returns the node's certificates. The node's thread calls it too, so it must not read a file.</summary>
+    public Func<IReadOnlyList<NodeCertificate>> Certificates { get; set; } = () => [];
+
+    /// <summary>Called by the node after a turn.</summary>
+    public void Show(NodeStatus status) => _shown = new(status, time.GetTimestamp());
+
+    /// <summary>The status as of a recent turn, with all symptoms. An old one is no evidence of health.</summary>
+    public NodeStatus Known(Driver.NodeSettings node, bool cannotServe)
+    {
+        var (status, at) = _shown ?? new(NodeStatus.Unstarted(node.Node), 0);
+        var outside = Symptoms(node.Node, cannotServe);
+        var longest = LongestTurn + (2 * (node.Consensus.IdlePause + node.Consensus.ElectionTimeoutMax));
+        if (status.Serving.IsReady && time.GetElapsedTime(at) > longest)
+            outside = outside.Append(new(ProblemCode.MemberSilent, node.Node, ServingSymptoms.NoStatus)
+            {
+                Advice = "Look for a handler that blocks, or a disk that hangs. Then restart its process.",
+            });
+        return status with { Symptoms = [.. status.Symptoms, .. outside] };
+    }
+
+    /// <summary>The symptoms that the node's driver does not know.</summary>
+    /// <param name="node">The node's name.</param>
+    /// <param name="cannotServe">Whether requests of this process go to other members, if there are any.</param>
+    public IEnumerable<Symptom> Symptoms(NodeId node, bool cannotServe)
+    {
+        if (SnapshotProblem is { } problem)
+            yield return new(
+                ProblemCode.SnapshotsFailing, node, "The log grows, because a snapshot would not restore the state.")
+            {
+                Detail = problem,
+            };
+        if (Effects is { } effects)
+            yield return effects;
+        if (cannotServe && ServedBy is { } other)
+            yield return new(ProblemCode.FailedOver, node, $"The requests of this process go through {other}.");
+        var now = time.GetUtcNow();
+        foreach (var symptom in Certificates().Select(one => one.SymptomAt(now, node)).OfType<Symptom>())
+            yield return symptom;
+    }
+
+    private sealed record Shown(NodeStatus Status, long At);
+}

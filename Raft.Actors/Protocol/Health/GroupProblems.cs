@@ -1,0 +1,129 @@
+using System.Globalization;
+
+namespace Raft.Actors.Protocol;
+
+/// <summary>
+/// Derives the problems of a group from the status of its nodes. This is the only place that judges them: probes,
+/// health checks, metrics, <c>raft status</c> and the dashboard all select from its lists.
+/// </summary>
+/// <param name="Group">The name of an embedded group; null for the store.</param>
+/// <param name="MaxApplyLag">
+/// The store's limit for the entries that a node has not applied. With null, a node lags if it lacks what was committed
+/// an election timeout ago.
+/// </param>
+internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
+{
+    /// <summary>The problems that one node knows of, the most severe first.</summary>
+    public IReadOnlyList<GroupProblem> Of(NodeStatus status)
+    {
+        var remedies = new Remedies(Group, status.Configuration)
+        {
+            Own = status.ListedAddress is { } address ? new Member(status.Node, address) : null,
+        };
+        return Sorted(SymptomsOf(status).Select(remedies.For));
+    }
+
+    /// <summary>The problems of the whole group, the most severe first.</summary>
+    /// <param name="answers">The status of each node that has answered. There is at least one.</param>
+    public IReadOnlyList<GroupProblem> Of(IReadOnlyList<NodeStatus> answers)
+    {
+        // A node without a leader, such as one of another history, is no judge of those that have one.
+        var isLed = answers.Any(one => one.Leader is not null);
+        var all = answers.OrderBy(one => one.Role != NodeRole.Leader).SelectMany(one => Of(one).Where(
+            problem => !isLed || one.Leader is not null || problem.Member == one.Node)).ToList();
+        if (isLed)
+            return Sorted(all.Where(problem => !IsExplained(problem, all)));
+
+        // Without a leader, nobody watches the members. So those count as silent that have not answered here.
+        var members = answers.MaxBy(one => one.LastIndex)!.Configuration;
+        var silent = members.Members.Values.Where(member => answers.All(one => one.Node != member.Node))
+            .Select(member => new Remedies(Group, members).For(
+                new(ProblemCode.MemberSilent, member.Node, $"The node does not respond at {member.Address}.")
+                {
+                    Advice = $"Start it, or check its log, its machine and the network. {Remedies.NoMajority}",
+                }));
+        return Sorted(all.Select(problem => problem.Symptom.Sentence == ServingSymptoms.NoLeader
+            ? problem with { Symptom = problem.Symptom with { Member = null } }
+            : problem).Concat(silent));
+    }
+
+    /// <summary>The problems that keep a node itself from serving. Those of other members never do.</summary>
+    public static IEnumerable<GroupProblem> Hindering(NodeId node, IEnumerable<GroupProblem> problems) =>
+        problems.Where(problem => problem.Member == node && problem.Code.StopsServing()).OrderBy(one => one.Code);
+
+    /// <summary>Why a node is not ready and what to do, as one paragraph; null if it is ready.</summary>
+    public static string? WhyNotReady(NodeId node, IReadOnlyList<GroupProblem> problems, bool withDetail = false)
+    {
+        if (Hindering(node, problems).FirstOrDefault() is not { } first)
+            return null;
+        // Another history is the usual reason for these.
+        List<NodeId> others =
+            [.. problems.Where(one => one.Code == ProblemCode.OtherHistory).Select(one => one.Member!.Value)];
+        return others.Count > 0
+            && first.Code is ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.MemberNotAdded
+                ? $"{first.Message(withDetail)} {NodeStatus.HistoryAlarm(others)}"
+                : first.Text(withDetail);
+    }
+
+    /// <summary>Whether another entry of the list says the same about a member, or names the cause.</summary>
+    private static bool IsExplained(GroupProblem problem, List<GroupProblem> all) => all.Exists(other =>
+        other.Member == problem.Member && (problem.Code, other.Code) is
+            (ProblemCode.Diverged, ProblemCode.Outvoted)
+            or (ProblemCode.MemberSilent, ProblemCode.NodeStopped)
+            or (ProblemCode.MemberLagging, ProblemCode.Starting or ProblemCode.Repairing)
+            or (ProblemCode.NoLeader or ProblemCode.NotFounded,
+                ProblemCode.DiskLost or ProblemCode.OtherHistory or ProblemCode.MemberTooOld));
+
+    private static List<GroupProblem> Sorted(IEnumerable<GroupProblem> problems) =>
+    [
+        .. problems.DistinctBy(problem => (problem.Code, problem.Member))
+            .OrderBy(problem => !problem.Code.IsCritical()).ThenBy(problem => problem.Code),
+    ];
+
+    private List<Symptom> SymptomsOf(NodeStatus status)
+    {
+        var (self, serving) = (status.Node, status.Serving);
+        if (status.Symptoms.Any(one => one.Code == ProblemCode.NodeStopped))
+            return [.. status.Symptoms];
+        List<Symptom> all = [.. status.Symptoms, .. ServingSymptoms.Of(serving, self, status.Divergence)];
+        if (LagOf(status) is { } lag && !all.Exists(one => one.Member == self && one.Code.StopsServing()))
+            all.Add(new(ProblemCode.MemberLagging, self, lag));
+        all.AddRange((status.OtherHistories ?? []).Select(other => new Symptom(
+            ProblemCode.OtherHistory, other, $"{self} ignores {other}, {NodeStatus.OfOtherHistory}")));
+        // The leader hears nothing from a member that it ignores.
+        all.RemoveAll(one => one is { Code: ProblemCode.MemberSilent, Member: { } member } && member != self
+            && status.OtherHistories?.Contains(member) == true);
+        if (status.Divergence is { } found)
+            all.AddRange(found.Nodes.Where(node => node != self || !found.StopsServing).Select(
+                node => new Symptom(ProblemCode.Diverged, node, $"{found with { StopsServing = false }}")));
+        if (status.SizeAlarm() is { } full)
+            all.Add(new(ProblemCode.StateFull, status.IsOverSize ? null : self, full));
+        if (status.AreLeasesFull)
+            all.Add(new(ProblemCode.LeasesFull, self, NodeStatus.LeasesAlarm));
+        if (status.Role == NodeRole.Leader && WithoutSpareVoter(status.Configuration.Voters, self, all) is { } bare)
+            all.Add(bare);
+        return all;
+    }
+
+    private string? LagOf(NodeStatus status) => MaxApplyLag switch
+    {
+        null => status.Serving.Has(Hindrances.Behind) ? "The node is catching up with its leader." : null,
+        { } most when status.ApplyLag() > most => string.Create(
+            CultureInfo.InvariantCulture,
+            $"{status.ApplyLag()} committed entries are not applied yet, and raft.host.max-apply-lag is {most}."),
+        _ => null,
+    };
+
+    /// <summary>A group of one or two has no spare voter by design, so this needs a voter that has failed.</summary>
+    private static Symptom? WithoutSpareVoter(IReadOnlyCollection<NodeId> voters, NodeId leader, List<Symptom> all)
+    {
+        var failed = voters.Where(
+            voter => voter != leader && all.Exists(one => one.Member == voter && one.Code.TakesVote())).ToList();
+        return failed.Count == 0 || voters.Count - failed.Count > (voters.Count / 2) + 1 ? null : new Symptom(
+            ProblemCode.NoSpareVoter, null,
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"Without {string.Join(", ", failed)}, only {voters.Count - failed.Count} of {voters.Count} voters "
+                + $"work, so one more failure stops the group."));
+    }
+}

@@ -1,0 +1,72 @@
+using System.Text.Json;
+
+namespace Raft.Actors.Protocol;
+
+/// <summary>
+/// The kinds of problem that a group can have, with the causes before their consequences. Operators see their names in
+/// lower case with hyphens, and so do other nodes: a name must never change. Each has a section in troubleshooting.md.
+/// </summary>
+internal enum ProblemCode
+{
+    NodeStopped,
+    Outvoted,
+    Repairing,
+    MemberRemoved,
+    DiskLost,
+    NotFounded,
+    MemberNotAdded,
+    NoLeader,
+    Outnumbered,
+    AwaitsVoters,
+    CutOff,
+    OtherHistory,
+    Diverged,
+    MemberTooOld,
+    MemberSilent,
+    NoSpareVoter,
+    Starting,
+    MemberLagging,
+    FailedOver,
+    StateFull,
+    LeasesFull,
+    CertificateRefused,
+    CertificateExpires,
+    SnapshotsFailing,
+    EffectsFailing,
+    EffectsHeld,
+    FailuresUnhandled,
+    ClockDiffers,
+    TimeAhead,
+}
+
+/// <summary>The names and severities of the codes, and the codes that probes select.</summary>
+internal static class ProblemCodes
+{
+    private static readonly Dictionary<ProblemCode, string> Names = Enum.GetValues<ProblemCode>()
+        .ToDictionary(code => code, code => JsonNamingPolicy.KebabCaseLower.ConvertName(code.ToString()));
+
+    private static readonly Dictionary<string, ProblemCode> ByName =
+        Names.ToDictionary(one => one.Value, one => one.Key, StringComparer.Ordinal);
+
+    /// <summary>The name of a code, such as <c>member-silent</c>.</summary>
+    public static string Name(this ProblemCode code) => Names[code];
+
+    /// <summary>The code with a name; null for one of a later version.</summary>
+    public static ProblemCode? Find(string name) => ByName.TryGetValue(name, out var code) ? code : null;
+
+    /// <summary>Whether requests fail now, or data is at risk, or the next failure stops the group.</summary>
+    public static bool IsCritical(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
+        or ProblemCode.DiskLost or ProblemCode.NotFounded or ProblemCode.NoLeader or ProblemCode.Outnumbered
+        or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
+        or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused;
+
+    /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>
+    public static bool StopsServing(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
+        or ProblemCode.Repairing or ProblemCode.MemberRemoved or ProblemCode.DiskLost or ProblemCode.NotFounded
+        or ProblemCode.MemberNotAdded or ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.AwaitsVoters
+        or ProblemCode.CutOff or ProblemCode.MemberSilent or ProblemCode.Starting or ProblemCode.MemberLagging;
+
+    /// <summary>Whether a voter with this problem does not count for a majority.</summary>
+    public static bool TakesVote(this ProblemCode code) => code is ProblemCode.DiskLost or ProblemCode.OtherHistory
+        or ProblemCode.MemberTooOld or ProblemCode.MemberSilent;
+}

@@ -1,0 +1,100 @@
+using System.Globalization;
+
+namespace Raft.Actors.Protocol;
+
+/// <summary>The cure for each kind of problem.</summary>
+/// <param name="Group">The name of an embedded group, which its commands need; null for the store.</param>
+/// <param name="Members">The members with their addresses, as far as they are known.</param>
+internal readonly record struct Remedies(string? Group, ClusterConfiguration Members)
+{
+    /// <summary>The advice for nodes that may have no majority with data any more.</summary>
+    public const string NoMajority = "If no majority has the cluster's data any more, see raft recover.";
+
+    /// <summary>The advice for nodes of two histories.</summary>
+    public const string ChooseHistory = "Each side may hold writes that the other lacks, so delete no data folder. "
+        + "Stop the side that clients should not use, move its folders aside, start its nodes empty, and add them "
+        + "again. If the side to keep has no majority, recover it first (raft recover).";
+
+    /// <summary>The advice for a node under repair.</summary>
+    public const string AwaitRepair = "Do not remove the node: its journal can have acknowledged writes. If there is "
+        + "no leader, start the voters that are down.";
+
+    /// <summary>The node whose own address <see cref="Members"/> may lack, and that address; or null.</summary>
+    public Member? Own { get; init; }
+
+    /// <summary>Adds the cure to a symptom.</summary>
+    public GroupProblem For(Symptom symptom)
+    {
+        var (remedy, command) = Of(symptom.Code, symptom.Member);
+        return new GroupProblem(
+            symptom, symptom.Advice ?? remedy,
+            command is null || symptom.Advice is [.., not ':'] ? null
+            : Group is null ? $"raft {command}"
+            : $"raft {command} --group {Group}");
+    }
+
+    private (string Remedy, string? Command) Of(ProblemCode code, NodeId? node) => code switch
+    {
+        ProblemCode.NodeStopped => ("If it has failed, remove the cause. Then start its process again.", null),
+        ProblemCode.Outvoted or ProblemCode.Diverged => (
+            "Find out which state is right (raft hash), and correct the state machine. If the state of this member is "
+            + "wrong, replace it with that of the leader:", $"reset {node}"),
+        ProblemCode.Repairing => (AwaitRepair, null),
+        ProblemCode.MemberRemoved => ("Use another node, and stop this one. Or add it again:", Add(node)),
+        ProblemCode.DiskLost => (
+            "Add it again while it runs, through another node (or with Members.AddVoter):", Add(node)),
+        ProblemCode.NotFounded => ("Start all of raft.members.", null),
+        ProblemCode.MemberNotAdded => (
+            $"Check its name and address. {NoMajority} Otherwise add it through another node (or with "
+            + "Members.AddVoter):", Add(node)),
+        ProblemCode.NoLeader => (
+            "Start the voters that are down, and check that the nodes can connect to each other.", null),
+        ProblemCode.Outnumbered => (ChooseHistory, null),
+        ProblemCode.OtherHistory => (
+            $"{ChooseHistory} When this member runs with an empty folder:", Add(node)),
+        ProblemCode.AwaitsVoters => (
+            "Start the others with empty data folders, or repeat the command and tell it to run alone.", null),
+        ProblemCode.CutOff => ("Check that the nodes can connect to each other in both directions.", null),
+        ProblemCode.MemberTooOld => (
+            "Start it with the version of the others, and keep its data. Or give it up:", $"remove {node}"),
+        ProblemCode.MemberSilent => (
+            "Start it, or check its log, its machine and the network. Only if it is gone for good:", $"remove {node}"),
+        ProblemCode.NoSpareVoter => ("Restart no other voter until those are back or replaced.", null),
+        ProblemCode.Starting => ("Wait until it has caught up with a leader.", null),
+        ProblemCode.MemberLagging => (
+            "Wait if it has just started. Otherwise check its processor, its disk and its network.", null),
+        ProblemCode.FailedOver => ("They return by themselves when this node's other problems are cured.", null),
+        ProblemCode.StateFull => (
+            "Delete data. Or raise the limit on all nodes, and restart one node at a time.", null),
+        ProblemCode.LeasesFull => ("Revoke leases, delete keys with a time to live, or raise raft.memory.", null),
+        ProblemCode.CertificateRefused or ProblemCode.CertificateExpires => (
+            "Replace the certificate, and restart one process at a time.", null),
+        ProblemCode.SnapshotsFailing => (
+            "No data is lost. Correct the state's type or its serializer, and deploy that. Then try it:",
+            "snapshot"),
+        ProblemCode.EffectsFailing => (
+            "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",
+            null),
+        ProblemCode.EffectsHeld => (
+            "That is right for a drill. In production, restart the nodes without that setting.", null),
+        ProblemCode.FailuresUnhandled => (
+            "See what is left undone on the group's page, or with raft failures, and make up for it. Then:",
+            "failures --dismiss"),
+        ProblemCode.ClockDiffers => ("Correct the clock of that machine, for example with NTP.", null),
+        ProblemCode.TimeAhead => (
+            "A clock was ahead. If all clocks are right now, bring the stored time back:", "clock --reset"),
+        _ => throw new ArgumentOutOfRangeException(nameof(code), code, "This code has no remedy"),
+    };
+
+    /// <summary>The command that gives a member the place that it has had.</summary>
+    private string Add(NodeId? node)
+    {
+        var known = node is { } name ? Members.Members.GetValueOrDefault(name) : null;
+        var member = known ?? (Own?.Node == node ? Own : null);
+        return $"add {node} {member?.Address ?? "HOST:PORT"}"
+            + (known is not null && !Members.IsVoter(known.Node) && Members.Target?.Contains(known.Node) != true
+                ? " --learner" : "")
+            + (member is { Priority: not 1 and var priority }
+                ? string.Create(CultureInfo.InvariantCulture, $" --priority {priority}") : "");
+    }
+}
