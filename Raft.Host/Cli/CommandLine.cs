@@ -97,6 +97,7 @@ public static class CommandLine
         ("Look at the cluster", [new StatusVerb(), new TopVerb(), new MembersVerb(), new LogVerb(), new HashVerb()]),
         ("Change the cluster", [new AddVerb(), new PromoteVerb(), new RemoveVerb(), new TransferVerb()]),
         ("Run nodes", [new InitVerb(), new NodeVerb(), new SnapshotVerb()]),
+        ("Operate a RaftMachine", [new FailuresVerb(), new ClockVerb()]),
         ("Manage users", [new UserVerb(), new QuotaVerb()]),
         ("Save and repair", [
             new BackupVerb(), new VerifyVerb(), new RestoreVerb(), new ResetVerb(), new MoveVerb(), new RecoverVerb(),

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 
 namespace Raft.Host.Client;
@@ -49,6 +50,10 @@ internal static class NodeRoutes
             (_, ["v1", "hash"]) => Json(ApiJson.Bodies.HashBody),
             (_, ["v1", "snapshot"]) => Json(ApiJson.Bodies.SnapshotBody),
             (_, ["v1", "reset"]) => Json(ApiJson.Bodies.ResetBody),
+            ("GET", ["v1", "failures"]) => Json(MachineJson.Bodies.FailuresBody),
+            (_, ["v1", "failures"]) => Json(MachineJson.Bodies.DismissedBody),
+            (_, ["v1", "clock"]) => Json(MachineJson.Bodies.ClockBody),
+            (_, ["v1", "clock", "reset"]) => Json(MachineJson.Bodies.ClockResetBody),
             ("GET", ["v1", "users"]) => Json(ApiJson.Bodies.UsersBody),
             (_, ["v1", "users", ..]) => Json(ApiJson.Bodies.UserBody),
             (_, ["v1", "quotas"]) => Json(ApiJson.Bodies.QuotasBody),

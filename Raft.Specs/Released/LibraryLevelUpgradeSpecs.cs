@@ -55,7 +55,7 @@ public sealed class LibraryLevelUpgradeSpecs : IAsyncLifetime
     private int _questions;
 
     [Fact]
-    public async Task A_cluster_can_go_back_to_0_3_0_until_a_command_reads_the_time_which_waits_for_all_members()
+    public async Task A_cluster_can_go_back_to_0_3_0_until_all_members_are_upgraded_and_reads_no_time_before()
     {
         await Start(1, _present);
         await Start(2, _present);
@@ -64,12 +64,13 @@ public sealed class LibraryLevelUpgradeSpecs : IAsyncLifetime
         await Wait.Until("node-1 leads", async () => await Ask(1, "lead") == "leads");
         Assert.Matches("^NeedsUpgrade.*node-3", await Ask(2, "dated"));
 
-        await Start(3, _present);
-        Assert.StartsWith("Committed", await Ask(3, "plain"));
-        Assert.StartsWith("Committed", await Ask(3, "snapshot"));
-        await Start(3, _old);
-        Assert.Equal("++", await Ask(3, "read"));
+        Assert.StartsWith("Committed", await Ask(2, "plain"));
+        Assert.StartsWith("Committed", await Ask(2, "snapshot"));
+        await Start(2, _old);
+        Assert.Equal("++", await Ask(2, "read"));
 
+        await Start(2, _present);
+        await Ask(2, "read");
         await Start(3, _present);
         await Ask(3, "read");
         var before = DateTimeOffset.UtcNow.ToUnixTimeSeconds();

@@ -24,10 +24,13 @@ internal static class CommandText
         {
             { Cause: EntryCause.Client } => command,
             { Cause: EntryCause.Tick, Operator: { } who } => $"{who} retries the effect {effect}",
-            { Operator: { } who } => $"{who} gives up the effect {effect}",
+            { Operator: { } who } => $"{who} gives up the effect {effect}{result}",
             { Cause: EntryCause.Effect } => $"the effect {effect} is done{result}",
             { Cause: EntryCause.Timer } => $"the timer {entry.Timer} fires{result}",
             { Cause: EntryCause.Postponed } => $"the timer {entry.Timer} is postponed{result}",
+            { Cause: EntryCause.Deferred } => $"a command has to be sent again{result}",
+            { Cause: EntryCause.ResetTime } => $"{entry.Timer} resets the stored time of day",
+            { Cause: EntryCause.Dismiss } => $"{entry.Timer} dismisses the failures",
             _ => "checks the timers",
         };
     }

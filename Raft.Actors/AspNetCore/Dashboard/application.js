@@ -6,10 +6,10 @@ import { byId, count, el, set, setText } from "./dom.js";
 import { Overview } from "./overview.js";
 
 const TITLES = {
-  overview: "Overview", effects: "Effects", timers: "Timers", state: "State", journal: "Journal", commands: "Commands",
-  ring: "Ring and logs",
+  overview: "Overview", effects: "Effects", timers: "Timers", failures: "Failures", state: "State", journal: "Journal",
+  commands: "Commands", ring: "Ring and logs",
 };
-const OF_KIND = { machine: ["effects", "timers", "state"], journal: ["journal"] };
+const OF_KIND = { machine: ["effects", "timers", "failures", "state"], journal: ["journal"] };
 
 export class Application {
   /**

@@ -1,5 +1,5 @@
-// What the group of an application holds: the state, timers and effects of a RaftMachine, the ids, events and snapshots
-// of a journal, and the commands in its log.
+// What the group of an application holds: the state, timers, effects and failures of a RaftMachine, the ids, events and
+// snapshots of a journal, and the commands in its log.
 
 import { brief, byId, code, count, el, link, set, setText, within } from "./dom.js";
 import { Effects } from "./effects.js";
@@ -8,6 +8,8 @@ import { PagedList, read } from "./list.js";
 
 const COMMAND_LENGTH = 400;
 const DEEPEST_INDENT = 20;
+
+const FAILED = { timer: "the timer's command", givenUp: "the effect", result: "the effect's result" };
 
 const time = (text) => text ? `${text.slice(0, 19).replace("T", " ")} UTC` : "";
 
@@ -35,7 +37,7 @@ export class Contents {
       return;
     ({
       effects: () => new Effects(this, false), failing: () => new Effects(this, true), timers: () => this.#timers(),
-      state: () => this.#state([]), journal: () => this.#ids(), commands: () => this.#commands(),
+      failures: () => this.#failures(), state: () => this.#state([]), journal: () => this.#ids(), commands: () => this.#commands(),
     })[view]();
   }
 
@@ -82,6 +84,25 @@ export class Contents {
       empty: "There are no timers.",
       headings: ["Timer", "Due", "Command"],
       cellsOf: ({ name, dueAt, dueInMs, command }) => [name, dueAt ? time(dueAt) : dueInMs > 0 ? within(dueInMs) : "now", code(command)],
+    });
+  }
+
+  #failures() {
+    // Only what the user has seen, and what is older.
+    let latest;
+    const dismiss = async () => {
+      const { dismissed, detail } = await read(`v1/failures?upTo=${latest}`, { method: "DELETE" });
+      setText(this.result, detail ?? `${count(dismissed)} dismissed. The state has not changed.`);
+      this.list.load();
+    };
+    const button = el("button", { type: "button", disabled: "", onclick: dismiss }, "Dismiss");
+    this.tabs.replaceChildren(button);
+    this.list.open({
+      url: "v1/failures",
+      empty: "No timer or effect has failed without a handler.",
+      headings: ["Timer or effect", "What has failed", "Reason", "Entry"],
+      cellsOf: ({ index, kind, name, type, reason }) => [name, `${FAILED[kind]} ${type}`, code(reason), count(index)],
+      shown: ({ items }) => button.disabled = (latest = items?.[0]?.index) === undefined,
     });
   }
 

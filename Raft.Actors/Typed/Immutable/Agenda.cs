@@ -33,6 +33,9 @@ internal sealed record Agenda
     public const int MaxEffects = 100_000;
     public const long MaxBytes = 256 << 20;
 
+    /// <summary>The time in an entry that must have one although none is agreed. 0 would mean none.</summary>
+    public const long LeastUtcMs = 1;
+
     public static readonly Agenda Empty = new();
 
     private const int MaxNameLength = 256;
@@ -54,6 +57,9 @@ internal sealed record Agenda
 
     /// <summary>The latest time of day that an entry had, in Unix milliseconds, or 0.</summary>
     public long UtcMs { get; init; }
+
+    /// <summary>Whether an entry had an agreed time, and not only the <see cref="LeastUtcMs"/>.</summary>
+    public bool HasTime => UtcMs > LeastUtcMs;
 
     public FailureList Failures { get; init; } = FailureList.Empty;
 

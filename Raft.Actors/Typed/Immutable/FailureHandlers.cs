@@ -29,8 +29,9 @@ internal sealed class FailureHandlers(Handlers handlers)
             _ => null,
         };
 
-        (UnhandledFailure, ReadOnlyMemory<byte>) Of(FailureKind kind, string name, ReadOnlyMemory<byte> of, string why) =>
-            (new UnhandledFailure(index, kind, name, TypedBytes.NameIn(of) ?? "", why), of);
+        (UnhandledFailure, ReadOnlyMemory<byte>) Of(
+            FailureKind kind, string name, ReadOnlyMemory<byte> subject, string why) =>
+            (new UnhandledFailure(index, kind, name, TypedBytes.NameIn(subject) ?? "", why), subject);
     }
 
     public void Add<T>(bool isEffect, Func<T, RaftFailure, IAnyRaftCommand?> handler)

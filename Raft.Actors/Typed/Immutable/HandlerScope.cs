@@ -73,7 +73,8 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
         if (Stamp is { UtcMs: > 0 })
             return;
         var agreedMs = (Leader ?? throw NotInTheEntry("time of day")).UtcMs();
-        (Stamp, _isUnconfirmed) = (new Stamp(Agenda.UtcMsAt(agreedMs ?? 1), Stamp?.Seed ?? default), agreedMs is null);
+        Stamp = new Stamp(Agenda.UtcMsAt(agreedMs ?? Agenda.LeastUtcMs), Stamp?.Seed ?? default);
+        _isUnconfirmed = agreedMs is null;
     }
 
     public override Guid NewGuid()

@@ -213,7 +213,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         };
     }
 
-    /// <summary>Applies an entry of the log. From the level for records on, it has exactly the recorded effects.</summary>
+    /// <summary>Applies an entry of the log. From the level for records on, its record has all effects.</summary>
     private MachineStep Replay(MachineStep before, CommandContext context, ReadOnlyMemory<byte> payload, bool records)
     {
         var entry = MachineEntry.Read(payload);

@@ -73,7 +73,8 @@ internal readonly record struct MachineEntry(
         if (payload.Span is not [Recorded, ..])
             return ReadStamped(payload);
         var from = new CompactReader(payload[1..]);
-        var (effects, unhandled, rest) = (from.Blob(), from.Flag() ? UnhandledFailure.Read(ref from) : null, from.Blob());
+        var effects = from.Blob();
+        var (unhandled, rest) = (from.Flag() ? UnhandledFailure.Read(ref from) : null, from.Blob());
         return from.Complete
             ? ReadStamped(rest) with { Effects = effects, Unhandled = unhandled }
             : new MachineEntry(EntryCause.Client, payload);

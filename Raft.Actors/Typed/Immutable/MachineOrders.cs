@@ -19,7 +19,7 @@ internal static class MachineOrders
     public static MachineEntry Judge(MachineEntry order, ILeaderInputs? leader)
     {
         if (leader is not { Records: true })
-            return new(EntryCause.Client, TypedBytes.Failure("this order needs RaftAkka 0.5.0 or later on all members"));
+            return new(EntryCause.Client, TypedBytes.Failure("this needs RaftAkka 0.5.0 or later on all members"));
         if (order.Cause == EntryCause.Dismiss)
             return order with { Command = default };
         return leader.UtcMs() is { } agreedMs

@@ -253,7 +253,7 @@ public abstract class RaftMachine : IObjectMachine
         return _size = Core.Look(nameof(EstimatedBytes), this, static own => own.EstimatedBytes, _size);
     }
 
-    /// <summary>Version 0.4.0 hashes only the state, so the timers and effects count from the level for records on.</summary>
+    /// <summary>Version 0.4.0 hashes only the state, so timers and effects count only from their level on.</summary>
     private sealed class JsonHash(MachineCore core) : IImmutableState
     {
         public Func<(ulong Hash, long Bytes)> CaptureHash()

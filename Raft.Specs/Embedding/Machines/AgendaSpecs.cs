@@ -59,7 +59,7 @@ public sealed class AgendaSpecs
         cluster.Pass(5);
 
         Assert.Equal("b", cluster.Agreed());
-        Assert.Single(cluster.Log, line => line.Contains("The command of a timer"));
+        Assert.Single(cluster.Log, line => line.Contains("The command of the timer 'a'"));
     }
 
     [Theory]

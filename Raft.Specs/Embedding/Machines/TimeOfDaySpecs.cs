@@ -75,17 +75,17 @@ public sealed class TimeOfDaySpecs : IDisposable
     }
 
     [Fact]
-    public void The_first_command_that_reads_the_time_raises_the_level_of_the_library_amid_other_commands()
+    public void The_first_of_many_commands_raises_the_level_of_the_library()
     {
-        Send(new Plain("first"));
+        _cluster.Pass(2);
         Assert.Equal(0, Status.Configuration.LibraryLevel);
         var client = ClientAt(_cluster.WaitForLeader());
 
         _cluster.Wait(_cluster.Start(() => Task.WhenAll(Enumerable.Range(0, 20).Select(number =>
             number % 5 == 3 ? client.Send(new Dated($"{number}")) : (Task)client.Send(new Plain($"{number}"))))));
 
-        Assert.Equal((21, 21), (Agreed().Count, Agreed().DistinctBy(note => note.Text).Count()));
-        Assert.Equal(FeatureLevel.Stamps, Status.Configuration.LibraryLevel);
+        Assert.Equal((20, 20), (Agreed().Count, Agreed().DistinctBy(note => note.Text).Count()));
+        Assert.Equal(FeatureLevel.Records, Status.Configuration.LibraryLevel);
         Assert.Empty(_cluster.Log);
     }
 
@@ -103,36 +103,82 @@ public sealed class TimeOfDaySpecs : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(-1)]
-    public void A_leader_whose_clock_is_far_from_the_majority_does_not_advance_the_time_and_warns(int years)
+    public void A_leader_whose_clock_is_far_from_the_majority_hands_over_and_a_command_waits_for_that(int years)
     {
-        var before = Send(new Dated("before")).At;
+        Send(new Dated("before"));
         _cluster.Pass(10);
-        var leader = _cluster.WaitForLeader();
+        var (leader, begun) = (_cluster.WaitForLeader(), _cluster.UtcNow);
 
         leader.ClockOffset = years * Year;
-        Assert.Equal(before, Send(new Dated("during")).At);
-        Assert.Contains($"No majority confirms the clock of {leader}", Assert.Single(_cluster.Log));
-        leader.ClockOffset = default;
 
-        Assert.InRange(Send(new Dated("after")).At, _cluster.UtcNow - Moment, _cluster.UtcNow);
+        Assert.InRange(Send(new Dated("during")).At, begun.AddSeconds(3), begun.AddSeconds(6));
+        Assert.Equal((2, true), (Agreed().Count, leader != _cluster.WaitForLeader()));
+        Assert.Contains(_cluster.Log, line => line.Contains($"No majority confirms the clock of {leader}"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public void A_higher_priority_brings_the_leadership_back_only_when_the_clock_is_right_again(int years)
+    {
+        _cluster.Pass(5);
+        var (first, members) = (_cluster.WaitForLeader(), Status.Configuration);
+        var preferred = members.Members.Values
+            .Select(one => one with { Priority = $"{one.Node}" == first.Name ? 5 : 1 });
+        Assert.IsType<CommandAnswer.Committed>(_cluster.Wait(first.Group().Client.Order(
+            new ChangeMembership([.. preferred], [.. members.Voters]), DiaryCluster.Limit)));
+        Send(new Remind("soon", _cluster.UtcNow.AddSeconds(20)));
+        Send(new Remind("next month", _cluster.UtcNow.AddMonths(1)));
+        var term = Status.Term;
+
+        first.ClockOffset = years * Year;
+        _cluster.Pass(60);
+        Assert.Equal(("soon", term + 1), (Assert.Single(Agreed()).Text, Status.Term));
+        first.ClockOffset = default;
+        _cluster.Pass(10);
+
+        Assert.Equal(first, _cluster.WaitForLeader());
     }
 
     [Fact]
-    public void Timers_wait_for_a_leader_with_a_right_clock()
+    public void If_all_clocks_differ_the_leader_stays_timers_start_and_a_command_that_reads_the_time_is_not_committed()
+    {
+        Send(new Dated("before"));
+        var term = Status.Term;
+        (_cluster.Nodes[0].ClockOffset, _cluster.Nodes[1].ClockOffset) = (Year, -Year);
+        _cluster.Pass(5);
+
+        Send(new Remind("due", _cluster.UtcNow.AddDays(-1)));
+        var waited = _cluster.Wait(ClientAt(_cluster.Follower()).TrySend(new Dated("during")));
+
+        Assert.Contains("no time of day", Assert.IsType<CommandAnswer.NotCommitted>(waited.Outcome).Reason);
+        Assert.Equal((term, 1), (Status.Term, Agreed().Count));
+    }
+
+    [Fact]
+    public void After_all_clocks_were_ahead_timers_follow_the_agreed_time_and_an_operator_brings_the_time_back()
     {
         _cluster.Pass(5);
-        Send(new Remind("soon", _cluster.UtcNow.AddSeconds(20)));
-        Send(new Remind("next month", _cluster.UtcNow.AddMonths(1)));
-        var (leader, before) = (_cluster.WaitForLeader(), Status.LastIndex);
+        var term = Status.Term;
+        SetClocks(Year);
+        var ahead = Send(new Dated("ahead")).At;
+        SetClocks(default);
+        Send(new Remind("tomorrow", _cluster.UtcNow.AddDays(1)));
+        Send(new Remind("soon", _cluster.UtcNow.AddSeconds(5)));
+        _cluster.Pass(10);
 
-        leader.ClockOffset = Year;
-        _cluster.Pass(30);
-        Assert.Equal((0, before), (Agreed().Count, Status.LastIndex));
-        Assert.Contains("timers for a UTC time wait", Assert.Single(_cluster.Log));
-        _cluster.Wait(leader.Group().Client.TransferLeadership(null, DiaryCluster.Limit));
-        _cluster.Pass(1);
+        Assert.Equal([("ahead", ahead), ("soon", ahead)], Agreed().Select(note => (note.Text, note.At)));
+        Assert.Contains("raft clock", Assert.Single(_cluster.Log));
+        _cluster.Wait(_cluster.Follower().Group().Client.Execute(MachineOrders.ResetTime("ana"), DiaryCluster.Limit));
+        Assert.InRange(Send(new Dated("after")).At, _cluster.UtcNow - Moment, _cluster.UtcNow);
+        Assert.Equal(term, Status.Term);
 
-        Assert.Equal("soon", Assert.Single(Agreed()).Text);
+        void SetClocks(TimeSpan offset)
+        {
+            foreach (var node in _cluster.Nodes)
+                node.ClockOffset = offset;
+            _cluster.Pass(5);
+        }
     }
 
     [Fact]
@@ -147,7 +193,7 @@ public sealed class TimeOfDaySpecs : IDisposable
     }
 
     [Fact]
-    public void A_reply_that_seems_late_does_not_stop_the_time_but_clocks_that_stay_behind_do()
+    public void A_reply_that_seems_late_does_not_count_but_clocks_that_stay_behind_do()
     {
         var leader = _cluster.WaitForLeader();
         Send(new Dated("first"));
@@ -155,10 +201,10 @@ public sealed class TimeOfDaySpecs : IDisposable
             follower.ClockOffset = TimeSpan.FromSeconds(-30);
 
         var times = new[] { Send(new Dated("a")).At, Send(new Dated("b")).At };
-        _cluster.Pass(5);
+        _cluster.Pass(8);
 
         Assert.True(times[0] < times[1]);
-        Assert.Equal(times[1], Send(new Dated("c")).At);
+        Assert.Equal((times[1], true), (Send(new Dated("c")).At, leader != _cluster.WaitForLeader()));
     }
 
     [Fact]

@@ -72,6 +72,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     private readonly Dictionary<TestNode, MachineVersion> _versions = [];
     private readonly Dictionary<TestNode, IStateMachine> _machines = [];
     private readonly List<Task<string?>> _calls = [];
+    private readonly AgendaCheck? _agendas = next.Create() is RaftMachine latest ? new(latest.Core.Handlers) : null;
     private string? _fault;
 
     /// <exception cref="MachineFault">The versions cannot run together.</exception>
@@ -202,6 +203,9 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
                 + $"{witness.Describe(first.Execution.Answer)}, and the {witness.Version.Name} version with "
                 + $"{witness.Describe(execution.Answer)}. A stored command must do the same for ever: add a new "
                 + "version of the command for the new behaviour.";
+        if (witness.Step is { } step)
+            _fault ??= _agendas?.FaultIn(
+                step, execution.Context.Index, witness.Version.Name, () => witness.Describe(execution.Command));
     }
 
     /// <summary>A state machine that reports its answers.</summary>
@@ -214,6 +218,9 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
         public long Index { get; private set; }
 
         public object State => _machine.State;
+
+        /// <summary>What the last entry has done, if the machine has timers and effects.</summary>
+        public MachineStep? Step => (_machine as RaftMachine)?.Core.Last;
 
         // The run compares the versions itself.
         MachineAbilities IStateMachine.Abilities => _machine.Abilities with { Hashed = null, Immutable = null };

@@ -20,7 +20,8 @@ internal static class TypedMutants
         new("a snapshot has no timers", nameof(MachineCore), "Agenda.ReadFrom(image)", "Agenda.Empty"),
         new("continues the clock of an earlier leader", nameof(IdleClock),
             "term == _latest.Term", "term >= _latest.Term"),
-    }.Select(mutant => mutant with { Spec = nameof(MachineCoreSpecs) }).Concat(OfStamps);
+    }.Select(mutant => mutant with { Spec = nameof(MachineCoreSpecs) })
+        .Concat([.. OfStamps, .. OfEffects, .. OfFailures]);
 
     private static IEnumerable<Mutant> OfStamps => new Mutant[]
     {
@@ -28,5 +29,25 @@ internal static class TypedMutants
         new("a snapshot has no time of day", nameof(Agenda), "At(from.ReadInt64())", "At(0 * from.ReadInt64())"),
         new("takes the time of day from a client", nameof(EntryDraft), "Stamp = null, ", ""),
         new("fires a timer for a UTC time early", nameof(EntryDraft), "(clockMs, utcMs)", "(clockMs, utcMs + 1)"),
+        new("judges a timer by the stored time of day", nameof(Agenda),
+            "utcMs - UtcTimers", "Math.Max(UtcMs, utcMs ?? 0) - UtcTimers"),
+        new("gives a command an unconfirmed time of day", nameof(HandlerScope), "agreedMs is null", "agreedMs < 0"),
     }.Select(mutant => mutant with { Spec = nameof(StampSpecs) });
+
+    private static IEnumerable<Mutant> OfEffects => new Mutant[]
+    {
+        new("keeps effects that are not recorded", nameof(MachineCore), " || (records && step.HasEmitted)", ""),
+        new("records effects before the level", nameof(EntryDraft), "!step.HasEmitted || !Records", "!step.HasEmitted"),
+        new("believes any checksum of effects", nameof(RecordedEffects), "== ChecksumOf(emitted)", "!= 0"),
+        new("takes recorded effects from a client", nameof(EntryDraft), "Effects = default, ", ""),
+        new("compares when timers are due", nameof(AgendaHash), "And(timer.Name)", "And(timer.DueMs)"),
+    }.Select(mutant => mutant with { Spec = nameof(RecordedEffectSpecs) });
+
+    private static IEnumerable<Mutant> OfFailures => new Mutant[]
+    {
+        new("a snapshot has no unhandled failures", nameof(Agenda), " && Failures.Count == 0", ""),
+        new("appends a handler's command that a member cannot read", nameof(EntryDraft),
+            "LevelIn(command)) == false", "LevelIn(default)) == false"),
+        new("dismisses failures that nobody has seen", nameof(FailureList), "failure.Index <= index", "index > 0"),
+    }.Select(mutant => mutant with { Spec = nameof(FailureHandlerSpecs) });
 }

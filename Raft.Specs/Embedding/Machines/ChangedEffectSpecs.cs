@@ -1,0 +1,117 @@
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Typed;
+using Raft.Testing;
+using static Raft.Specs.Pure.Typed.Till;
+
+namespace Raft.Specs.Embedding.Machines;
+
+/// <summary>A release changes the effects or timers of an old command, and has no new Version for it.</summary>
+public sealed class ChangedEffectSpecs
+{
+    private static readonly Buy Large = new("ana".PadRight(700));
+
+    private readonly List<string> _calls = [];
+    private bool _isOpen = true;
+
+    [Theory]
+    [InlineData("c")]
+    [InlineData("")]
+    public void A_replay_by_a_release_with_one_more_effect_runs_nothing_again(string before)
+    {
+        using var cluster = Start(_ => new Till(before, Run));
+        Send(cluster, new Buy("ana"));
+        cluster.Pass(1);
+
+        foreach (var node in cluster.Nodes)
+            cluster.Restart(node, one => one.Start("till", () => new Till($"m{before}", Run)));
+        cluster.Pass(20);
+
+        Assert.Equal(before.Length, _calls.Count);
+        Assert.Contains(cluster.Log, line => line.Contains("Only the leader's effects run"));
+        Assert.All(cluster.Nodes, node => Assert.Null(node.Group().Link.Divergence));
+    }
+
+    [Fact]
+    public void A_node_that_cannot_reproduce_large_effects_runs_none_and_raises_the_alarm_until_they_have_ended()
+    {
+        using var cluster = Start(_ => new Till("c", Run), "raft.max-command-size = 1KiB");
+        _isOpen = false;
+        Send(cluster, Large);
+        foreach (var node in cluster.Nodes)
+            cluster.Restart(node, one => one.Start("till", () => new Till("mc", Run)));
+        _isOpen = true;
+        cluster.Pass(10);
+
+        Assert.Empty(_calls);
+        Assert.All(cluster.Nodes, node => Assert.NotNull(node.Group().Link.Divergence));
+        Assert.Contains(cluster.Log, line => line.Contains("this node does not know it"));
+        var sound = cluster.Follower();
+        cluster.Restart(sound, one => one.Start("till", () => new Till("c", Run)));
+        cluster.Pass(1);
+        cluster.Wait(sound.Group().Client.TransferLeadership(sound.Group().Settings.Node, DiaryCluster.Limit));
+        cluster.Pass(20);
+
+        Assert.Matches(@"^c ana till-\d+-1$", Assert.Single(_calls));
+        Assert.All(cluster.Nodes, node => Assert.Null(node.Group().Link.Divergence));
+    }
+
+    [Theory]
+    [InlineData("a", 2, false)]
+    [InlineData("b", 1, true)]
+    public void The_nodes_compare_the_commands_of_their_timers_but_not_the_delays(string text, int hours, bool differs)
+    {
+        using var cluster = Start(node => new Till("", timer: node.Name == "node-2" ? (text, hours) : ("a", 1)));
+
+        Send(cluster, new Buy("ana"));
+        cluster.Pass(15);
+
+        Assert.All(cluster.Nodes, node => Assert.Equal(differs, node.Group().Link.Divergence is not null));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_machine_with_its_own_hash_compares_the_names_of_its_timers_also_after_a_snapshot(bool lacksOne)
+    {
+        using var cluster = Start(node => new Hashed(lacksOne && node.Name == "node-2" ? null : ("a", 1)));
+        Send(cluster, new Buy("ana"));
+        cluster.Pass(1);
+
+        var node = cluster.Follower();
+        cluster.Snapshot(node);
+        cluster.Restart(node);
+        cluster.Pass(15);
+
+        Assert.Equal(lacksOne, cluster.Log.Any(line => line.Contains("diverged")));
+    }
+
+    [Theory]
+    [InlineData("mc", "a", 1, "but its leader emitted")]
+    [InlineData("c", "b", 1, "version has the timer 'ana' for buy")]
+    [InlineData("c", "a", 2, null)]
+    public void The_simulation_of_an_upgrade_finds_other_effects_and_timers_but_allows_another_delay(
+        string emits, string text, int hours, string? fault)
+    {
+        var found = Record.Exception(() => RaftSimulation.Upgrade(
+            () => new Till("c", timer: ("a", 1)), _ => new Buy("ana"),
+            () => new Till(emits, timer: (text, hours)), _ => new Buy("ana"), seeds: 1));
+
+        Assert.Matches(fault ?? "^$", found?.Message ?? "");
+    }
+
+    private static RaftTestCluster Start(Func<TestNode, IStateMachine> machine, string hocon = "") =>
+        new(node => node.Start("till", () => machine(node)), hocon: hocon);
+
+    private static void Send(RaftTestCluster cluster, Buy buy)
+    {
+        cluster.Pass(2);                        // the leader has heard the level of each member
+        cluster.Wait(cluster.WaitForLeader().Group().Client.For<Till>().Send(buy));
+    }
+
+    private void Run(string call) => _calls.Add(_isOpen ? call : throw new IOException("closed"));
+
+    private sealed class Hashed((string, int)? timer) : Till("", timer: timer), IHashedState
+    {
+        public ulong StateHash => (ulong)State;
+    }
+}
