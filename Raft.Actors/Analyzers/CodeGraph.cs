@@ -10,11 +10,16 @@ namespace Raft.Analyzers;
 /// its value, a parameter with the functions passed to it, or a type, which stands for the initializers of its
 /// instances. The compiler adds to it on many threads.
 /// </summary>
-/// <param name="start">The vertex that leads to all code that every node runs.</param>
+/// <param name="start">The vertex of the initial states, and of mistakes that need no way to them.</param>
 internal sealed class CodeGraph(ISymbol start)
 {
     private readonly ConcurrentQueue<(ISymbol From, ISymbol To)> _edges = new();
-    private readonly ConcurrentQueue<(ISymbol Owner, Diagnostic Warning)> _mistakes = new();
+    private readonly ConcurrentQueue<(ISymbol Function, bool IsReplicated, Access Access)> _handlers = new();
+    private readonly ConcurrentQueue<(ISymbol Owner, Diagnostic Warning, ISymbol? Suspect)> _mistakes = new();
+    private readonly ConcurrentQueue<(ISymbol Owner, Access Needed, Location At, string Name)> _accesses = new();
+
+    // Some warnings depend on other code: a method that returns a copy, or a static member that some code changes.
+    private readonly ConcurrentQueue<ISymbol> _confirmed = new();
     private readonly ConcurrentQueue<INamedTypeSymbol> _declared = new();
     private readonly ConcurrentQueue<ITypeSymbol> _states = new();
 
@@ -54,6 +59,8 @@ internal sealed class CodeGraph(ISymbol start)
                 break;
             case IMemberReferenceOperation reference:
                 Use(owner, reference, reference.Member);
+                if (reference.Member.IsStatic && (Values.IsWritten(reference) || Mistakes.IsChanged(reference)))
+                    _confirmed.Enqueue(reference.Member.OriginalDefinition);
                 break;
             case ILocalReferenceOperation variable:
                 Link(owner, variable.Local);
@@ -61,30 +68,83 @@ internal sealed class CodeGraph(ISymbol start)
             case IParameterReferenceOperation given when Roots.IsFunction(given.Type):
                 Link(owner, given.Parameter);
                 break;
+            case IReturnOperation { ReturnedValue: var result }:
+                if (!Values.IsReceiver(result))
+                    _confirmed.Enqueue(owner.OriginalDefinition);
+                break;
             default:
+                if (OperatorOf(operation) is { } method)
+                    Use(owner, operation, method);
+                else if (HashOrder.UsedBy(operation) is { } table)
+                    Warn(owner, Rules.Order, (operation as IForEachLoopOperation)?.Collection ?? operation, table.Name);
                 break;
         }
     }
 
-    /// <summary>Reports the mistakes in the code that can be reached from the start.</summary>
+    /// <summary>Reports the mistakes in the code that the handlers reach.</summary>
     public void Report(CompilationAnalysisContext context)
     {
         var edges = _edges.ToLookup(edge => edge.From, edge => edge.To, SymbolEqualityComparer.Default);
+        var confirmed = new HashSet<ISymbol>(_confirmed, SymbolEqualityComparer.Default);
+        var replicated = Reach(edges, _handlers.Where(one => one.IsReplicated).Select(one => one.Function)
+            .Concat(Roots.TypesIn(_states, _declared)).Append(start));
+        foreach (var (owner, warning, suspect) in _mistakes)
+        {
+            if (replicated.Contains(owner) && (suspect is null || confirmed.Contains(suspect)))
+                context.ReportDiagnostic(warning);
+        }
+
+        foreach (var allowed in new[] { Access.Read, Access.None })
+        {
+            var rule = allowed == Access.Read ? Rules.OnlyInCommands : Rules.NotInEffects;
+            var reached = Reach(edges, _handlers.Where(one => one.Access == allowed).Select(one => one.Function));
+            foreach (var use in _accesses.Where(use => use.Needed > allowed && reached.Contains(use.Owner)))
+                context.ReportDiagnostic(Diagnostic.Create(rule, use.At, use.Name));
+        }
+    }
+
+    private static HashSet<ISymbol> Reach(ILookup<ISymbol, ISymbol> edges, IEnumerable<ISymbol> roots)
+    {
         var reached = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
-        var (open, parameters) = (new Stack<ISymbol>(Roots.TypesIn(_states, _declared)), new Stack<ISymbol>());
-        for (open.Push(start); open.Count + parameters.Count > 0;)
+        var (open, parameters) = (new Stack<ISymbol>(), new Stack<ISymbol>());
+        for (Push(roots); open.Count + parameters.Count > 0;)
         {
             var vertex = open.Count > 0 ? open.Pop() : parameters.Pop();
             // A handler that calls a method reaches its own arguments, and those of other callers do not count.
-            if (vertex is IParameterSymbol && reached.Contains(vertex.ContainingSymbol))
-                continue;
-            foreach (var next in reached.Add(vertex) ? edges[vertex] : [])
-                (next is IParameterSymbol ? parameters : open).Push(next);
+            if ((vertex is not IParameterSymbol || !reached.Contains(vertex.ContainingSymbol)) && reached.Add(vertex))
+                Push(edges[vertex]);
         }
 
-        foreach (var (_, warning) in _mistakes.Where(mistake => reached.Contains(mistake.Owner)))
-            context.ReportDiagnostic(warning);
+        return reached;
+
+        void Push(IEnumerable<ISymbol> vertices)
+        {
+            foreach (var next in vertices)
+                (next is IParameterSymbol ? parameters : open).Push(next);
+        }
     }
+
+    private static IMethodSymbol? OperatorOf(IOperation operation) => operation switch
+    {
+        IConversionOperation conversion => conversion.OperatorMethod,
+        IBinaryOperation binary => binary.OperatorMethod,
+        IUnaryOperation unary => unary.OperatorMethod,
+        ICompoundAssignmentOperation compound => compound.OperatorMethod,
+        IIncrementOrDecrementOperation step => step.OperatorMethod,
+        _ => null,
+    };
+
+    /// <summary>The member whose other code must confirm a warning, or null. Other projects' code is unknown.</summary>
+    private static ISymbol? SuspectOf(DiagnosticDescriptor rule, ISymbol member) =>
+        !member.OriginalDefinition.DeclaringSyntaxReferences.IsEmpty && (rule.Equals(Rules.Discarded)
+            ? member is { IsAbstract: false, IsVirtual: false, IsOverride: false }
+            : rule.Equals(Rules.StaticState) && (member is IFieldSymbol || IsAutomatic(member))
+                && ((member as IPropertySymbol)?.SetMethod ?? member).DeclaredAccessibility == Accessibility.Private)
+            ? member.OriginalDefinition
+            : null;
+
+    private static bool IsAutomatic(ISymbol property) => property.ContainingType.GetMembers().OfType<IFieldSymbol>()
+        .Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
 
     private static bool IsOfMachine(ISymbol member) => Roots.StateOf(member.ContainingType) is not null;
 
@@ -127,7 +187,9 @@ internal sealed class CodeGraph(ISymbol start)
     private void Use(ISymbol owner, IOperation use, ISymbol member)
     {
         if (Mistakes.Of(use, member) is { } rule)
-            _mistakes.Enqueue((owner, Diagnostic.Create(rule, use.Syntax.GetLocation(), Show(member))));
+            Warn(owner, rule, use, Show(member), SuspectOf(rule, member));
+        if (Mistakes.AccessOf(use, member) is > Access.None and var needed)
+            _accesses.Enqueue((owner, needed, use.Syntax.GetLocation(), member.Name));
         if (member is IPropertySymbol property)
         {
             Link(owner, property.GetMethod);
@@ -141,14 +203,18 @@ internal sealed class CodeGraph(ISymbol start)
             Link(owner, member.ContainingType);
     }
 
+    private void Warn(ISymbol owner, DiagnosticDescriptor rule, IOperation at, string name, ISymbol? suspect = null) =>
+        _mistakes.Enqueue((owner, Diagnostic.Create(rule, at.Syntax.GetLocation(), name), suspect));
+
     private void AddHandler(IInvocationOperation call)
     {
+        if (Roots.HandlersOf(call.TargetMethod) is not var (isReplicated, access))
+            return;
         foreach (var (function, at) in Roots.HandlersIn(call))
         {
-            Link(start, function);
-            if (function is IMethodSymbol { IsAsync: true })
-                _mistakes.Enqueue(
-                    (start, Diagnostic.Create(Rules.Asynchrony, at.Syntax.GetLocation(), "This handler")));
+            _handlers.Enqueue((function.OriginalDefinition, isReplicated, access));
+            if (isReplicated && function is IMethodSymbol { IsAsync: true })
+                Warn(start, Rules.Asynchrony, at, "This handler");
         }
     }
 

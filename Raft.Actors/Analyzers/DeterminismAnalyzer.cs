@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Raft.Analyzers;
 
 /// <summary>
-/// Warns of code in a <c>RaftMachine</c> that makes its nodes differ. It follows calls through the whole project, so a
-/// helper is checked if a handler uses it, and not if only an effect or a client does.
+/// Warns of code in a <c>RaftMachine</c> that makes its nodes differ, or that always throws. It follows calls through
+/// the whole project, so a helper is checked by the rules of the handlers that use it.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
@@ -29,7 +29,9 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 graph.AddOperation, OperationKind.Invocation, OperationKind.LocalReference,
                 OperationKind.ParameterReference, OperationKind.ObjectCreation,
                 OperationKind.PropertyReference, OperationKind.FieldReference, OperationKind.MethodReference,
-                OperationKind.AnonymousFunction);
+                OperationKind.AnonymousFunction, OperationKind.Conversion, OperationKind.Binary, OperationKind.Unary,
+                OperationKind.CompoundAssignment, OperationKind.Increment, OperationKind.Decrement,
+                OperationKind.Return, OperationKind.Loop, OperationKind.Spread, OperationKind.Argument);
             project.RegisterCompilationEndAction(graph.Report);
         });
     }

@@ -3,6 +3,14 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers;
 
+/// <summary>What a handler may do with its machine.</summary>
+internal enum Access
+{
+    None,
+    Read,
+    Change,
+}
+
 /// <summary>Tells which rule an operation would break if a handler ran it.</summary>
 internal static class Mistakes
 {
@@ -42,9 +50,11 @@ internal static class Mistakes
     private static readonly string[] Mutators =
         ["Add", "TryAdd", "GetOrAdd", "Insert", "Remove", "TryRemove", "Clear", "Enqueue", "Dequeue", "Push", "Pop"];
 
-    /// <summary>The rule that a use of a member breaks, or null.</summary>
+    /// <summary>The rule that a use of a member breaks in replicated code, or null.</summary>
     public static DiagnosticDescriptor? Of(IOperation use, ISymbol member)
     {
+        if (member is IFieldSymbol { IsConst: true })
+            return null;
         for (var scope = member; scope is not (null or INamespaceSymbol { IsGlobalNamespace: true });)
         {
             if (Known.TryGetValue(NameOf(scope), out var rule))
@@ -53,12 +63,33 @@ internal static class Mistakes
         }
 
         return IsChance(use, member) || member is { Name: "GetHashCode", IsImplicitlyDeclared: true } ? Rules.Chance
+            : LocalTime.IsUsed(use, member) ? Rules.TimeZone
             : OpensFile(member) ? Rules.InputOutput
             : use is IInvocationOperation && IsTask(use.Type) ? Rules.Asynchrony
             : IsMutableStatic(use, member) ? Rules.StaticState
             : IsDiscardedCopy(use) ? Rules.Discarded
             : null;
     }
+
+    /// <summary>What a use of a member needs of its handler.</summary>
+    public static Access AccessOf(IOperation use, ISymbol member) =>
+        NameOf(member.ContainingType) != Roots.Machine ? Access.None : member.Name switch
+        {
+            "State" => Values.IsWritten(use) ? Access.Change : Access.Read,
+            "Context" or "Emit" or "StartTimer" or "StartTimerAt" or "CancelTimer" => Access.Change,
+            _ => Access.None,
+        };
+
+    /// <summary>Whether the code changes a static member's content. A lookup does no harm.</summary>
+    public static bool IsChanged(IOperation use) => use.Parent switch
+    {
+        IInvocationOperation when NameOf(use.Type) == "System.Text.StringBuilder" => true,
+        IInvocationOperation call => !IsCopy(call)
+            && NameOf(use.Type).StartsWith("System.Collections.", StringComparison.Ordinal)
+            && Mutators.Any(verb => call.TargetMethod.Name.StartsWith(verb, StringComparison.Ordinal)),
+        IMemberReferenceOperation or IArrayElementReferenceOperation => Values.IsWritten(use.Parent),
+        _ => false,
+    };
 
     /// <summary>The name with its namespace and types, without type arguments.</summary>
     public static string NameOf(ISymbol? symbol) => symbol is null ? ""
@@ -99,20 +130,9 @@ internal static class Mistakes
             _ => false,
         };
 
-    /// <summary>Whether the code changes a readonly member's content. A lookup does no harm.</summary>
-    private static bool IsChanged(IOperation use) => use.Parent switch
-    {
-        IInvocationOperation when NameOf(use.Type) == "System.Text.StringBuilder" => true,
-        IInvocationOperation call => !IsCopy(call)
-            && NameOf(use.Type).StartsWith("System.Collections.", StringComparison.Ordinal)
-            && Mutators.Any(verb => call.TargetMethod.Name.StartsWith(verb, StringComparison.Ordinal)),
-        IMemberReferenceOperation or IArrayElementReferenceOperation => use.Parent.Parent
-            is IIncrementOrDecrementOperation || (use.Parent.Parent as IAssignmentOperation)?.Target == use.Parent,
-        _ => false,
-    };
-
     private static bool IsDiscardedCopy(IOperation use) =>
         use is IInvocationOperation call && IsCopy(call)
+        && !call.TargetMethod.Parameters.Any(one => one.RefKind == RefKind.Out)
         && (call.Parent is IConditionalAccessOperation access && access.WhenNotNull == call ? access : use).Parent
             is IExpressionStatementOperation;
 

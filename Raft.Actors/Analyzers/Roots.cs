@@ -11,11 +11,19 @@ internal static class Roots
 
     private const int MaxTypes = 10_000;
 
-    /// <summary>The functions that a call registers for a command or a query.</summary>
+    /// <summary>Whether every node runs the handlers that a method registers, and what they may do.</summary>
+    public static (bool IsReplicated, Access Access)? HandlersOf(IMethodSymbol method) => Mistakes.NameOf(method) switch
+    {
+        Machine + ".Command" => (true, Access.Change),
+        Machine + ".Query" or Machine + ".Succeeds" or Namespace + ".RaftSuccession.Convert" => (true, Access.Read),
+        Machine + ".OnGivenUp" or Machine + ".OnFailed" => (false, Access.Read),
+        Machine + ".Effect" => (false, Access.None),
+        _ => null,
+    };
+
+    /// <summary>The functions that a call registers.</summary>
     public static IEnumerable<(ISymbol Function, IOperation At)> HandlersIn(IInvocationOperation call) =>
-        call.TargetMethod.Name is "Command" or "Query" && Mistakes.NameOf(call.TargetMethod.ContainingType) == Machine
-            ? FunctionsIn(call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == 0))
-            : [];
+        call.Arguments.Where(one => IsFunction(one.Parameter?.Type)).SelectMany(FunctionsIn);
 
     /// <summary>The lambdas, methods and variables with a function in a value, also in a wrapper's arguments.</summary>
     public static IEnumerable<(ISymbol Function, IOperation At)> FunctionsIn(IOperation? value) => value switch

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Raft.Analyzers;
 
-/// <summary>The warnings. RaftAkka.Actors.targets and docs/effects.md list them too.</summary>
+/// <summary>The warnings. RaftAkka.Actors.targets and docs/analyzer.md list them too.</summary>
 internal static class Rules
 {
     // Each correction changes what a stored command does, and an old entry has no time of day.
@@ -42,8 +42,35 @@ internal static class Rules
         "RAFT008", "A state machine discards a changed copy",
         "{0} returns a changed copy, which is discarded. Assign the result, as in State = State.SetItem(…)");
 
+    public static readonly DiagnosticDescriptor TimeZone = Rule(
+        "RAFT009", "A state machine takes a time as local",
+        "This uses the node's time zone unless the DateTime is UTC. Start from Context.UtcNow.UtcDateTime, or write "
+        + "new DateTimeOffset(time, TimeSpan.Zero)");
+
+    public static readonly DiagnosticDescriptor Order = Rule(
+        "RAFT010", "A state machine depends on the order of a hash table",
+        "The order of this {0} can differ from node to node. Use RaftMap or RaftSet, or sort the items first");
+
+    public static readonly DiagnosticDescriptor OnlyInCommands = Failure(
+        "RAFT011", "Code that may only read the state acts like a command",
+        "{0} throws here, because only a command's handler has a context and can change anything. Put the value into "
+        + "the message, or do this in a command");
+
+    public static readonly DiagnosticDescriptor NotInEffects = Failure(
+        "RAFT012", "An effect uses the state machine",
+        "{0} throws in an effect, which runs outside the state machine. Put what the effect needs into its record, and "
+        + "return a command for what follows");
+
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
-        [Clock, Chance, NewGuid, Surroundings, InputOutput, Asynchrony, StaticState, Discarded];
+    [
+        Clock, Chance, NewGuid, Surroundings, InputOutput, Asynchrony, StaticState, Discarded, TimeZone, Order,
+        OnlyInCommands, NotInEffects,
+    ];
+
+    private static DiagnosticDescriptor Failure(string id, string title, string message) => new(
+        id, title, message, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,
+        "Each kind of handler can use only a part of its state machine.",
+        customTags: WellKnownDiagnosticTags.CompilationEnd);
 
     private static DiagnosticDescriptor Rule(string id, string title, string message) => new(
         id, title, message + InNewVersion, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,

@@ -232,6 +232,128 @@ public sealed class AnalyzerSpecs
         """);
 
     [Fact]
+    public Task A_time_is_taken_as_local_unless_it_is_evidently_UTC() => Check("""
+        public sealed class Desk : RaftMachine<DateTime>
+        {
+            public Desk() : base(default) => Command((Do next) =>
+            {
+                StartTimerAt("a", Context.UtcNow.Date.AddDays(1), next);            // RAFT009
+                Keep(new DateTimeOffset(State));                                    // RAFT009
+                Keep(State.ToUniversalTime());                                      // RAFT009
+                State = Context.UtcNow > State ? State : default;                   // RAFT009
+                var midnight = Context.UtcNow.Date;
+                Keep(midnight);                                                     // RAFT009
+                var today = Context.UtcNow.UtcDateTime.Date;
+                Keep(today.AddDays(1) + TimeSpan.FromHours(2));
+                Keep(new DateTimeOffset(State, TimeSpan.Zero));
+                Keep(DateTime.SpecifyKind(State, DateTimeKind.Utc));
+                Keep(new DateTime(2030, 1, 1, 0, 0, 0, DateTimeKind.Utc));
+                var later = today;
+                later = State;
+                Keep(later);                                                        // RAFT009
+            });
+
+            private void Keep(DateTimeOffset time) => State = time.UtcDateTime;
+        }
+        """);
+
+    [Fact]
+    public Task The_order_of_a_hash_table_is_followed_to_its_use() => Check("""
+        public sealed class Desk : RaftMachine<RaftList<string>>
+        {
+            public Desk() : base([]) => Command((Do _) =>
+            {
+                var (set, map) = (State.ToImmutableHashSet(), State.ToDictionary(name => name));
+                foreach (var bidder in set) Emit(new Mail());                       // RAFT010
+                foreach (var key in map.Keys.Where(name => name != "")) { }         // RAFT010
+                State = [.. set];                                                   // RAFT010
+                State = new(set.Select(name => name));                              // RAFT010
+                State = [set.First(), string.Join(",", map.Values)];                // RAFT010 RAFT010
+                var some = from name in set where name != "" select name;
+                State = [.. some.Take(1)];                                          // RAFT010
+                State = [.. set.Order(StringComparer.Ordinal), $"{some.Count()} {set.Any()} {map["a"]}"];
+                RaftSet<string> sorted = [.. set], other = new(some);
+                foreach (var name in sorted.Concat(set.ToImmutableSortedSet(StringComparer.Ordinal))) { }
+                State = set.Union(map.Keys).SetEquals(some.ToHashSet()) ? State : [];
+            });
+        }
+        """);
+
+    [Fact]
+    public Task Each_kind_of_handler_can_use_only_its_part_of_the_machine() => Check("""
+        public sealed class Desk : RaftMachine<long>
+        {
+            public Desk() : base(0)
+            {
+                Command((Do next) => Guard(() => State = Now() + Count()));
+                Query((Ask _) => Now() + Count() + Guard(() => State));
+                Query((Ask _) => State++);                                          // RAFT011
+                Query((Ask _) => { Emit(new Mail()); return State; });              // RAFT011
+                OnGivenUp((Mail _, RaftFailure _) => new Do((int)(State + DateTime.Now.Day)));
+                OnFailed((Do _, RaftFailure _) => new Do((int)Context.Index));      // RAFT011
+                Effect(async (Mail _, RaftEffectRun _) =>
+                {
+                    await Task.Yield();
+                    CancelTimer("a");                                               // RAFT012
+                    return new Do((int)Count());
+                });
+            }
+
+            private long Now() => Context.ClockMs;                                  // RAFT011
+
+            private long Count() => State;                                          // RAFT012
+
+            private static long Guard(Func<long> work) => work();
+        }
+        """);
+
+    [Fact]
+    public Task Operators_are_followed() => Check("""
+        public readonly record struct Due(long Ticks)
+        {
+            public static Due operator +(Due one, int days) => new(DateTime.Now.Ticks);     // RAFT001
+            public static Due operator -(Due one, int days) => new(DateTime.Now.Ticks);
+            public static Due operator ++(Due one) => new(Random.Shared.Next());            // RAFT002
+            public static implicit operator Due(int days) => new(Environment.ProcessId);    // RAFT004
+        }
+
+        public sealed class Desk : RaftMachine<Due>
+        {
+            public Desk() : base(default) => Command((Do next) => { State = next.Number; State += 1; State++; });
+        }
+        """);
+
+    [Fact]
+    public Task Harmless_code_that_looks_like_a_mistake_gets_no_warning() => Check("""
+        public sealed record Bid(int Amount)
+        {
+            public Bid Checked() => Amount > 0 ? this : throw new CommandFailedException("no");
+            public Bid Raised() => Amount > 9 ? this : this with { Amount = 9 };
+        }
+
+        public static class Guards { public static Bid Open(this Bid bid) { _ = 1 / bid.Amount; return bid; } }
+
+        public sealed class Desk : RaftMachine<Bid>
+        {
+            private static int _limit = 3, _calls;
+            public static int Shared = 3;
+            private static string Name { get; set; } = "a";
+
+            public Desk() : base(new(1)) => Command((Do _) =>
+            {
+                State.Checked();
+                State.Open();
+                State.Raised();                                                     // RAFT008
+                ImmutableQueue.Create(1).Dequeue(out var first);
+                State = new(first + _limit + Name.Length + (int)System.Net.Sockets.AddressFamily.InterNetwork);
+                State = new(_calls + Shared);                                       // RAFT007 RAFT007
+            });
+
+            public static void Called() => Interlocked.Increment(ref _calls);
+        }
+        """);
+
+    [Fact]
     public async Task The_machines_of_the_samples_and_of_the_manual_get_no_warning()
     {
         string[] files =
@@ -248,11 +370,16 @@ public sealed class AnalyzerSpecs
     [Fact]
     public void The_package_and_the_manual_name_each_warning()
     {
-        foreach (var file in (string[])["RaftAkka.Actors.targets", "docs/effects.md"])
+        var targets = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "RaftAkka.Actors.targets"));
+        var sections = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors/docs/analyzer.md")).Split("\n## ");
+
+        Assert.All(new DeterminismAnalyzer().SupportedDiagnostics, rule =>
         {
-            var text = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", file));
-            Assert.All(new DeterminismAnalyzer().SupportedDiagnostics, rule => Assert.Contains(rule.Id, text));
-        }
+            Assert.Contains(rule.Id, targets);
+            Assert.Matches(
+                @"(?s)\*\*Cause\..*\*\*Fix\..*\*\*When to suppress it\.",
+                Assert.Single(sections, text => text.StartsWith(rule.Id, StringComparison.Ordinal)));
+        });
     }
 
     private static async Task Check(string source)
