@@ -1,4 +1,5 @@
-using System.Collections;
+using System.Collections.Frozen;
+using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json.Serialization;
 
@@ -15,56 +16,82 @@ internal static class KeyOrder
         ?? throw new NotSupportedException($"{TypeNames.Show(typeof(T))} cannot be a key. {Rule}");
 
     /// <summary>Whether a type can be a key.</summary>
-    public static bool Exists(Type type) => Of(type, []) is not null;
+    public static bool Exists(Type type) => Exists(type, []);
 
-    private static IComparer? Of(Type type, Type[] owners)
+    private static bool Exists(Type type, Type[] owners)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
-        if (type.IsEnum)
-            return ByStoredName(type);
-        if (StorableTypes.IsAtom(type))
-            return type == typeof(string) ? StringComparer.Ordinal : Comparer.DefaultInvariant;
-        if (!type.IsSealed || !StorableTypes.IsRecord(type) || owners.Contains(type))
-            return null;
-        var parts = StorableTypes.FieldsOf(type)
-            .Select(field => (Field: field, Order: Of(field.FieldType, [.. owners, type]))).ToArray();
-        return Array.Exists(parts, part => part.Order is null) ? null : Comparer<object>.Create((one, other) =>
-        {
-            foreach (var (field, order) in parts)
-            {
-                if (order!.Compare(field.GetValue(one), field.GetValue(other)) is not 0 and var found)
-                    return found;
-            }
-
-            return 0;
-        });
+        return StorableTypes.IsAtom(type) || (type.IsSealed && StorableTypes.IsRecord(type) && !owners.Contains(type)
+            && StorableTypes.FieldsOf(type).All(field => Exists(field.FieldType, [.. owners, type])));
     }
 
-    /// <summary>A later version can have other numbers, and other names in its code.</summary>
-    private static Comparer<object> ByStoredName(Type type)
+    private static IComparer<T> Create<T>()
     {
-        var values = type.GetFields(BindingFlags.Public | BindingFlags.Static);
-        var aliases = values.ToLookup(
-            value => value.GetRawConstantValue(),
-            value => value.GetCustomAttribute<JsonStringEnumMemberNameAttribute>()?.Name ?? value.Name);
-        // Which name of a number .NET prints depends on the size of the enum.
-        var stored = values.ToDictionary(
-            value => value.Name, value => aliases[value.GetRawConstantValue()].Min(StringComparer.Ordinal)!);
-        return Comparer<object>.Create((one, other) => string.CompareOrdinal(NameOf($"{one}"), NameOf($"{other}")));
+        var type = typeof(T);
+        if (type.IsEnum)
+            return (IComparer<T>)Activator.CreateInstance(typeof(ByStoredName<>).MakeGenericType(type))!;
+        if (StorableTypes.IsAtom(type))
+            return type == typeof(string) ? (IComparer<T>)StringComparer.Ordinal : Comparer<T>.Default;
+        // Compiled code reads the fields, because reflection would box each of them in each comparison.
+        var (one, other) = (Expression.Parameter(type), Expression.Parameter(type));
+        return Comparer<T>.Create(Expression.Lambda<Comparison<T>>(Compare(one, other), one, other).Compile());
+    }
 
-        // Several flags are listed in the order of their numbers.
-        string NameOf(string text) => stored.GetValueOrDefault(text) ?? string.Join(
-            ", ", text.Split(", ").Select(flag => stored.GetValueOrDefault(flag, flag)).Order(StringComparer.Ordinal));
+    /// <summary>Compares two values: null comes first, and records by their fields in turn.</summary>
+    private static Expression Compare(Expression one, Expression other)
+    {
+        var type = one.Type;
+        if (StorableTypes.IsAtom(type))
+            return Expression.Call(
+                Expression.Field(null, typeof(Known<>).MakeGenericType(type), nameof(Known<>.Order)),
+                nameof(IComparer<>.Compare), null, one, other);
+        if (Nullable.GetUnderlyingType(type) is { } inner)
+            return NullFirst(
+                value => Expression.Property(value, nameof(Nullable<>.HasValue)),
+                Compare(Expression.Convert(one, inner), Expression.Convert(other, inner)));
+        var (found, equal) = (Expression.Variable(typeof(int)), (Expression)Expression.Constant(0));
+        var fields = Expression.Block([found], StorableTypes.FieldsOf(type).Reverse().Aggregate(equal, (later, field) =>
+        {
+            var first = Expression.Assign(found, Compare(Expression.Field(one, field), Expression.Field(other, field)));
+            return Expression.Condition(Expression.Equal(first, equal), later, found);
+        }));
+        return type.IsValueType
+            ? fields
+            : NullFirst(value => Expression.ReferenceNotEqual(value, Expression.Constant(null)), fields);
+
+        Expression NullFirst(Func<Expression, Expression> exists, Expression both) => Expression.Condition(
+            Expression.AndAlso(exists(one), exists(other)), both, Compare(exists(one), exists(other)));
     }
 
     private static class Known<T>
     {
-        public static readonly IComparer<T>? Order = Of(typeof(T), []) switch
+        public static readonly IComparer<T>? Order = Exists(typeof(T)) ? Create<T>() : null;
+    }
+
+    /// <summary>A later version can have other numbers, and other names in its code.</summary>
+    private sealed class ByStoredName<T> : IComparer<T>
+        where T : struct, Enum
+    {
+        private readonly Dictionary<string, string> _stored;
+        private readonly FrozenDictionary<T, string> _declared;
+
+        public ByStoredName()
         {
-            null => null,
-            StringComparer text => (IComparer<T>)text,
-            Comparer => Comparer<T>.Default,
-            var parts => Comparer<T>.Create((one, other) => parts.Compare(one, other)),
-        };
+            var values = typeof(T).GetFields(BindingFlags.Public | BindingFlags.Static);
+            var aliases = values.ToLookup(
+                value => value.GetRawConstantValue(),
+                value => value.GetCustomAttribute<JsonStringEnumMemberNameAttribute>()?.Name ?? value.Name);
+            // Which name of a number .NET prints depends on the size of the enum.
+            _stored = values.ToDictionary(
+                value => value.Name, value => aliases[value.GetRawConstantValue()].Min(StringComparer.Ordinal)!);
+            _declared = Enum.GetValues<T>().Distinct().ToFrozenDictionary(value => value, value => _stored[$"{value}"]);
+        }
+
+        public int Compare(T x, T y) => string.CompareOrdinal(NameOf(x), NameOf(y));
+
+        // Several flags are listed in the order of their numbers.
+        private string NameOf(T value) => _declared.TryGetValue(value, out var name) ? name : string.Join(
+            ", ",
+            $"{value}".Split(", ").Select(flag => _stored.GetValueOrDefault(flag, flag)).Order(StringComparer.Ordinal));
     }
 }
