@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Timing;
@@ -12,6 +14,8 @@ namespace Raft.Actors.Client;
 /// </param>
 internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRefusal = null)
 {
+    private readonly TypeChecks _checks = new();
+
     /// <summary>Whether older nodes may need a query in Akka's format.</summary>
     public bool MovesFromAkka { get; init; }
 
@@ -37,6 +41,9 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
         {
             if (Write(command, declared, asJson, out var problem) is not { } written)
                 return new TypedAnswer<TReply>(new CommandAnswer.Refused(problem), default);
+            if (bytes.DifferenceOnReading(command, written, declared) is { } changed
+                && RefusalOf(changed, client) is { } reason)
+                return new TypedAnswer<TReply>(new CommandAnswer.Refused(reason), default);
             var outcome = await client.Submit(new ClientCommand(written), Left(client, timeout, begun), cancel)
                 .ConfigureAwait(false);
             var answer = TypedAnswer<TReply>.Of(outcome, bytes);
@@ -69,6 +76,13 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
     private static TimeSpan Left(RaftClient client, TimeSpan timeout, long begun) => timeout <= TimeSpan.Zero
         ? timeout
         : TimeSpan.FromTicks(Math.Max(1, (timeout - client.Time.GetElapsedTime(begun)).Ticks));
+
+    private string? RefusalOf(string problem, RaftClient client)
+    {
+        if (client.Gateway is ActorRefWithCell { Underlying.System.Log: var log })
+            _checks.LogTo(warning => log.Warning("{0}", warning));
+        return _checks.Refusal(problem);
+    }
 
     private ReadOnlyMemory<byte>? Write(object command, Type declared, bool asJson, out string problem)
     {

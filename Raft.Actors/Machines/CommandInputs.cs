@@ -15,11 +15,16 @@ internal abstract class CommandInputs
         set => _current = value;
     }
 
+    /// <summary>
+    /// Elsewhere a call is a mistake in the program, and no rejection. These members hide a user's older extension
+    /// methods of the same names, whose stored commands have succeeded.
+    /// </summary>
     public static CommandInputs Of(CommandContext context) => _current is { } running && running.Runs(context)
         ? running
-        : throw new CommandFailedException(
+        : throw new InvalidOperationException(
             "UtcNow and NewGuid() exist only while a RaftMachine handles this command. In another kind of state "
-            + "machine, let the client put times and GUIDs into the command");
+            + "machine, let the client put times and GUIDs into the command. If you mean an extension method of your "
+            + "own, call it as a static method");
 
     public abstract DateTimeOffset UtcNow();
 

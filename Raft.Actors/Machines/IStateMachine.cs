@@ -159,9 +159,8 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
     /// nodes and for the whole command, and never decreases unless an operator resets it. While no majority of the
     /// voters has a clock within 5 s of the leader's, the command is not applied, and its client tries again.
     /// </summary>
-    /// <exception cref="CommandFailedException">
-    /// The caller is not this command's handler, or no majority confirms the leader's clock.
-    /// </exception>
+    /// <exception cref="CommandFailedException">No majority confirms the leader's clock.</exception>
+    /// <exception cref="InvalidOperationException">The caller is not this command's handler.</exception>
     [System.Text.Json.Serialization.JsonIgnore]
     [System.Runtime.Serialization.IgnoreDataMember]
     public DateTimeOffset UtcNow => CommandInputs.Of(this).UtcNow();
@@ -170,7 +169,7 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
     /// For a command of a <c>RaftMachine</c>: a new random GUID, which is the same on all nodes. It does not repeat in
     /// other groups or after a restore. Whoever reads the log can compute it.
     /// </summary>
-    /// <exception cref="CommandFailedException">The caller is not this command's handler.</exception>
+    /// <exception cref="InvalidOperationException">The caller is not this command's handler.</exception>
     public Guid NewGuid() => CommandInputs.Of(this).NewGuid();
 
     // The compiler's version would read UtcNow.

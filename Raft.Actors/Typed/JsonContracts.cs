@@ -243,11 +243,15 @@ internal static class JsonContracts
             ? Convert.ChangeType(1, parameter.ParameterType, CultureInfo.InvariantCulture)
             : DefaultOf(parameter);
 
+    /// <summary>The constructor that gives the members their initial values, or null.</summary>
+    public static ConstructorInfo? ConstructorOf(JsonTypeInfo contract) =>
+        contract.ConstructorAttributeProvider as ConstructorInfo
+        ?? (contract.Type.GetConstructors() is [var only] ? only : null);
+
     /// <summary>Creates an object with made-up arguments. Returns null if that is not possible.</summary>
-    private static object? Sample(JsonTypeInfo contract, Func<ParameterInfo, object?> argument)
+    public static object? Sample(JsonTypeInfo contract, Func<ParameterInfo, object?> argument)
     {
-        var all = contract.Type.GetConstructors();
-        var constructor = contract.ConstructorAttributeProvider as ConstructorInfo ?? (all is [var only] ? only : null);
+        var (all, constructor) = (contract.Type.GetConstructors(), ConstructorOf(contract));
         try
         {
             return constructor is not null ? constructor.Invoke([.. constructor.GetParameters().Select(argument)])

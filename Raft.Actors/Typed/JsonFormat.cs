@@ -39,6 +39,7 @@ internal sealed class JsonFormat
     private readonly JsonWriterOptions _writing;
     private readonly ConcurrentDictionary<(Type Type, bool IsReply), int> _versions = new();
     private readonly ConcurrentDictionary<Type, string[]> _losses = new();
+    private readonly ConcurrentDictionary<Type, bool> _converted = new();
 
     private JsonFormat(JsonSerializerOptions given, bool isClosed)
     {
@@ -103,14 +104,20 @@ internal sealed class JsonFormat
         return _versions[(type, isReply)] = Check(type, place, []);
     }
 
-    /// <summary>What would be lost of a type that has passed its check: see <see cref="StoredRecord"/>.</summary>
+    /// <summary>What would be lost or invented of a type that has passed its check.</summary>
     public string[] LossesOf(Type type) => _losses.GetOrAdd(type, one =>
-    {
-        var seen = new Dictionary<Type, string>();
-        Check(one, "", seen);
-        return [.. seen.Keys.Select(_options.GetTypeInfo).Where(JsonContracts.HasMembers)
-            .SelectMany(StoredRecord.LossesIn)];
-    });
+    [
+        .. ContractsIn(one).Where(JsonContracts.HasMembers)
+            .SelectMany(contract => StoredRecord.LossesIn(contract).Concat(DerivedDefaults.In(contract))),
+    ]);
+
+    /// <summary>Whether a user's converter writes any part of a type that has passed its check.</summary>
+    public bool HasConverter(Type type) => _converted.GetOrAdd(
+        type,
+        static (one, format) => format.ContractsIn(one).Any(contract =>
+            StorableTypes.HasConverter(contract.Type, format.Given)
+            || contract.Properties.Any(member => member.CustomConverter is not null)),
+        this);
 
     /// <summary>The problems of the <see cref="DoubtfulTypes"/> in some types, as sentences.</summary>
     public IEnumerable<string> DoubtsAbout(params Type[] types)
@@ -204,6 +211,13 @@ internal sealed class JsonFormat
 
         static bool IsOfTheDisk(Exception broken) =>
             broken is IOException or OperationCanceledException || DamagedFileException.In(broken) is not null;
+    }
+
+    private IEnumerable<JsonTypeInfo> ContractsIn(Type type)
+    {
+        var seen = new Dictionary<Type, string>();
+        Check(type, "", seen);
+        return seen.Keys.Select(_options.GetTypeInfo);
     }
 
     private int Check(Type type, string place, Dictionary<Type, string> seen)

@@ -2,12 +2,17 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Machines;
 
 /// <summary>
 /// A state as a stream, in the frame of <see cref="TypedBytes"/>. The frame begins with its length, so the state is
 /// first written only to measure it. No buffer ever has all bytes of a large state.
+/// <para>
+/// A zero byte after the JSON says that the converters have run in the invariant culture. A state without this mark is
+/// written and read in the process's culture, as all states up to version 0.4.0 were.
+/// </para>
 /// </summary>
 internal sealed class StreamedState
 {
@@ -16,13 +21,14 @@ internal sealed class StreamedState
     private readonly JsonFormat _format;
     private readonly object _state;
     private readonly Type _declared;
+    private readonly bool _isInvariant;
     private readonly (string Name, int Version, long Length, uint Checksum) _measured;
 
-    /// <summary>Measures a state.</summary>
+    /// <summary>Measures a state. The invariant culture needs <see cref="FeatureLevel.Records"/>.</summary>
     /// <exception cref="UnrestorableStateException">It cannot be written.</exception>
-    public StreamedState(JsonFormat format, object state, Type declared)
+    public StreamedState(JsonFormat format, object state, Type declared, bool isInvariant = false)
     {
-        (_format, _state, _declared) = (format, state, declared);
+        (_format, _state, _declared, _isInvariant) = (format, state, declared, isInvariant);
         try
         {
             _measured = WriteJson(Stream.Null);
@@ -53,17 +59,24 @@ internal sealed class StreamedState
         }
 
         using var head = new BinaryReader(image, Encoding.UTF8, leaveOpen: true);
-        var (name, _, _, length) =
+        var (name, size, level, length) =
             (head.ReadString(), head.Read7BitEncodedInt64(), head.Read7BitEncodedInt64(), head.Read7BitEncodedInt64());
+        var isInvariant = size > Varint.SizeOf(level) + Varint.SizeOf(length) + length;
+        using var culture = InvariantScope.Begin(isInvariant);
         var (value, problem) = format.Read(name, image, length, expected);
+        if (isInvariant && value is not null)
+            head.ReadByte();
         return new Decoded(value, problem) { IsJson = true };
     }
 
     /// <exception cref="UnrestorableStateException">The state has changed since it was measured.</exception>
     public void WriteTo(Stream target)
     {
-        target.Write(TypedBytes.JsonHead(_state, _measured.Name, _measured.Version, _measured.Length, 0).Written.Span);
+        var (name, version, length, _) = _measured;
+        target.Write(TypedBytes.JsonHead(_state, name, version, length, 0, marks: _isInvariant ? 1 : 0).Written.Span);
         WriteAgain(target);
+        if (_isInvariant)
+            target.WriteByte(0);
     }
 
     /// <summary>Returns the state that a node would read from these bytes.</summary>
@@ -91,6 +104,7 @@ internal sealed class StreamedState
         else
             new Thread(Fill) { IsBackground = true }.Start();
         using var source = pipe.Reader.AsStream();
+        using var culture = InvariantScope.Begin(_isInvariant);
         return read(source);
 
         void Fill()
@@ -126,6 +140,7 @@ internal sealed class StreamedState
     private (string, int, long, uint) WriteJson(Stream target)
     {
         var sink = new Sink(target);
+        using var culture = InvariantScope.Begin(_isInvariant);
         var (name, version) = _format.Write(_state, _declared, sink);
         sink.Flush();
         return (name, version, sink.Length, sink.Checksum);

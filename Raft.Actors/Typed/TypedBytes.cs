@@ -55,6 +55,10 @@ internal enum Purpose
 /// manifest, and the serializer's bytes. <see cref="JsonFormat"/> has an id like a serializer of Akka, so a node that
 /// does not know it refuses the command. Its bytes begin with the feature level that they need: the level then depends
 /// only on the command, and not on the version that reads it.
+/// <para>
+/// The converters of a <c>RaftMachine</c> run in the invariant culture, like its handlers, in clients too. Those of a
+/// <c>TypedMachine</c> keep the process's culture, in which its log was always read.
+/// </para>
 /// </summary>
 internal sealed class TypedBytes
 {
@@ -94,14 +98,14 @@ internal sealed class TypedBytes
     /// <summary>Uses only <see cref="StorableTypes"/>.</summary>
     public static TypedBytes ForStorable(JsonSerializerOptions? json) => new(null, JsonFormat.OfStorable(json));
 
-    /// <summary>Writes a frame up to its JSON, with room for more bytes.</summary>
-    public static CompactWriter JsonHead(object? value, string name, int version, long length, int room)
+    /// <summary>Writes a frame up to its JSON, with room for more bytes. Marks follow the JSON in the frame.</summary>
+    public static CompactWriter JsonHead(object? value, string name, int version, long length, int room, int marks = 0)
     {
         var level = version > 1 || (name.Length > 0 && TypeNames.Of(value!.GetType())!.FromAkka)
             ? LevelBase + version
             : 0;
         return new CompactWriter(room + name.Length + 16).Raw(JsonStart).Text(name)
-            .Number(Varint.SizeOf(level) + Varint.SizeOf(length) + length).Number(level).Number(length);
+            .Number(Varint.SizeOf(level) + Varint.SizeOf(length) + length + marks).Number(level).Number(length);
     }
 
     /// <summary>The name of the type in a frame, or null if the bytes are no frame.</summary>
@@ -160,7 +164,8 @@ internal sealed class TypedBytes
         var json = _buffer ?? new();
         _buffer = null;
         json.ResetWrittenCount();
-        var (name, version) = _json!.Write(value, declared, json, refusesNull: purpose == Purpose.Command);
+        using var culture = InvariantScope.Begin(_json!.IsClosed);
+        var (name, version) = _json.Write(value, declared, json, refusesNull: purpose == Purpose.Command);
         _buffer = json.Capacity <= MaxKeptBytes ? json : null;
         return JsonHead(value, name, version, json.WrittenCount, json.WrittenCount).Raw(json.WrittenSpan).Written;
     }
@@ -209,6 +214,20 @@ internal sealed class TypedBytes
     /// <summary>Writes a new command in the same way, and also refuses a null where none is declared.</summary>
     public ReadOnlyMemory<byte>? TryWriteCommand(object value, Type declared, bool asJson, out string problem) =>
         TryWrite(value, declared, asJson, Purpose.Command, out problem);
+
+    /// <summary>
+    /// How a <c>RaftMachine</c>'s command differs when its bytes are read, or null. Only a user's converter can cause
+    /// that, so other commands are not read.
+    /// </summary>
+    public string? DifferenceOnReading(object command, ReadOnlyMemory<byte> written, Type declared)
+    {
+        if (_json is not { IsClosed: true } || !_json.HasConverter(declared))
+            return null;
+        var read = Read(written, declared);
+        return (read.Value is null ? read.Problem : ValueComparer.OfMessage(command, read.Value)) is { } difference
+            ? $"{TypeNames.Show(command.GetType())} does not read back as it was written: {difference}"
+            : null;
+    }
 
     /// <summary>Whether older nodes can get in Akka's format what these bytes of a command have as JSON.</summary>
     public bool HasAkkaForm(ReadOnlyMemory<byte> command) =>
@@ -301,6 +320,7 @@ internal sealed class TypedBytes
             });
         var (manifest, inner) = (Encoding.UTF8.GetString(name.Span), new CompactReader(bytes));
         var level = id == JsonId ? (int)Math.Min(inner.Number(), int.MaxValue) : 0;
+        using var culture = InvariantScope.Begin(_json is { IsClosed: true });
         var (value, problem) = id switch
         {
             JsonId when _json is null => (null, $"'{manifest}' has a [RaftType], and this version has none"),

@@ -21,6 +21,7 @@ internal sealed class StatePages(MachineCore machine)
     /// <summary>The items below a JSON Pointer (RFC 6901), or null if there is no such value.</summary>
     public ListPart? At(string pointer, long from, int count)
     {
+        using var culture = InvariantScope.Begin();
         var part = _state;
         foreach (var step in pointer.Split('/').Skip(pointer is ['/', ..] or "" ? 1 : 0))
         {

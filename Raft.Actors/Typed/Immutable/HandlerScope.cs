@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Globalization;
 using System.Security.Cryptography;
 
 namespace Raft.Actors.Machines;
@@ -15,7 +14,7 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
         + "again, and correct the nodes' clocks if this lasts";
 
     private readonly CommandInputs? _outer = Current;
-    private readonly CultureInfo _culture = CultureInfo.CurrentCulture;
+    private readonly InvariantScope _culture = InvariantScope.Begin();
     private readonly MachineCore _machine;
     private readonly CommandContext? _context;
     private int _effects;
@@ -23,11 +22,8 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     private bool _isUnconfirmed;                // the time in the stamp
 
     /// <summary>Begins a handler. Without a context it can only read.</summary>
-    public HandlerScope(MachineCore machine, object state, Agenda agenda, CommandContext? context)
-    {
+    public HandlerScope(MachineCore machine, object state, Agenda agenda, CommandContext? context) =>
         (_machine, State, Agenda, _context, Current) = (machine, state, agenda, context, this);
-        Use(CultureInfo.InvariantCulture);
-    }
 
     public object State { get; set; }
 
@@ -94,7 +90,7 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     public void Dispose()
     {
         Current = _outer;
-        Use(_culture);
+        _culture.Dispose();
     }
 
     protected override bool Runs(CommandContext context) => _context == context;
@@ -102,10 +98,4 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     private Exception NotInTheEntry(string what) => Missing = new InvalidDataException(
         $"the entry has no {what}, because the handler asked for none on its leader. The data is not damaged: keep "
         + "the old handler, and use UtcNow, NewGuid() and StartTimerAt in a new Version of the command");
-
-    private static void Use(CultureInfo culture)
-    {
-        if (!ReferenceEquals(CultureInfo.CurrentCulture, culture))
-            CultureInfo.CurrentCulture = culture;
-    }
 }

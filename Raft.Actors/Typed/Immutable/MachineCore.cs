@@ -144,7 +144,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         }
     }
 
-    public IMachineImage Capture() => new Image(handlers, Last);
+    public IMachineImage Capture() => new Image(handlers, Last, Records);
 
     public void Restore(Stream image)
     {
@@ -248,11 +248,11 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         };
     }
 
-    private sealed class Image(Handlers handlers, MachineStep step) : IMachineImage
+    private sealed class Image(Handlers handlers, MachineStep step, bool isInvariant) : IMachineImage
     {
         public void WriteTo(Stream target)
         {
-            var state = new StreamedState(handlers.Bytes.Format!, step.State, handlers.State);
+            var state = new StreamedState(handlers.Bytes.Format!, step.State, handlers.State, isInvariant);
             if (handlers.Checks.Refusal(state.DifferenceOnReading()) is { } reason)
                 throw new UnrestorableStateException(reason);
             state.WriteTo(target);

@@ -259,9 +259,10 @@ public abstract class RaftMachine : IObjectMachine
         public Func<(ulong Hash, long Bytes)> CaptureHash()
         {
             var (state, agenda) = (core.Last.State, core.Records ? core.Last.Agenda : Agenda.Empty);
+            var (handlers, isInvariant) = (core.Handlers, core.Records);
             return () =>
             {
-                var own = new StreamedState(core.Handlers.Bytes.Format!, state, core.Handlers.State).Digest;
+                var own = new StreamedState(handlers.Bytes.Format!, state, handlers.State, isInvariant).Digest;
                 var pending = AgendaHash.Of(agenda, core.Handlers);
                 return (own.Hash + pending.Hash, own.Bytes + pending.Bytes);
             };

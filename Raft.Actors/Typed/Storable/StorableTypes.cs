@@ -59,6 +59,11 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
         Array.Find(field.DeclaringType!.GetProperties(Own), one => field.Equals(ValueComparer.FieldOf(one)))
         ?? (MemberInfo)field;
 
+    /// <summary>Whether a user's converter writes a type: that of its attribute, or one in the options.</summary>
+    public static bool HasConverter(Type type, JsonSerializerOptions? options) =>
+        (type.IsDefined(typeof(JsonConverterAttribute), inherit: false) && !ValueComparer.IsOfDotNet(type))
+        || options?.Converters.Any(converter => converter.CanConvert(type)) == true;
+
     /// <summary>Whether a converter hides a hash table in a type. Equal values may then have different JSON.</summary>
     public static bool HasHashTable(Type type)
     {
@@ -84,7 +89,7 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type.IsEnum && ChangeOfOldValue(type) is { } change)
             throw Refusal(path, $"{type.Name}.{change}");
-        if (!_seen.Add(type) || IsAtom(type) || HasConverter(type))
+        if (!_seen.Add(type) || IsAtom(type) || HasConverter(type, given))
             return;
         var (kind, items) = (type.IsGenericType ? type.GetGenericTypeDefinition() : type, type.GenericTypeArguments);
         if (Keyed.Contains(kind) && !KeyOrder.Exists(items[0]))
@@ -101,6 +106,9 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
 
     private static InvalidOperationException Refusal(string path, string problem) =>
         new($"{path} cannot be stored: {problem}");
+
+    private static bool IsVisibleSpan(PropertyInfo property) => property.PropertyType.IsByRefLike
+        && property.GetIndexParameters() is [] && !property.IsDefined(typeof(JsonIgnoreAttribute));
 
     private static string? ChangeOfOldValue(Type type)
     {
@@ -141,10 +149,6 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
         bool Has(string word) => type.Name.Contains(word, StringComparison.Ordinal);
     }
 
-    private bool HasConverter(Type type) =>
-        (type.IsDefined(typeof(JsonConverterAttribute), inherit: false) && !ValueComparer.IsOfDotNet(type))
-        || given?.Converters.Any(converter => converter.CanConvert(type)) == true;
-
     private void CheckHierarchy(Type type, string path)
     {
         if (!type.IsSealed && TypeNames.TypesOf(type.Assembly).FirstOrDefault(one =>
@@ -159,6 +163,9 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
             Check(subclass, $"{path}({subclass.Name})");
         }
 
+        // System.Text.Json refuses such a property before a contract can leave it out.
+        if (Array.Find(type.GetProperties(BindingFlags.Instance | BindingFlags.Public), IsVisibleSpan) is { } span)
+            throw Refusal($"{path}.{span.Name}", "it is a span. If it is computed, mark it [JsonIgnore]");
         foreach (var (field, member, problem) in StoredRecord.Of(type).Members)
         {
             if (problem is not null)

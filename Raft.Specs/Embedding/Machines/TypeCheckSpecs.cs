@@ -78,6 +78,22 @@ public sealed class TypeCheckSpecs : IDisposable
         Assert.Single(cluster.Log, line => line.Contains("Sale.Price has another value"));
     }
 
+    [Fact]
+    public void A_command_that_its_converter_changes_is_refused_or_sent_with_one_warning()
+    {
+        using var cluster = Single(() => new Till());
+        var till = cluster.WaitForLeader().Group().Client.For<Till>();
+        Assert.True(Send(2m).IsCommitted);
+        Assert.Matches($"Refused.*Pay does not read back.*Amount.*{Remedy}", $"{Send(1.5m).Outcome}");
+
+        OnlyWarn();
+
+        Assert.True(Send(1.5m).IsCommitted && Send(1.5m).IsCommitted);
+        Assert.Single(cluster.Log, line => line.Contains("Pay does not read back"));
+
+        TypedAnswer<RaftDone> Send(decimal amount) => cluster.Wait(till.TrySend(new Pay(new(amount))));
+    }
+
     private static void OnlyWarn() => Environment.SetEnvironmentVariable("RAFT_TYPE_CHECKS", "warn");
 
     private static RaftTestCluster Single(Func<IStateMachine> machine) => new(node => node.Start("g", machine), 1);
@@ -89,6 +105,14 @@ public sealed class TypeCheckSpecs : IDisposable
         Assert.Throws<UnrestorableStateException>(() => Keeper.ImageOf(machine)).Message;
 
     [RaftType("note")] private sealed record Note(string Text);
+
+    [RaftType("pay")] private sealed record Pay(ReadBackSpecs.Money Price) : IRaftCommand;
+
+    private sealed class Till : RaftMachine<decimal>
+    {
+        public Till()
+            : base(0) => Command((Pay pay) => State += pay.Price.Amount);
+    }
 
     private record Item { public virtual int Price { get; init; } }
     [RaftType("sale")] private sealed record Sale : Item { public override int Price => base.Price - 1; }

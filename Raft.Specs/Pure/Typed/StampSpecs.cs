@@ -197,7 +197,7 @@ public sealed class StampSpecs : ILeaderInputs
         Assert.Equal("CommandContext { Index = 7, Term = 1, ClockMs = 2, Level = 0, Epoch = 0 }", $"{context}");
         Assert.DoesNotContain("UtcNow", System.Text.Json.JsonSerializer.Serialize(context), StringComparison.Ordinal);
         Assert.DoesNotContain("UtcNow", Newtonsoft.Json.JsonConvert.SerializeObject(context), StringComparison.Ordinal);
-        Assert.Throws<CommandFailedException>(() => context.UtcNow);
+        Assert.Throws<InvalidOperationException>(() => context.UtcNow);
     }
 
     bool ILeaderInputs.MayUse(int level) => true;
