@@ -51,10 +51,7 @@ internal sealed class NodeHealth(TimeProvider time)
         var outside = Symptoms(node.Node, cannotServe);
         var longest = LongestTurn + (2 * (node.Consensus.IdlePause + node.Consensus.ElectionTimeoutMax));
         if (status.Serving.IsReady && time.GetElapsedTime(at) > longest)
-            outside = outside.Append(new(ProblemCode.MemberSilent, node.Node, ServingSymptoms.NoStatus)
-            {
-                Advice = "Look for a handler that blocks, or a disk that hangs. Then restart its process.",
-            });
+            outside = outside.Append(ServingSymptoms.Hanging(node.Node));
         return status with { Symptoms = [.. status.Symptoms, .. outside] };
     }
 

@@ -47,7 +47,11 @@ public sealed record ListBody(IReadOnlyList<ListItemBody> Items, bool? More, lon
 public sealed record HealthBody(string Status, string? Alarm = null);
 
 /// <summary>What <c>raft status --json</c> prints: every node that was asked.</summary>
-public sealed record NodesBody(IReadOnlyList<NodeBody> Nodes);
+public sealed record NodesBody(IReadOnlyList<NodeBody> Nodes)
+{
+    /// <summary>The problems of the whole group, the most severe first.</summary>
+    public IReadOnlyList<GroupProblemBody>? Problems { get; init; }
+}
 
 /// <summary>
 /// One node that was asked: its status, or why there is none. The fields after it are the most important ones of the

@@ -108,11 +108,13 @@ public sealed class ClusterClient : IDisposable
     internal async Task<ClusterView> GetProblems(CancellationToken cancel)
     {
         var view = await GetMemberStatus(cancel);
-        if (view.Collector is not { } asked)
-            return view;
-        var uri = new Uri(RootOf(asked.Address) + "/v1/status?problems=group");
-        var again = await StatusProbe.Ask(_http, asked.Address, uri, FirstAnswerTimeout, cancel);
-        return again.Status?.Problems is { } all ? view.With(asked, all) : view;
+        // The process of an application can say why its own node has stopped.
+        var asked = view.Nodes.Where(node => IsEmbedded && node is { Status: null, Denied: null })
+            .Prepend(view.Collector).OfType<NodeView>();
+        var answers = await Task.WhenAll(asked.Select(node => StatusProbe.Ask(
+            _http, node.Address, new Uri(RootOf(node.Address) + "/v1/status?problems=group"),
+            FirstAnswerTimeout + StatusTimeout, cancel)));
+        return view with { Collected = [.. answers.Select(answer => answer.Status).OfType<StatusBody>()] };
     }
 
     /// <summary>The names of the members that are not among these nodes.</summary>

@@ -22,12 +22,19 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
     {
         get
         {
-            var lists = ByInformation.Where(status => status.Problems is not null).ToList();
+            var lists = Collected.Concat(ByInformation).Where(status => status.Problems is not null).ToList();
             var first = lists.FirstOrDefault()?.Problems ?? [];
             var others = lists.Skip(1).SelectMany(status => status.Problems!.Where(problem =>
-                problem.Member == status.Node && problem.Code != ProblemCode.NoLeader.Name()
-                && first.All(one => one.Member != status.Node || one.Code == ProblemCode.MemberSilent.Name())));
-            return [.. first.Concat(others).DistinctBy(problem => (problem.Code, problem.Member))];
+                problem.Member == status.Node && !Is(problem, ProblemCode.NoLeader)
+                && first.All(one => one.Member != status.Node || Is(one, ProblemCode.MemberSilent)))).ToList();
+            var explained = others.Where(one => Is(one, ProblemCode.NodeStopped)).Select(one => one.Member).ToHashSet();
+            return
+            [
+                .. first.Where(one => !explained.Contains(one.Member)).Concat(others)
+                    .DistinctBy(one => (one.Code, one.Member)).OrderBy(one => one.Severity != "critical"),
+            ];
+
+            static bool Is(GroupProblemBody problem, ProblemCode code) => problem.Code == code.Name();
         }
     }
 
@@ -36,9 +43,8 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         ? Nodes.First(node => ReferenceEquals(node.Status, best))
         : null;
 
-    /// <summary>The same view with another list of problems for one node.</summary>
-    internal ClusterView With(NodeView asked, IReadOnlyList<GroupProblemBody> problems) => new(
-        [.. Nodes.Select(one => one == asked ? one with { Status = one.Status! with { Problems = problems } } : one)]);
+    /// <summary>The answers with the problems of all members, that of <see cref="Collector"/> first.</summary>
+    internal IReadOnlyList<StatusBody> Collected { get; init; } = [];
 
     /// <summary>A member, from the node with the latest information; null if it is not one, or is that node.</summary>
     public PeerBody? Find(string member) => Latest?.Peers.FirstOrDefault(peer => peer.Node == member);

@@ -63,6 +63,7 @@ public sealed class ProbeSpecs
     [InlineData("full", true)]
     [InlineData("differs", false)]
     [InlineData("starting", false)]
+    [InlineData("silent", false)]
     public async Task The_health_check_of_gRPC_passes_on_a_node_that_serves_keys(string state, bool serves)
     {
         await using var node = await Start();

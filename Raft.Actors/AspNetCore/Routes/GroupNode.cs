@@ -26,6 +26,10 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
 
     Serving IRunningNode.Serving => Serving;
 
+    NodeStatus? IRunningNode.SilentStatus => client != group.Client && client != group.Local ? null
+        : group.KnownStatus() is var known && known.Symptoms.Any(one => one.Code == ProblemCode.NodeStopped) ? known
+        : known with { Symptoms = [.. known.Symptoms, ServingSymptoms.Hanging(known.Node)] };
+
     public string? Autopilot => group.Autopilot;
 
     public Divergence? Divergence => group.Link.Divergence;

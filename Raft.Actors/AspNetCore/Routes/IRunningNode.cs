@@ -33,6 +33,9 @@ public interface IRunningNode
     /// <summary>The node's status; null if it does not answer in time.</summary>
     Task<NodeStatus?> Status(CancellationToken cancel);
 
+    /// <summary>What this process knows of its own node after that has not answered; null for any other node.</summary>
+    internal NodeStatus? SilentStatus => null;
+
     /// <summary>The problems in a status of this node, and if asked those that the other members know.</summary>
     internal Task<IReadOnlyList<GroupProblem>> Problems(NodeStatus status, bool ofAllMembers) =>
         Task.FromResult(new GroupProblems(null).Of(status));

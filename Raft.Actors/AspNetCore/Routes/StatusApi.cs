@@ -15,7 +15,9 @@ internal static class StatusApi
         var asked = context.Request.Query["problems"];
         if (asked.Count > 0 && asked != "group")
             await Problems.BadRequest(context, "problems must be group, or absent for those that this node knows.");
-        else if (await site.Status(context.RequestAborted) is not { } now)
+        // The list is needed most when the node has stopped.
+        else if ((await site.Status(context.RequestAborted) ?? (asked.Count > 0 ? site.Node.SilentStatus : null))
+            is not { } now)
             await Problems.NotReady(context, NoStatus);
         else
         {

@@ -15,6 +15,12 @@ internal static class ServingSymptoms
     /// <summary>The sentence for a member whose answers come from another disk.</summary>
     public const string DiskLost = "The node has lost its disk, so the others ignore it.";
 
+    /// <summary>A node in this process that does not report its status.</summary>
+    public static Symptom Hanging(NodeId node) => new(ProblemCode.MemberSilent, node, NoStatus)
+    {
+        Advice = "Look for a handler that blocks, or a disk that hangs. Then restart its process.",
+    };
+
     /// <summary>What is wrong with a node's state, and what else keeps it from serving. A lag is neither.</summary>
     /// <param name="serving">The facts.</param>
     /// <param name="node">The node, or null if its name is not known.</param>

@@ -32,7 +32,7 @@ internal sealed class StatusVerb : ClientVerb
         using var cluster = Cluster(line);
         var view = await cluster.GetProblems(cancel);
         if (WantsJson(line))
-            line.InvocationConfiguration.Output.WriteLine(Json(view.Nodes));
+            line.InvocationConfiguration.Output.WriteLine(Json(view.Nodes, view.Problems));
         else if (IsTerminal(line))
             Terminal.Out.Write(TableOf(view));
         else
@@ -49,15 +49,17 @@ internal sealed class StatusVerb : ClientVerb
             WriteError(line, why);
             return ExitCode.NotFound;
         }
+
+        foreach (var text in ProblemLines.Of(view, GivenNodes(line)))
+            WriteError(line, text);
         return FailWithoutStatus(line, view.Nodes);
     }
 
-    internal static string Json(IReadOnlyList<NodeView> nodes) => JsonSerializer.Serialize(
-        new NodesBody(
-        [
-            .. nodes.Select(node => new NodeBody($"{node.Address}", node.Status, node.Error) { Node = node.Name }),
-        ]),
-        ApiJson.Bodies.NodesBody);
+    internal static string Json(IReadOnlyList<NodeView> nodes, IReadOnlyList<GroupProblemBody>? problems = null)
+    {
+        var each = nodes.Select(node => new NodeBody($"{node.Address}", node.Status, node.Error) { Node = node.Name });
+        return JsonSerializer.Serialize(new NodesBody([.. each]) { Problems = problems }, ApiJson.Bodies.NodesBody);
+    }
 
     private static Table TableOf(ClusterView view)
     {

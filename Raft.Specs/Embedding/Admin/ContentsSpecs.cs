@@ -56,7 +56,7 @@ public sealed class ContentsSpecs
 
         Assert.Equal(["ship {\"Id\":\"ana\"}", "ship {\"Id\":\"bob\"}"], Rows(stuck, "type", "json"));
         Assert.Equal(["follower"], Rows(overview, "role"));
-        Assert.EndsWith(Failure, Rows(overview, "problem")[0], StringComparison.Ordinal);
+        Assert.Contains(Failure, Rows(overview, "problem")[0], StringComparison.Ordinal);
         Assert.Equal(["remind ana", "remind bob"], Rows(timers, "name"));
         Assert.InRange((long)timers["items"]![0]!["dueInMs"]! / 60_000, 290, 300);
         Assert.Contains($"the admin gives up the effect {ids[1]}", log, StringComparison.Ordinal);

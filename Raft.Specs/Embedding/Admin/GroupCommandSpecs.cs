@@ -29,6 +29,34 @@ public sealed class GroupCommandSpecs
         Assert.Equal(["n1", "n2"], Column(await shop.Raft(2, "members"), 0));
     }
 
+    [Fact]
+    public async Task A_follower_lists_the_problem_of_another_member_with_a_command_that_cures_it()
+    {
+        await using var shop = await new ShopCluster(3).Start();
+        await shop.Raft(0, "transfer", "n1");
+        await shop.Stop(2);
+
+        var status = await Wait.For(
+            "the leader misses n2", () => Run(shop, "status"), result => result.Error.Contains("[member-silent] n2"));
+        var command = status.Error.Split('\n').Single(line => line.Contains(" remove n2 ")).Split(' ');
+        var removed = await Cli.Run([.. command.SkipWhile(word => word != "remove"), "--token", "admin"]);
+
+        Assert.Equal(0, status.Code);
+        Assert.Contains("critical [no-spare-voter]", status.Error, StringComparison.Ordinal);
+        Assert.Equal("n2 removed\n", removed.Output);
+        await Wait.For("no problem is left", () => Run(shop, "status"), result => result.Error.Length == 0);
+    }
+
+    [Fact]
+    public async Task The_status_says_that_a_node_has_stopped_although_no_node_answers()
+    {
+        await using var shop = await new ShopCluster().Start();
+
+        await shop.Group(0).Stop();
+
+        Assert.Contains("critical [node-stopped] n0", (await Run(shop, "status")).Error, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -149,4 +177,7 @@ public sealed class GroupCommandSpecs
 
     private static IEnumerable<string> Column(Cli result, int column) =>
         result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('\t')[column]);
+
+    private static Task<Cli> Run(ShopCluster shop, string verb) =>
+        Cli.Run(verb, "--nodes", shop.Root(), "--group", shop.Name, "--token", "admin");
 }

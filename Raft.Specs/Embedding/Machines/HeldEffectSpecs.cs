@@ -29,7 +29,7 @@ public sealed class HeldEffectSpecs
         Assert.Equal(3, cluster.Log.Count(line => line.Contains("raft.hold-effects is on")));
         var health = NodeChecks.Ready(cluster.WaitForLeader().Group());
         Assert.Equal(HealthStatus.Degraded, health.Status);
-        Assert.StartsWith("1 effect is held", health.Description);
+        Assert.Contains("1 effect is held", health.Description);
     }
 
     [Fact]

@@ -240,7 +240,7 @@ public sealed class ClientVerbSpecs : HttpFixture
         Operations.Autopilot = "2 of the 3 nodes are up";
         Status = Status! with { Leader = null, Peers = [] };
 
-        Assert.Equal(
+        Assert.EndsWith(
             "raft: No leader yet: 2 of the 3 nodes are up.\n", (await Cli.Run("status", "--nodes", Nodes)).Error);
     }
 

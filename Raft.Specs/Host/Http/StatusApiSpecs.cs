@@ -13,7 +13,7 @@ public sealed class StatusApiSpecs : HttpFixture
             "commitIndex":8,"appliedIndex":7,
             "lastIndex":9,"snapshotIndex":0,
             "peers":[{"node":"node-1","address":"127.0.0.1:9001","role":"voter","matchIndex":null,"lastHeardMs":null}],
-            "version":"VERSION","featureLevel":5,"clusterFeatureLevel":0,"alarms":[]}
+            "version":"VERSION","featureLevel":5,"clusterFeatureLevel":0,"alarms":[],"problems":[]}
             """.ReplaceLineEndings("").Replace("VERSION", FakeStatus.Version, StringComparison.Ordinal),
             (await Get("/v1/status")).Text);
     }
@@ -44,7 +44,8 @@ public sealed class StatusApiSpecs : HttpFixture
         Status = Status! with { Leader = null };
 
         var ready = await Get("/health/ready");
-        Assert.Equal((503, "No leader is known."), (ready.Status, ready.Json.GetProperty("detail").GetString()));
+        Assert.Equal(503, ready.Status);
+        Assert.StartsWith("No leader is known.", ready.Json.GetProperty("detail").GetString());
     }
 
     [Fact]
@@ -63,7 +64,8 @@ public sealed class StatusApiSpecs : HttpFixture
         Status = Status! with { CommitIndex = 0, AppliedIndex = 0, AnnouncedCommit = 1 };
 
         var ready = await Get("/health/ready");
-        Assert.Equal((503, "The node has no data yet."), (ready.Status, ready.Json.GetProperty("detail").GetString()));
+        Assert.Equal(503, ready.Status);
+        Assert.StartsWith("The node has no data yet.", ready.Json.GetProperty("detail").GetString());
     }
 
     [Fact]
@@ -76,7 +78,7 @@ public sealed class StatusApiSpecs : HttpFixture
 
         var ready = await Get("/health/ready");
         Assert.Equal((503, "application/problem+json"), (ready.Status, ready.Type));
-        Assert.Equal(
+        Assert.StartsWith(
             $"{MaxApplyLag + 1} committed entries are not applied yet, and raft.host.max-apply-lag is {MaxApplyLag}.",
             ready.Json.GetProperty("detail").GetString());
     }

@@ -55,6 +55,25 @@ public sealed class ReloadSpecs : IDisposable
     }
 
     [CertificateFact]
+    public void A_certificate_that_peers_would_refuse_is_a_problem_of_the_node()
+    {
+        var (certificate, key) = _authority.Sign("node", host: "10.0.0.1");
+        var security = Raft.Host.Nodes.NodeSecurity.Create(Akka.Configuration.ConfigurationFactory.ParseString(
+            $$"""
+            raft.host.peers.tls {
+              certificate = "{{certificate}}", key = "{{key}}", authority = "{{_authority.File}}"
+            }
+            """.Replace('\\', '/')).WithFallback(Raft.Host.Nodes.NodePlan.Reference()));
+
+        Assert.Empty(SymptomsAt("10.0.0.1"));
+        Assert.Contains("is not for 10.0.0.2", Assert.Single(SymptomsAt("10.0.0.2")), StringComparison.Ordinal);
+
+        IEnumerable<string> SymptomsAt(string host) => security.Certificates(host)
+            .Select(one => one.SymptomAt(DateTimeOffset.UtcNow, new("node-1")))
+            .Where(one => one?.Code == Actors.Protocol.ProblemCode.CertificateRefused).Select(one => one!.Sentence);
+    }
+
+    [CertificateFact]
     public void A_revoked_certificate_is_refused()
     {
         using var other = new Authority(_folder, "other");

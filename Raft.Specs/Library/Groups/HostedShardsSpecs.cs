@@ -76,7 +76,7 @@ public sealed class HostedShardsSpecs : IDisposable
 
         await Expect(HealthStatus.Healthy, "2 of 2");
         await groups[1].Stop();
-        await Expect(HealthStatus.Degraded, "1 of 2 shards are healthy; bank-2: the node has stopped");
+        await Expect(HealthStatus.Degraded, "1 of 2 shards are healthy; bank-2: The node has stopped");
         await groups[0].Stop();
         await Expect(HealthStatus.Unhealthy, "0 of 2");
         await host.StopAsync();
