@@ -17,7 +17,8 @@ namespace Raft.Host.Http;
 /// <param name="service">The store.</param>
 /// <param name="requests">Reads the requests.</param>
 /// <param name="monitor">Has the feed, the numbers of the store and the demo's network; or null.</param>
-internal sealed class StoreSite(INodeOperations node, StoreService service, RequestReader requests, NodeMonitor? monitor)
+internal sealed class StoreSite(
+    INodeOperations node, StoreService service, RequestReader requests, NodeMonitor? monitor)
     : AdminSite(node, requests)
 {
     // A byte of a command becomes a character, and then up to six bytes of JSON in a buffer that doubles.
