@@ -55,7 +55,7 @@ export class Health {
       .sort((a, b) => share(b) - share(a));
     setText(byId("fact-size"), fullest ? used(fullest) : "–");
     const problems = answering.map((node) => node.status.problems).find(Array.isArray) ?? [];
-    replace(byId("problems"), problems, problemItem);
+    replace(byId("problems"), problems, (problem) => problemItem(problem));
     setText(byId("problem-count"), `${problems.length} ${problems.length === 1 ? "problem" : "problems"}`);
     byId("problem-count").hidden = !this.isDemo || problems.length === 0;
     replace(byId("health-nodes"), nodes.map(cellsOf), (cells) => el("tr", {}, ...cells.map((text) => el("td", {}, text))));

@@ -12,6 +12,7 @@ const TIMEOUT_MS = 5000;
 const SAMPLES = 60;
 const RATE_SAMPLES = 10;
 const HEADINGS = ["Member", "Role", "Term", "Applied", "Snapshot", "Address"];
+const VIEW_OF = { "effects-failing": "#failing", "failures-unhandled": "#failures" };
 const NO_ANSWER = { connecting: "…", silent: "no response", down: "no response" };
 
 const sum = (samples, field) => samples.reduce((total, sample) => total + (sample[field] ?? 0), 0);
@@ -84,7 +85,7 @@ export class Overview {
     else if (problems.length === 0)
       replace(byId("problems"), ["No problems"], (text) => el("li", { class: "fine" }, text));
     else
-      replace(byId("problems"), problems, problemItem);
+      replace(byId("problems"), problems, (problem) => problemItem(problem, VIEW_OF[problem.code]));
     setText(this.about, !node ? "" : [
       `This page comes from ${node}, which runs RaftAkka ${version}.`,
       sizeBytes && `The state takes ${size(sizeBytes)} of ${size(quotaBytes)}.`, autopilot && `Autopilot: ${autopilot}`,

@@ -6,11 +6,15 @@ import { code, el } from "./dom.js";
 
 const toneOf = (severity) => severity === "critical" ? "critical" : "warning";
 
-/** A {@link Problem} with its cure. The troubleshooting page has a section for each code. */
-export const problemItem = ({ code: name, severity, member, message, remedy, command }) => el("li", { class: toneOf(severity) },
+/**
+ * A {@link Problem} with its cure. The troubleshooting page has a section for each code.
+ * @param {Problem} problem
+ * @param {string} [href] the view that has its details
+ */
+export const problemItem = ({ code: name, severity, member, message, remedy, command }, href) => el("li", { class: toneOf(severity) },
   el("p", { class: "about" }, el("span", { class: "severity" }, severity), el("b", {}, member ?? ""), code(name)),
   el("p", {}, message),
-  el("p", { class: "remedy" }, remedy ?? ""),
+  el("p", { class: "remedy" }, remedy ?? "", href ? " " : "", href ? el("a", { href }, "Show them") : ""),
   command ? el("code", { class: "command" }, command) : "");
 
 /** A {@link Problem} in one line. */

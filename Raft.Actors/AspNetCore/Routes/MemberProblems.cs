@@ -8,22 +8,18 @@ namespace Raft.AspNetCore;
 /// Asks the other members for their status, because some problems are known only to the leader or to the node that has
 /// them. All pages and commands that ask within a short time share one round of requests.
 /// </summary>
-internal sealed class MemberProblems
+internal static class MemberProblems
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMilliseconds(700), MaxAge = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Limit = TimeSpan.FromMilliseconds(700);
 
-    private static readonly ConditionalWeakTable<RaftGroup, MemberProblems> Known = [];
-
-    private readonly Lock _gate = new();
-    private Task<NodeStatus?[]>? _round;
-    private long _askedAt;
+    private static readonly ConditionalWeakTable<RaftGroup, SharedPoll<NodeStatus?[]>> Known = [];
 
     /// <summary>The problems of the whole group.</summary>
     /// <param name="group">The group in this process.</param>
     /// <param name="known">The status of one node, which takes the place of its answer in the round.</param>
     public static async Task<IReadOnlyList<GroupProblem>> Of(RaftGroup group, NodeStatus known)
     {
-        var others = await Known.GetOrCreateValue(group).Round(group);
+        var others = await Known.GetValue(group, static one => new(one.Time, () => Round(one))).Latest(default);
         return group.Judge.Of([.. others.Prepend(group.KnownStatus()).Prepend(known).OfType<NodeStatus>()
             .DistinctBy(status => status.Node)]);
     }
@@ -42,16 +38,10 @@ internal sealed class MemberProblems
         }
     }
 
-    private Task<NodeStatus?[]> Round(RaftGroup group)
+    private static Task<NodeStatus?[]> Round(RaftGroup group)
     {
-        lock (_gate)
-        {
-            if (_round is not null && (!_round.IsCompleted || group.Time.GetElapsedTime(_askedAt) < MaxAge))
-                return _round;
-            var clients = MemberClients.Of(group);
-            _askedAt = group.Time.GetTimestamp();
-            return _round = Task.WhenAll(clients.Members.Members.Keys.Where(member => member != group.Settings.Node)
-                .Select(member => Ask(clients, member)));
-        }
+        var clients = MemberClients.Of(group);
+        return Task.WhenAll(clients.Members.Members.Keys.Where(member => member != group.Settings.Node)
+            .Select(member => Ask(clients, member)));
     }
 }

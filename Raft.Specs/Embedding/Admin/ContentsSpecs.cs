@@ -106,13 +106,14 @@ public sealed class ContentsSpecs
         foreach (var id in ids)
             await shop.Orders().Send(new PlaceOrder(id, 1));
 
-        var latest = await shop.Json("/v1/commands?count=3");
+        var latest = await shop.Json("/v1/commands?count=2");
         var earlier = await shop.Json($"/v1/commands?from={latest["next"]}");
         var whole = await shop.Json($"/v1/commands/{latest["items"]![0]!["index"]}");
 
-        Assert.Equal("dcb", string.Concat(Rows(latest, "text").Select(text => text[100])));
-        Assert.InRange(latest.ToJsonString().Length, 6000, 7000);
-        Assert.Equal(('a', "1"), (Rows(earlier, "text")[0][100], Rows(earlier, "index")[^1]));
+        Assert.Equal("dc", string.Concat(Rows(latest, "text").Select(text => text[100])));
+        Assert.InRange(latest.ToJsonString().Length, 4000, 5000);
+        Assert.Equal("ba", string.Concat(Rows(earlier, "text").SelectMany(text => text.Skip(100).Take(1))));
+        Assert.Equal("1", Rows(earlier, "index")[^1]);
         Assert.Equal($$"""order {"Id":"{{ids[3]}}","Seats":1,"Ships":false}""", (string?)whole["text"]);
         foreach (var wrong in (string[])["0", "999", "-1", "x"])
             Assert.Equal(404, (int?)(await shop.Json($"/v1/commands/{wrong}"))["status"]);

@@ -84,7 +84,7 @@ public sealed class TypeCheckSpecs : IDisposable
         using var cluster = Single(() => new Till());
         var till = cluster.WaitForLeader().Group().Client.For<Till>();
         Assert.True(Send(2m).IsCommitted);
-        Assert.Matches($"Refused.*Pay does not read back.*Amount.*{Remedy}", $"{Send(1.5m).Outcome}");
+        Assert.Matches($"Refused.*Pay does not read back.*another value.*{Remedy}", $"{Send(1.5m).Outcome}");
 
         OnlyWarn();
 

@@ -50,7 +50,7 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
         await Expect(page.Locator("#problems")).ToContainTextAsync("the carrier <b>is closed</b>");
         await ShootAll(page, "group-overview");
 
-        await page.ClickAsync("#tile-failing");
+        await page.GetByText("Show them").ClickAsync();
         await Expect(page.Locator("#contents tbody")).ToContainTextAsync("the carrier <b>is closed</b>");
         await Expect(page.Locator("[data-label='Next attempt']").First).ToHaveTextAsync(Duration());
         await Expect(page.Locator("#contents b, #contents i")).ToHaveCountAsync(0);
