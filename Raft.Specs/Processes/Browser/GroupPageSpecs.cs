@@ -64,6 +64,8 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
         await Expect(page.Locator("#contents tbody tr")).ToHaveCountAsync(1);
 
         shop.Carrier.IsOpen = true;
+        await page.ClickAsync("#views [href='#failures']");
+        await Click(page, "Dismiss");
         await page.ClickAsync("#views [href='#overview']");
         await Expect(page.Locator("#problems")).ToHaveTextAsync("No problems");
         await shop.Stop((node + 1) % 3);
