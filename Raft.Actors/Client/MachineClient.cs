@@ -13,6 +13,9 @@ namespace Raft.Actors.Client;
 /// <param name="HasFeed">Whether the changes of that node are all changes.</param>
 internal sealed record ClientRoute(Func<object, RaftClient> For, Func<RaftClient> Any, bool HasFeed)
 {
+    /// <summary>Returns a client for each group.</summary>
+    public Func<IEnumerable<RaftClient>> All { get; init; } = () => [Any()];
+
     public static ClientRoute To(Func<RaftClient> client) => new(_ => client(), client, HasFeed: true);
 }
 
@@ -22,7 +25,7 @@ internal sealed record ClientRoute(Func<object, RaftClient> For, Func<RaftClient
 /// <param name="json">The options of the machine, for a process without a node.</param>
 internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
 {
-    private static readonly TimeSpan LateFeedLife = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LateFeedLife = TimeSpan.FromSeconds(1), Nap = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The default time limit of a request.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
@@ -32,6 +35,13 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
 
     /// <summary>The actor for <see cref="ProxyProps"/>, or null for the usual one.</summary>
     public Props? Proxy { get; init; }
+
+    /// <summary>Asks for the versions of the machine, and activates them.</summary>
+    public VersionCalls VersionCalls => field ??= new VersionCalls(
+        async cancel => (await Connect(cancel).ConfigureAwait(false)).Route.All(), _timeout);
+
+    /// <summary>The class whose state the change feed has.</summary>
+    protected virtual Type Machine => typeof(RaftMachine);
 
     public static InvalidOperationException NoFeed() =>
         new("Only the client of a node in this process has a change feed. Run a node here, for example a learner");
@@ -91,9 +101,14 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         using var late = feed.IsClosed ? new CancellationTokenSource(LateFeedLife, client.Time) : null;
         if (!await CatchUp(client, late?.Token ?? feed.Ending, cancel).ConfigureAwait(false))
             yield break;
-        using var reader = feed.Open();
+        using var reader = feed.Open(Machine);
         while (await reader.Next<TState>(cancel).ConfigureAwait(false) is { } change)
+        {
             yield return change;
+            while (reader.NeedsRest)
+                await Task.Delay(Nap, client.Time, cancel).ConfigureAwait(false);
+        }
+
         if (late is not null)
             await Task.Delay(LateFeedLife, client.Time, cancel).ConfigureAwait(false);
     }
@@ -136,4 +151,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
 internal sealed class MachineClient<TMachine>(
     Func<Task<ClientRoute>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
     : MachineClient(connect, timeout, json), IRaftClient<TMachine>
-    where TMachine : RaftMachine;
+    where TMachine : RaftMachine
+{
+    protected override Type Machine => typeof(TMachine);
+}

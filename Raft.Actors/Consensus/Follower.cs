@@ -50,6 +50,7 @@ internal sealed class Follower : Role
             case CampaignNow: CampaignOnRequest(turn); break;
             case StepDownNow: RestartElectionTimer(turn.Now); break;
             case BootstrapGroup bootstrap: OnBootstrapGroup(bootstrap, turn); break;
+            case ResumeCommit when !Replica.Installing: OnResumeCommit(turn); break;
             case Read read: _reads.Add(read, turn); break;
             case Propose propose: turn.Answer(propose.Ticket, NotLeading()); break;
             case ChangeMembers change: turn.Answer(change.Ticket, NotLeading()); break;
@@ -155,6 +156,12 @@ internal sealed class Follower : Role
         Replica.Lost.Answered(from, reply, turn);
         if (Replica.MayLead)
             Candidate.StartPreVote(Replica, "no voter has the entries that the disks lost", turn);
+    }
+
+    private void OnResumeCommit(Turn turn)
+    {
+        Replica.CommitTo(Math.Min(Replica.HeldCommit, Log.LastIndex), turn);
+        _reads.Release(turn);
     }
 
     private void OnBootstrapGroup(BootstrapGroup bootstrap, Turn turn)

@@ -68,7 +68,7 @@ internal sealed partial class Leader : Role
     /// and lose the election. The waiting commands are refused when this leader steps down.
     /// </summary>
     private TimeSpan BatchAt =>
-        Replica.History.IsFounding ? TimeSpan.MaxValue
+        Replica.History.IsFounding || Replica.HoldsCommands ? TimeSpan.MaxValue
         : _transfer.IsInProgress ? TimeSpan.MaxValue : _proposals.BatchAt;
 
     /// <summary>The progress of each follower.</summary>
@@ -85,6 +85,9 @@ internal sealed partial class Leader : Role
 
     /// <summary>The ticket of the proposal at an index that is not committed yet, or 0.</summary>
     public long TicketOf(long index) => _proposals.TicketOf(index);
+
+    /// <summary>The reason why the log cannot get a feature level, or null.</summary>
+    public CommandAnswer? Refuse(FeatureLevel level, TimeSpan now) => Replica.Levels.Refuse(level, IsNew(now));
 
     /// <summary>The cluster's clock, in milliseconds.</summary>
     public long ClockMs(TimeSpan now) => _clock.Ms(now);
@@ -117,6 +120,8 @@ internal sealed partial class Leader : Role
         switch (signal)
         {
             case Propose propose: OnPropose(propose, turn); break;
+            case RaiseLevel raise: OnRaiseLevel(raise.Level, turn); break;
+            case ResumeCommit: OnResumeCommit(turn); break;
             case Flush: OnFlush(turn); break;
             case HeartbeatDue when turn.Now >= _pace.NextAt: OnHeartbeatDue(turn); break;
             case CommitIndexDue when turn.Now >= _commitIndexDueAt: SendCommitIndex(turn); break;
@@ -202,7 +207,7 @@ internal sealed partial class Leader : Role
     /// </summary>
     private void OnPropose(Propose propose, Turn turn)
     {
-        var isNew = turn.Now - _electedAt < Settings.ElectionTimeoutMax;
+        var isNew = IsNew(turn.Now);
         var level = Replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
             .And(Replica.Levels.IfKnown(new(0, Replica.WantedLibraryLevel), isNew))
             .And(new(propose.Level, propose.LibraryLevel)).And(Replica.Levels.OfLog);
@@ -211,13 +216,29 @@ internal sealed partial class Leader : Role
         else if (Replica.Levels.MustRaise(level) && !_change.IsCommitted)
             turn.Answer(propose.Ticket, new CommandAnswer.NotCommitted("the last configuration is not committed yet"));
         else if (_proposals.Add(propose, _transfer.IsInProgress, turn) && Replica.Levels.MustRaise(level))
-        {
-            var raised = Ledger.Configuration.At(level);
-            Append([_clock.NewEntry(FeatureLevels.KindFor(level), turn.Now, raised)], turn);
-            turn.Note(new Decision.LevelRaised(Log.LastIndex, level));
-            _replication.SendEntries(turn);
-        }
+            AppendLevel(level, turn);
     }
+
+    private void OnRaiseLevel(FeatureLevel level, Turn turn)
+    {
+        if (Refuse(level, turn.Now) is null && _change.IsCommitted && !_transfer.IsInProgress)
+            AppendLevel(level.And(Ledger.Configuration.Levels), turn);
+    }
+
+    private void OnResumeCommit(Turn turn)
+    {
+        Advance(turn);
+        ConcludeChange(turn);
+    }
+
+    private void AppendLevel(FeatureLevel level, Turn turn)
+    {
+        Append([_clock.NewEntry(FeatureLevels.KindFor(level), turn.Now, Ledger.Configuration.At(level))], turn);
+        turn.Note(new Decision.LevelRaised(Log.LastIndex, level));
+        _replication.SendEntries(turn);
+    }
+
+    private bool IsNew(TimeSpan now) => now - _electedAt < Settings.ElectionTimeoutMax;
 
     private void OnFlush(Turn turn)
     {
@@ -369,6 +390,8 @@ internal sealed partial class Leader : Role
         if (!MayCommit(reached))
             return false;
         Replica.CommitTo(reached, turn, _proposals);
+        if (Log.TermAt(Replica.CommitIndex) != Ledger.Term)
+            return false;                       // an earlier leader's entry waits for the state machine
         Replica.History.Committed(turn);
         Replica.Data.Led(turn.Now);
         ConfirmReads(turn);

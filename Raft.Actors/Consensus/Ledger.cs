@@ -83,6 +83,13 @@ public sealed class Ledger
         }
     }
 
+    /// <summary>The index before the entry that raises the log to a feature level, or 0 if it has none.</summary>
+    internal long LastIndexBelow(int level)
+    {
+        var at = _configurations.FindIndex(one => one.Configuration.Level >= level);
+        return at > 0 ? _configurations[at].Index - 1 : 0;
+    }
+
     /// <summary>The cluster's time at the last entry, in milliseconds.</summary>
     public long ClockMs => Log.LastIndex > Log.BaseIndex ? Log[Log.LastIndex].ClockMs : _baseClockMs;
 

@@ -68,6 +68,21 @@ internal sealed class Replica
     /// </summary>
     public Func<IReadOnlyList<LogEntry>, (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed)>? Rehearse { get; init; }
 
+    /// <summary>
+    /// Whether the state machine cannot apply a committed entry yet, or null if it always can. The commit index then
+    /// stays before that entry. That is safe, because a node may learn of a commit at any later time.
+    /// </summary>
+    public Func<LogEntry, bool>? Holds { get; init; }
+
+    /// <summary>The last entry before which <see cref="Holds"/> has stopped the commit index, or 0.</summary>
+    public long HeldAt { get; private set; }
+
+    /// <summary>The commit index that this node would have had then.</summary>
+    public long HeldCommit { get; private set; }
+
+    /// <summary>Whether a leader keeps its proposals waiting, because the state machine changes its version.</summary>
+    public bool HoldsCommands { get; set; }
+
     /// <summary>The time at which this node started.</summary>
     public TimeSpan StartedAt { get; }
 
@@ -271,6 +286,12 @@ internal sealed class Replica
     {
         InvariantViolation.Unless(index <= Ledger.Log.LastIndex,
             $"entry {index} cannot be committed, because the log ends at entry {Ledger.Log.LastIndex}");
+        for (var i = CommitIndex + 1; Holds is not null && i <= index; i++)
+        {
+            if (Holds(Ledger.Log[i]))
+                (HeldAt, HeldCommit, index) = (i, Math.Max(HeldCommit, index), i - 1);
+        }
+
         for (var i = CommitIndex + 1; i <= index; i++)
             turn.Commit(Ledger.Log[i], proposals?.Committed(i, turn.Now) ?? 0);
         CommitIndex = Math.Max(CommitIndex, index);

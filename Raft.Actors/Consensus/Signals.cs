@@ -29,6 +29,9 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>The shares of its memory that the sender has exceeded.</summary>
     public Memory.Shortage Shortage { get; init; }
 
+    /// <summary>See <see cref="PeerEnvelope.StoredVersion"/>.</summary>
+    public int StoredVersion { get; init; }
+
     /// <summary>Where the message came from. Only the effects of the node know what that is.</summary>
     public object? Origin { get; init; }
 
@@ -45,6 +48,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
             UtcMs = envelope.UtcMs,
             History = envelope.History,
             Shortage = envelope.Shortage,
+            StoredVersion = envelope.StoredVersion,
             Origin = origin,
             TraceParent = envelope.TraceParent,
         };
@@ -152,6 +156,17 @@ internal sealed record Propose(
     /// then, so a rejected command does not keep earlier versions from starting.
     /// </summary>
     public int TrialLevel { get; init; }
+}
+
+/// <summary>The leader appends a feature level that activates a version, unless that is not possible now.</summary>
+/// <param name="Level">The level.</param>
+internal sealed record RaiseLevel(FeatureLevel Level) : Signal;
+
+/// <summary>The entry at <see cref="Replica.HeldAt"/> may be ready to be applied now.</summary>
+internal sealed record ResumeCommit : Signal
+{
+    /// <summary>The single instance.</summary>
+    public static readonly ResumeCommit Instance = new();
 }
 
 /// <summary>A client's read. The role only decides when the state machine may answer it.</summary>

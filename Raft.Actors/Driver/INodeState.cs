@@ -26,6 +26,9 @@ internal interface INodeState
     /// <summary>The time of day.</summary>
     WallClock WallClock { get; }
 
+    /// <summary>The versions of the state machine, or null if it cannot have several.</summary>
+    Succession? Succession { get; }
+
     /// <summary>Keeps other histories out.</summary>
     PeerGate Gate { get; }
 

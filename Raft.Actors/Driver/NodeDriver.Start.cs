@@ -71,6 +71,12 @@ internal sealed partial class NodeDriver
     {
         if (_isSuspended)
             return;
+        if (Succession?.WhyLogIsTooOld() is { } tooOld)
+        {
+            Stop(tooOld, null);
+            return;
+        }
+
         _start = start;
         // A node that has given up its log for a repair has only earlier members.
         if (!_repair.IsPending && MemberListCheck.Warning(Settings, Ledger.Configuration) is { } difference)
@@ -97,6 +103,7 @@ internal sealed partial class NodeDriver
             Rehearse = Abilities.Rehearsal is { } own ? new BatchRehearsal(this, own, _observer, _random).Run : null,
             HasWrongClock = member => Abilities.Agenda is not null && WallClock.IsWrong(member),
             WantedLibraryLevel = Abilities.Agenda is null ? 0 : FeatureLevel.Records,
+            Holds = Succession?.Holds,
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };

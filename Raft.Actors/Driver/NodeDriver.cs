@@ -60,6 +60,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _mark = new JournalLossDetector(this, this, effects, images);
         _repair = new StateRepair(this, this, images, _snapshots, _restorer);
         _scrubber = new Scrubber(this, this, images, () => _snapshots.Latest);
+        if (Abilities.Succession is { } versions)
+            Succession = new Succession(this, this, _requests, versions, () => _snapshots.Latest);
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
     }
 
@@ -76,6 +78,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public PeerGate Gate { get; }
 
     public WallClock WallClock { get; }
+
+    public Succession? Succession { get; }
 
     public Serving Serving => _serving.Latest;
 
@@ -332,6 +336,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
         if ((_pool.HandOver() ?? _clocks.HandOver()) is { } transfer)
             _inputs.Add(NodeInput.Of(transfer));
+        if (Succession?.TurnEnded() is { } resumed)
+            _inputs.Add(NodeInput.Of(resumed));
         _timers.Update();
         Gate.TurnEnded();
         _serving.Update();

@@ -42,6 +42,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             LibraryLevel = node.Settings.LibraryLevel,
             UtcMs = node.WallClock.ReadingFor(message),
             History = Replica.History.ClaimFor(to),
+            StoredVersion = node.Succession?.StoredVersion ?? 0,
             Shards = node.Settings.Shard?.Count ?? 0,
             Shortage = node.Memory.Shortage | pool.Shortage,
         };
@@ -71,6 +72,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             effects.RecordSender(received);
             node.Memory.Heard(received.From, received.Shortage);
             node.WallClock.Heard(received);
+            node.Succession?.Heard(received);
             pool.Heard(received);
             return true;
         }

@@ -42,7 +42,10 @@ public sealed class RaftShards
 
     /// <summary>The way of a typed client to the shard of each request.</summary>
     internal ClientRoute ToRoute() =>
-        new(request => ForRequest(request).Client, () => Routes[0].Group.Client, HasFeed: false);
+        new(request => ForRequest(request).Client, () => Routes[0].Group.Client, HasFeed: false)
+        {
+            All = () => Routes.Select(route => route.Client),
+        };
 
     internal static RaftShards Of(IActorRef router) => Routers.TryGetValue(router, out var shards)
         ? shards

@@ -26,6 +26,9 @@ internal sealed record MachineAbilities
     /// <summary>Its timers and effects, or null.</summary>
     public IAgenda? Agenda { get; init; }
 
+    /// <summary>Its versions, or null.</summary>
+    public ISuccession? Succession { get; init; }
+
     /// <summary>Whether it serves no request on the smaller side of two histories.</summary>
     public bool StopsWhenOutnumbered { get; init; }
 

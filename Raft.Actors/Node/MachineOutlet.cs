@@ -19,31 +19,36 @@ internal sealed record EndPause(EffectId Effect) : INoSerializationVerificationN
 /// that lives as long as the node leads.
 /// </summary>
 internal sealed class MachineOutlet(
-    INodeState node, MachineCore machine, NodeLink link, IActorContext actor, NodeSetup setup)
+    INodeState node, MachineVersions versions, NodeLink link, IActorContext actor, NodeSetup setup)
 {
     private readonly ILoggingAdapter _log = actor.GetLogger();
     private readonly LogThrottle _throttle = new(setup.Clock);
     private int? _restores;                     // null while the feed has no state
     private (IActorRef Actor, Role Leader)? _runner;
     private Agenda _told = Agenda.Empty;
+    private MachineClass? _class;               // the one that the feeds and the runner know
+    private Func<Type, Func<object, object>?>? _viewFor;
+
+    private MachineCore Machine => versions.Current.Core;
 
     /// <summary>The machine has got an entry that has not failed.</summary>
     public void Applied(CommandAnswer.Committed done)
     {
-        if (machine.Last.Ordered is { } effect)
+        FollowVersion();
+        if (Machine.Last.Ordered is { } effect)
         {
             UpdateRunner();
             _runner?.Actor.Tell(new EndPause(effect));
         }
 
-        if (machine.Last.Disagreement is { } how && _throttle.Allows(nameof(MachineStep.Disagreement)))
+        if (Machine.Last.Disagreement is { } how && _throttle.Allows(nameof(MachineStep.Disagreement)))
             _log.Warning(
                 "At entry {0} of group {1}, {2}. Either the handler is nondeterministic, or a release has changed it: "
                 + "give a changed command a new Version", done.Index, setup.Group, how);
-        if (machine.Last.Command is null)
+        if (Machine.Last.Command is null)
             return;
-        link.Changes.Applied(machine.Last.CommandBytes, done);
-        link.States.Publish(done.Index, machine.Last, follows: _restores == node.Applier.Hashes.Restores);
+        link.Changes.Applied(Machine.Last.CommandBytes, done with { Result = Machine.Last.ReplyBytes });
+        link.States.Publish(done.Index, Machine.Last, follows: _restores == node.Applier.Hashes.Restores, _viewFor);
         _restores = node.Applier.Hashes.Restores;
     }
 
@@ -65,12 +70,14 @@ internal sealed class MachineOutlet(
     public void Update()
     {
         var hasState = node.HasState;
-        machine.Group = setup.Group;
+        if (hasState)
+            FollowVersion();
         int? restores = hasState ? node.Applier.Hashes.Restores : null;
         if (restores != _restores || hasState != link.States.HasState)
-            link.States.Publish(hasState ? node.Applier.Position : 0, hasState ? machine.Last : null, follows: false);
+            link.States.Publish(
+                hasState ? node.Applier.Position : 0, hasState ? Machine.Last : null, follows: false, _viewFor);
         _restores = restores;
-        if (machine.Last.Agenda.TimerCount > 0)
+        if (Machine.Last.Agenda.TimerCount > 0)
             link.ClockMs = node.ActingLeader?.ClockMs(node.Now)
                 ?? Math.Max(node.Applier.ClockMs, node.Role.Replica.IdleClock.MsOf(node.Ledger.Log.LastTerm));
         UpdateRunner();
@@ -80,17 +87,36 @@ internal sealed class MachineOutlet(
     {
         if (_runner is { } old)
             actor.Stop(old.Actor);
-        (_runner, _told, machine.Attempts) = (null, Agenda.Empty, null);
+        (_runner, _told, Machine.Attempts) = (null, Agenda.Empty, null);
+    }
+
+    /// <summary>After an activation the feeds begin again, and effects get the new handlers.</summary>
+    private void FollowVersion()
+    {
+        var active = versions.Current;
+        if (active == _class)
+            return;
+        if (_class is not null)
+        {
+            _log.Info("Group {0} now runs version {1} of its state machine", setup.Group, active.Number);
+            StopRunner();
+            link.Changes.Replaced();
+        }
+
+        (_class, _restores, active.Core.Group) = (active, null, setup.Group);
+        _viewFor = versions.All.Count > 1 ? reader => versions.ViewOf(active, reader) : null;
     }
 
     private void UpdateRunner()
     {
         var leader = node.ActingLeader;
+        if (leader is not null)
+            FollowVersion();
         if (_runner?.Leader != leader)
             StopRunner();
-        if (leader is null || link.Runner is null || machine.Last.Agenda.HasWorkOf(_told))
+        if (leader is null || link.Runner is null || Machine.Last.Agenda.HasWorkOf(_told))
             return;
-        _runner ??= (actor.ActorOf(link.Runner(machine.Handlers, machine.Attempts = new())), leader);
-        _runner.Value.Actor.Tell(new AgendaChanged(_told = machine.Last.Agenda));
+        _runner ??= (actor.ActorOf(link.Runner(Machine.Handlers, Machine.Attempts = new())), leader);
+        _runner.Value.Actor.Tell(new AgendaChanged(_told = Machine.Last.Agenda));
     }
 }

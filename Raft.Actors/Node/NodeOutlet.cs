@@ -30,7 +30,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
     public override void Started(NodeDriver driver)
     {
         _driver = driver;
-        if (driver.Abilities.Rehearsal is Machines.MachineCore machine)
+        if (driver.Abilities.Rehearsal is Machines.MachineVersions machine)
             (_machine ??= new MachineOutlet(driver, machine, _link, actor, setup)).Update();
         enter(driver.Role);
         Publish();

@@ -20,6 +20,7 @@ internal sealed class StateFeed(TimeProvider time)
     private readonly CancellationTokenSource _ending = new();
     private Reader[] _readers = [];
     private (long Index, MachineStep? Step) _now;
+    private Func<Type, Func<object, object>?>? _viewFor;
     private bool _hasEnded;
 
     /// <summary>Is cancelled when the feed ends.</summary>
@@ -39,9 +40,10 @@ internal sealed class StateFeed(TimeProvider time)
     public bool HasState => _now.Step is not null;
 
     /// <summary>Adds a reader, which begins with the present state.</summary>
-    public Reader Open()
+    /// <param name="machine">The class of the state machine whose state it expects.</param>
+    public Reader Open(Type machine)
     {
-        var reader = new Reader(this);
+        var reader = new Reader(this, machine);
         lock (_gate)
             _readers = [.. _readers, reader];
         return reader;
@@ -51,15 +53,18 @@ internal sealed class StateFeed(TimeProvider time)
     /// <param name="index">Its position.</param>
     /// <param name="step">The step, or null while the node has no valid state.</param>
     /// <param name="follows">Whether only its command has changed the state since the last step.</param>
-    public void Publish(long index, MachineStep? step, bool follows)
+    /// <param name="viewFor">See <see cref="MachineVersions.ViewOf"/>. Null if no reader needs a conversion.</param>
+    public void Publish(long index, MachineStep? step, bool follows, Func<Type, Func<object, object>?>? viewFor = null)
     {
         lock (_gate)
         {
             // A node that starts again from its snapshot must not take its readers back in time.
             follows &= _now.Step is not null;
             _now = index < _now.Index ? (_now.Index, null) : (index, step);
-            foreach (var reader in _hasEnded && step is not null ? [] : _readers)
+            // Also after the end, no change may wait that is of another class than the view.
+            foreach (var reader in _hasEnded && step is not null && viewFor == _viewFor ? [] : _readers)
                 reader.Add(index, follows ? step : null);
+            _viewFor = viewFor;
         }
 
         Array.ForEach(_readers, static reader => reader.Wake());
@@ -81,12 +86,29 @@ internal sealed class StateFeed(TimeProvider time)
         Close();
     }
 
-    internal sealed class Reader(StateFeed feed) : IDisposable
+    /// <summary>
+    /// A reader for a successor that is not active yet gets whole states, which it converts itself. It rests after
+    /// each, so that a large state takes at most a quarter of a core.
+    /// </summary>
+    internal sealed class Reader(StateFeed feed, Type machine) : IDisposable
     {
         private readonly Queue<(long Index, MachineStep Step)> _waiting = new();
         private TaskCompletionSource<bool>? _more;
         private long _bytes;
         private bool _needsState = true;
+        private (long Since, TimeSpan Length) _rest;
+
+        /// <summary>Whether it has converted a state recently, and would have to convert the next one too.</summary>
+        public bool NeedsRest
+        {
+            get
+            {
+                if (_rest == default || feed._time.GetElapsedTime(_rest.Since) >= _rest.Length)
+                    return false;
+                lock (feed._gate)
+                    return !feed._hasEnded && feed._viewFor?.Invoke(machine) is not null;
+            }
+        }
 
         /// <summary>Waits for the next change. Returns null if the feed has ended.</summary>
         public async ValueTask<RaftChange<TState>?> Next<TState>(CancellationToken cancel)
@@ -94,14 +116,18 @@ internal sealed class StateFeed(TimeProvider time)
             while (true)
             {
                 cancel.ThrowIfCancellationRequested();
-                Task more;
+                Task? more = null;
+                Func<object, object>? convert;
+                RaftChange<object>? change;
                 lock (feed._gate)
                 {
-                    if (Take<TState>() is var change && (change is not null || feed._hasEnded))
-                        return change;
-                    more = (_more = feed._time.NewSource<bool>()).Task;
+                    convert = feed._viewFor?.Invoke(machine);
+                    if ((change = Take(isWhole: convert is not null)) is null && !feed._hasEnded)
+                        more = (_more = feed._time.NewSource<bool>()).Task;
                 }
 
+                if (more is null)
+                    return change is null ? null : Typed<TState>(change, convert);
                 await more.WaitAsync(cancel).ConfigureAwait(false);
                 await feed._time.Resume();
             }
@@ -130,18 +156,30 @@ internal sealed class StateFeed(TimeProvider time)
 
         private static long SizeOf(MachineStep step) => step.CommandBytes.Length + step.ReplyBytes.Length;
 
-        private RaftChange<TState>? Take<TState>()
+        private RaftChange<TState> Typed<TState>(RaftChange<object> change, Func<object, object>? convert)
         {
+            if (convert is null)
+                return new(change.Index, (TState)change.State, change.Command, change.Reply);
+            var begun = feed._time.GetTimestamp();
+            var state = (TState)convert(change.State);
+            _rest = (begun, feed._time.GetElapsedTime(begun) * 4);
+            return new(change.Index, state, null, null);
+        }
+
+        private RaftChange<object>? Take(bool isWhole)
+        {
+            if (isWhole && _waiting.Count > 0)
+                Add(0, null);
             if (_needsState && feed._now is (var index, { } whole))
             {
                 _needsState = false;
-                return new(index, (TState)whole.State, null, null);
+                return new(index, whole.State, null, null);
             }
 
             if (!_waiting.TryDequeue(out var next))
                 return null;
             _bytes -= SizeOf(next.Step);
-            return new(next.Index, (TState)next.Step.State, next.Step.Command, next.Step.Reply);
+            return new(next.Index, next.Step.State, next.Step.Command, next.Step.Reply);
         }
     }
 }

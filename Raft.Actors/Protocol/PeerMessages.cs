@@ -41,6 +41,9 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// <summary>The sender's number of shards; 0 if its group is no shard, and from earlier versions.</summary>
     public int Shards { get; init; }
 
+    /// <summary>The oldest version of its state machine that the sender needs to start; 0 without successors.</summary>
+    internal int StoredVersion { get; init; }
+
     /// <summary>The shares of its memory that the sender has exceeded.</summary>
     internal Memory.Shortage Shortage { get; init; }
 }

@@ -181,6 +181,10 @@ internal sealed class TypedBytes
     public static ReadOnlyMemory<byte> Refusal(string problem) =>
         new CompactWriter().Byte(RefusalVersion).Text(problem).Written;
 
+    /// <summary>Writes what a client gets in place of the answer to a command that is applied.</summary>
+    public static ReadOnlyMemory<byte> LostAnswer(string problem) =>
+        new CompactWriter().Byte(LostAnswerVersion).Text(problem).Written;
+
     /// <summary>Whether the bytes are a <see cref="Refusal"/>. Then the state machine did nothing.</summary>
     public static bool IsRefusal(ReadOnlyMemory<byte> written) => written.Span is [RefusalVersion, ..];
 
@@ -235,8 +239,7 @@ internal sealed class TypedBytes
 
     /// <summary>Writes the answer to a command. The command is applied, also if its answer cannot be written.</summary>
     public ReadOnlyMemory<byte> WriteAnswer(object answer, Type declared, bool asJson) => asJson
-        ? TryWrite(answer, declared, asJson, Purpose.Answer, out var problem)
-            ?? new CompactWriter().Byte(LostAnswerVersion).Text(problem).Written
+        ? TryWrite(answer, declared, asJson, Purpose.Answer, out var problem) ?? LostAnswer(problem)
         : Write(answer, declared, asJson, Purpose.Answer);      // all versions must answer with the same bytes
 
     /// <summary>Writes the answer to a query, or the reason why it cannot be written.</summary>

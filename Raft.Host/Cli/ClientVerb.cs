@@ -31,7 +31,6 @@ internal abstract class ClientVerb : Verb
     {
         Description = "Time limit for the whole request, such as 500ms or 2s",
         HelpName = "TIME",
-        DefaultValueFactory = _ => "5s",
     };
 
     private readonly AccessOptions _access = new();
@@ -45,6 +44,7 @@ internal abstract class ClientVerb : Verb
         Add(_nodes);
         Add(GroupOption);
         GroupOption.Hidden = !IsForAnyGroup;
+        _timeout.DefaultValueFactory = _ => DefaultTimeout;
         Add(_timeout);
         _access.AddTo(this);
         _common = Options.Count;
@@ -52,6 +52,9 @@ internal abstract class ClientVerb : Verb
 
     /// <summary>Whether it needs no key-value store, and so works on an embedded group too.</summary>
     protected virtual bool IsForAnyGroup => false;
+
+    /// <summary>The default of <c>--timeout</c>.</summary>
+    protected virtual string DefaultTimeout => "5s";
 
     /// <summary>Whether the nodes are those of an application.</summary>
     protected bool IsEmbedded => _embedded is not null;

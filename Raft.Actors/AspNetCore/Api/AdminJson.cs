@@ -18,6 +18,7 @@ namespace Raft.AspNetCore;
 [JsonSerializable(typeof(LogBody))]
 [JsonSerializable(typeof(HashBody))]
 [JsonSerializable(typeof(EffectIdsBody))]
+[JsonSerializable(typeof(VersionBody))]
 [JsonSerializable(typeof(FeedFrame))]
 [JsonSerializable(typeof(DashboardBody))]
 [JsonSerializable(typeof(ProblemBody))]

@@ -4,6 +4,7 @@
 import { Contents } from "./contents.js";
 import { byId, count, el, set, setText } from "./dom.js";
 import { Overview } from "./overview.js";
+import { Version } from "./version.js";
 
 const TITLES = {
   overview: "Overview", effects: "Effects", timers: "Timers", failures: "Failures", state: "State", journal: "Journal",
@@ -24,6 +25,8 @@ export class Application {
     byId("views").append(...this.tabs.values());
     byId("views").hidden = false;
     this.overview = new Overview(kind, live, (activity) => this.#count(activity));
+    if (kind === "machine")
+      this.version = new Version(byId("application"), isAdmin);
     this.contents = new Contents(isAdmin);
     document.querySelector(".card.store").replaceWith(this.contents.element);
     addEventListener("hashchange", () => this.#open());

@@ -40,6 +40,13 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             AddForGroup(routes, Group, route.Method, route.Path, route.OnlyLooks, route.Serve);
         foreach (var route in AdminRoute.OfAnyNode)
             AddForGroup(routes, Member, route.Method, route.Path, route.OnlyLooks, route.Serve);
+        var versions = new VersionApi(_groups);
+        foreach (var prefix in (string[])[Group, Member])
+        {
+            AddForGroup(routes, prefix, "GET", VersionApi.Path, onlyLooks: true, versions.Get);
+            AddForGroup(routes, prefix, "POST", VersionApi.ActivationPath, onlyLooks: false, versions.Activate);
+        }
+
         foreach (var (method, path, serve) in _contents.Routes)
             AddForGroup(routes, Group, method, path, onlyLooks: false, serve);
     }

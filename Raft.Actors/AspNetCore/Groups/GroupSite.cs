@@ -53,7 +53,7 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
     }
 
     /// <summary>See <see cref="Machine"/>.</summary>
-    public static MachineCore? CoreOf(RaftGroup group) => (MachineOf(group) as RaftMachine)?.Core;
+    public static MachineCore? CoreOf(RaftGroup group) => (MachineOf(group) as RaftMachine)?.Versions.Current.Core;
 
     /// <summary>What the page can show of a group: see <see cref="DashboardBody.Kind"/>.</summary>
     public static string KindOf(RaftGroup group) =>

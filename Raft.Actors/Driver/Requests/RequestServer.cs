@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -67,6 +68,8 @@ internal sealed class RequestServer(
             requests.Answer(ticket, new ReadAnswer.Unavailable(refusal), node.Now);
         else if (rights != 0 && !node.Abilities.HasRights(rights))
             requests.Answer(ticket, RightsChanged.Instance, node.Now);
+        else if (AsksForVersions(read))
+            requests.Answer(ticket, node.Succession!.Versions(), node.Now);
         else if (!_slow.Take(ticket, query))
             requests.Answer(ticket, node.Applier.Answer(query, _slow.Refusal), node.Now);
     }
@@ -96,9 +99,13 @@ internal sealed class RequestServer(
     private bool IsServedByAnyNode(IClientRequest request) => request switch
     {
         ClientRead read => read.Consistency == ReadConsistency.Stale
-            || (Replica.Leader is { } leader && leader != Replica.Self && !IsFasterAt(leader, read)),
+            || (Replica.Leader is { } leader && leader != Replica.Self && !IsFasterAt(leader, read)
+                && !AsksForVersions(read)),
         _ => IsAboutOneNode(request),
     };
+
+    /// <summary>Only the leader hears from all members, so it answers this query.</summary>
+    private bool AsksForVersions(ClientRead read) => node.Succession is not null && RaftVersions.IsQuery(read.Query);
 
     /// <summary>
     /// Whether this node is so far behind that the leader should answer a read. One without a query is a barrier for
@@ -118,6 +125,9 @@ internal sealed class RequestServer(
                 when call.Rights != 0 && !node.Abilities.HasRights(call.Rights):
                 requests.Answer(caller, RightsChanged.Instance);
                 break;
+            case ClientCommand command when node.Succession is { } versions
+                && ActivationOrder.Read(command.Command) is { } activation:
+                return versions.Order(activation, caller);
             case ClientCommand command: return Propose(command, call, caller);
             case OpenSession:
                 var opening = Sessions.OpeningPayload(node.Settings.SessionIdleLimit);
@@ -147,7 +157,8 @@ internal sealed class RequestServer(
     private Propose? Propose(ClientCommand command, ClientCall call, ICaller caller)
     {
         var cost = Admission.CostOf(command.Command);
-        if (Admission.Refuse(command.Command, cost) is { } refusal)
+        var (inactive, first) = node.Succession?.Admit(command.Command) ?? default;
+        if ((inactive ?? Admission.Refuse(command.Command, cost)) is { } refusal)
         {
             requests.Answer(caller, refusal);
             return null;
@@ -157,7 +168,8 @@ internal sealed class RequestServer(
         var trial = node.Applier.IsRehearsed && wanted == 0 ? needed : 0;
         return new Propose(
             requests.Admit(call, caller, node.Now, cost), EntryKind.Command, command.Command, command.Session,
-            command.Sequence, command.Acknowledged, trial == 0 ? needed : 0, wanted)
+            command.Sequence, command.Acknowledged, Math.Max(trial == 0 ? needed : 0, first.Machine), wanted,
+            first.Library)
         {
             TrialLevel = trial,
         };

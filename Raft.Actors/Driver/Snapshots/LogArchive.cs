@@ -55,8 +55,11 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
     {
         if (store is null)
             return (() => { }, () => { });
+        var earlier = node.Succession?.EndOfEarlierVersions(index) ?? 0;
+        if (Log.Parts is [var first, ..] && first.After < earlier)
+            Log.Parts = [];
         var wanted = (long)(stateBytes * node.Settings.ArchiveShare);
-        var added = wanted < node.Settings.ArchivePartBytes ? null : Split(index);
+        var added = wanted < node.Settings.ArchivePartBytes ? null : Split(index, earlier);
         var kept = added is null ? [] : Trim([.. Log.Parts, .. added.Keys], wanted, stateBytes * MostStates, needed);
         Log.Parts = [.. kept.Where(part => !added!.ContainsKey(part))];
         var (files, fresh, failure) = (Files, kept[Log.Parts.Count..], default(Exception));
@@ -108,10 +111,13 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
     }
 
     /// <summary>Divides the entries that the archive lacks, up to an index, into parts.</summary>
-    private OrderedDictionary<ArchivePart, IReadOnlyList<LogEntry>> Split(long index)
+    /// <param name="index">The last entry.</param>
+    /// <param name="earlier">The last entry of earlier versions of the state machine, which it leaves out.</param>
+    private OrderedDictionary<ArchivePart, IReadOnlyList<LogEntry>> Split(long index, long earlier)
     {
         var (log, parts) = (node.Ledger.Log, new OrderedDictionary<ArchivePart, IReadOnlyList<LogEntry>>());
-        var after = Log.Parts is [.., var last] ? last.Last : Math.Max(log.BaseIndex, node.Ledger.EpochStart);
+        var start = Math.Max(earlier, node.Ledger.EpochStart);
+        var after = Log.Parts is [.., var last] ? last.Last : Math.Max(log.BaseIndex, start);
         while (after < index)
         {
             var term = log[after + 1].Term;

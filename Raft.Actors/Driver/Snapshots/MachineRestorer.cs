@@ -167,7 +167,9 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
         }
         catch (InvalidDataException broken) when (DamagedFileException.In(broken) is { } damage)
         {
-            var older = new Lazy<OlderSnapshot?>(() => OlderSnapshot.Find(latest, images, node.Applier.Disk));
+            var older = new Lazy<OlderSnapshot?>(() =>
+                OlderSnapshot.Find(latest, images, node.Applier.Disk) is { } found
+                && node.Succession?.CanReplay(found) != false ? found : null);
             var source = RecoveryOrder.Choose(
                 damage.IsImage ? Loss.Image : Loss.State, at => at == RecoverySource.Older && older.Value is not null);
             if (source != RecoverySource.Older)

@@ -113,6 +113,7 @@ internal sealed class SnapshotManager
         | (Kept.IsDamaged ? SnapshotReasons.Damage : 0)
         | (Kept.IsEmpty && !Replica.Lost.LacksState ? SnapshotReasons.Repair : 0)
         | (Ledger.EpochStart > Kept.Index && AppliedIndex >= Ledger.EpochStart ? SnapshotReasons.Epoch : 0)
+        | (_pace.IsDueForVersion(Latest) ? SnapshotReasons.Version : 0)
         | (_pace.IsOverPlan ? SnapshotReasons.Plan : 0)
         | (_space.NeedsSnapshot ? SnapshotReasons.Space : 0);
 

@@ -71,6 +71,11 @@ internal sealed class SnapshotPace(INodeState node)
         return Allows(entry.Index, latest);
     }
 
+    /// <summary>Whether a version has been activated since the latest snapshot.</summary>
+    public bool IsDueForVersion(LedgerSnapshot? latest) =>
+        node.Succession?.EndOfEarlierVersions(node.Applier.AppliedIndex) is > 0 and var end
+        && end >= (latest?.Snapshot.Index ?? 0) && Allows(node.Applier.AppliedIndex, latest);
+
     /// <summary>Whether a snapshot up to an index would not disturb a node that catches up.</summary>
     public bool Allows(long index, LedgerSnapshot? latest) => IsNearEnd(index, latest) && !IsTransferWorthMore(latest);
 
@@ -91,7 +96,7 @@ internal sealed class SnapshotPace(INodeState node)
                 from = sent.Index;
         }
 
-        return from;
+        return Math.Max(from, node.Succession?.EndOfEarlierVersions(index) ?? 0);
     }
 
     /// <summary>The size of the state. A state machine need not tell it, so the latest image counts too.</summary>

@@ -61,6 +61,9 @@ internal enum SnapshotReasons
     /// <summary>The log and the changes exceed their part of the memory plan.</summary>
     Plan = 128,
 
+    /// <summary>The latest snapshot is from before an activation, so the node still needs the earlier class.</summary>
+    Version = 256,
+
     /// <summary>The reasons that a failure ends too. The others last, and wait for a pause after it.</summary>
     Urgent = Pace | Memory | Caller,
 }

@@ -60,6 +60,7 @@ internal static class PeerCodec
         to.Number(38, envelope.LibraryLevel);
         to.Number(39, envelope.UtcMs);
         to.Number(40, (long)envelope.Shortage);
+        to.Number(45, envelope.StoredVersion);
     }
 
     private static PeerEnvelope ReadEnvelope(WireReader from)
@@ -70,7 +71,7 @@ internal static class PeerCodec
         string? traceParent = null;
         long? epoch = null, level = null;
         HistoryClaim? history = null;
-        int shards = 0, shortage = 0, library = 0;
+        int shards = 0, shortage = 0, library = 0, stored = 0;
         PeerMessage? message = null;
         while (from.Next())
         {
@@ -88,6 +89,7 @@ internal static class PeerCodec
                 case 38: library = from.SmallNumber(); break;
                 case 39: utcMs = from.Number(); break;
                 case 40: shortage = from.SmallNumber(); break;
+                case 45: stored = from.SmallNumber(); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
                     break;
@@ -110,6 +112,7 @@ internal static class PeerCodec
             History = history,
             Shards = shards,
             Shortage = (Memory.Shortage)shortage,
+            StoredVersion = stored,
         };
     }
 

@@ -1,7 +1,7 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>Shows a node the <see cref="Agenda"/> after the last applied entry.</summary>
-internal sealed class AppliedAgenda(MachineCore machine) : IAgenda
+internal sealed class AppliedAgenda(MachineVersions machine) : IAgenda
 {
     public ReadOnlyMemory<byte> Tick { get; } = new MachineEntry(EntryCause.Tick).Write();
 
@@ -19,7 +19,7 @@ internal sealed class AppliedAgenda(MachineCore machine) : IAgenda
 
     public long? FirstDueMs => Now.Timers.Min?.DueMs;
 
-    private Agenda Now => machine.Last.Agenda;
+    private Agenda Now => machine.Current.Core.Last.Agenda;
 
     public long? FirstUtcDueMs(long? aheadMs) => Now.UtcTimers.Min?.DueMs - aheadMs;
 

@@ -38,6 +38,14 @@ internal sealed class Handlers
     /// <summary>The feature level of the highest version among the stored types.</summary>
     public int Level => TypedBytes.LevelBase + _version;
 
+    /// <summary>The types that have a handler.</summary>
+    public IEnumerable<HandledType> All =>
+    [
+        .. _commands.Select(one => new HandledType(MessageKind.Command, one.Key, one.Value.Type, one.Value.Reply)),
+        .. _queries.Select(one => new HandledType(MessageKind.Query, one.Key, one.Value.Type, one.Value.Reply)),
+        .. _effects.Select(one => new HandledType(MessageKind.Effect, one.Key, one.Value.Type, typeof(RaftDone))),
+    ];
+
     /// <summary>Refuses a machine with data beside its state, which no snapshot would have.</summary>
     public static void CheckFields(Type machine)
     {

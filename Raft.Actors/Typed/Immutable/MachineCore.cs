@@ -146,6 +146,9 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
 
     public IMachineImage Capture() => new Image(handlers, Last, Records);
 
+    /// <summary>The image that a converted step will have after its activation.</summary>
+    public IMachineImage ImageOf(MachineStep step) => new Image(handlers, step, isInvariant: true);
+
     public void Restore(Stream image)
     {
         Begin();

@@ -34,6 +34,28 @@ public abstract class RaftMachine<TState> : RaftMachine
         get => (TState)HandlerScope.ToRead(Core).State;
         set => HandlerScope.ToChange(Core).State = value ?? throw new ArgumentNullException(nameof(value));
     }
+
+    /// <summary>
+    /// Lets this class take over from that of the previous release. The old class runs everything until this version is
+    /// activated, so you can roll back until then. The activation converts the state, and the pending timers and
+    /// effects. A new group begins with this class.
+    /// </summary>
+    /// <param name="version">The version of this class. It must be above all that the old class uses.</param>
+    /// <param name="previous">A new instance of the old class, which must behave exactly as it was released.</param>
+    /// <param name="state">
+    /// Converts the state. It runs on each node, on another thread, and must be deterministic. A state that still
+    /// equals the old initial one becomes the initial state of this class instead.
+    /// </param>
+    /// <returns>The succession, to which you add the conversions of commands, queries and effects.</returns>
+    /// <exception cref="InvalidOperationException">This class has a version already.</exception>
+    protected RaftSuccession Succeeds<TOld>(int version, RaftMachine<TOld> previous, Func<TOld, TState> state)
+        where TOld : notnull
+    {
+        ArgumentNullException.ThrowIfNull(previous);
+        ArgumentNullException.ThrowIfNull(state);
+        Succeeds(version);
+        return Follow(new RaftSuccession(previous, old => state((TOld)old)));
+    }
 }
 
 /// <summary>The part of a <see cref="RaftMachine{TState}"/> that does not depend on the type of its state.</summary>
@@ -42,6 +64,7 @@ public abstract class RaftMachine : IObjectMachine
 {
     private long? _size = 0;
     private long _measured = -1;
+    private bool _hasSuccessor;
 
     private protected RaftMachine(object initial, Type state, JsonSerializerOptions? json)
     {
@@ -50,7 +73,17 @@ public abstract class RaftMachine : IObjectMachine
         Core = new MachineCore(new Handlers(TypedBytes.ForStorable(json), state), initial);
     }
 
+    /// <summary>Runs the handlers of this class. It has a state only while this class is the active one.</summary>
     internal MachineCore Core { get; }
+
+    /// <summary>This class and its predecessors. The constructor must have ended.</summary>
+    internal MachineVersions Versions => field ??= new MachineVersions(this);
+
+    /// <summary>The version with which this class begins.</summary>
+    internal int FirstVersion { get; private set; } = 1;
+
+    /// <summary>How this class takes over from its predecessor; null if it has none in this release.</summary>
+    internal RaftSuccession? Succession { get; private set; }
 
     /// <summary>The present command's position in the log, its time, and its GUIDs.</summary>
     protected CommandContext Context => HandlerScope.ToChange(Core).Context;
@@ -61,29 +94,47 @@ public abstract class RaftMachine : IObjectMachine
     /// </summary>
     protected virtual long? EstimatedBytes => null;
 
+    private RaftMachine Active => Versions.Current.Machine;
+
     // A leader asks for each new command, and the state changes only with each batch.
     private long? Size => _measured == Core.Steps ? _size : Measure();
 
     MachineAbilities IStateMachine.Abilities => new()
     {
-        Hashed = this is IHashedState own ? new ScopedHash(Core, own) : null,
-        Immutable = this is IHashedState || StorableTypes.HasHashTable(Core.Handlers.State) ? null : new JsonHash(Core),
+        Hashed = this is IHashedState ? new MachineHash(Versions) : null,
+        Immutable = MachineHash.IsOfJson(this) ? new MachineHash(Versions) : null,
         ChecksSnapshots = () => true,
-        Rehearsal = Core,
-        Agenda = new AppliedAgenda(Core),
-        Configure = members => Core.Records = members.LibraryLevel >= Protocol.FeatureLevel.Records,
+        Rehearsal = Versions,
+        Succession = Versions,
+        Agenda = new AppliedAgenda(Versions),
+        Configure = Versions.Configure,
         Copies = 2,
     };
 
     TypedBytes IObjectMachine.Bytes => Core.Handlers.Bytes;
 
-    object IObjectMachine.State => Core.Last.State;
+    object IObjectMachine.State => Active.Core.Last.State;
 
     bool IObjectMachine.HasSize => Size is not null;
 
-    long IStateMachine.StateBytes => Size ?? 0;
+    long IStateMachine.StateBytes => Active.Size ?? 0;
 
-    int IStateMachine.Level => Core.Handlers.Level;
+    int IStateMachine.Level => Versions.Level;
+
+    /// <summary>
+    /// Says that this class has succeeded one that is deleted now. A node whose data is from before the activation then
+    /// refuses to start. The call stays for as long as this class does.
+    /// </summary>
+    /// <param name="version">The version with which this class was activated, 2 to 1,000,000.</param>
+    /// <exception cref="InvalidOperationException">This class has a version already.</exception>
+    protected void Succeeds(int version)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(version, 2);
+        Core.Handlers.CheckIsOpen();
+        FirstVersion = FirstVersion == 1
+            ? TypeNames.Checked(version, GetType().Name)
+            : throw new InvalidOperationException($"{GetType().Name} can succeed only one class");
+    }
 
     /// <summary>Registers the handler of a command: <c>Command((Deposit deposit) =&gt; …)</c>.</summary>
     /// <param name="handler">
@@ -216,10 +267,22 @@ public abstract class RaftMachine : IObjectMachine
     /// </summary>
     protected virtual bool MayGrow(IAnyRaftCommand command) => true;
 
+    private protected RaftSuccession Follow(RaftSuccession succession)
+    {
+        // Each node needs its own state.
+        if (succession.Previous._hasSuccessor || succession.Previous == this)
+            throw new InvalidOperationException($"The constructor of {GetType().Name} must create its predecessor");
+        succession.Previous._hasSuccessor = true;
+        return Succession = succession;
+    }
+
     void IObjectMachine.Start(Action<string> warn)
     {
-        Core.Handlers.Close(warn);
-        Core.Warn = warn;
+        foreach (var core in Versions.All.Select(one => one.Core))
+        {
+            core.Handlers.Close(warn);
+            core.Warn = warn;
+        }
     }
 
     (object? Command, object? Answer) IObjectMachine.Read(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> answer) =>
@@ -227,51 +290,28 @@ public abstract class RaftMachine : IObjectMachine
             ? (read.Value, Core.Handlers.Bytes.ReadAnswer(answer, handler.Reply).Value ?? default(RaftDone))
             : default;
 
-    int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => TypedBytes.LevelIn(MachineEntry.Read(command).Command);
+    int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => MachineVersions.LevelIn(command);
 
     bool IStateMachine.MayGrow(ReadOnlyMemory<byte> command) =>
-        Core.Handlers.ReadCommand(command).Read.Value is IAnyRaftCommand known
-        && Core.Look(nameof(MayGrow), known, MayGrow, true);
+        Active.Core.Handlers.ReadCommand(command).Read.Value is IAnyRaftCommand known
+            ? Active.Core.Look(nameof(MayGrow), known, Active.MayGrow, true)
+            : Versions.IsEarlier(MessageKind.Command, command);
 
     ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command) =>
-        Core.Apply(context, command);
+        Versions.Apply(context, command);
 
-    ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query) => Core.Query(Core.Last, query);
+    ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query) => Versions.Query(query);
 
     Func<ReadOnlyMemory<byte>>? IStateMachine.QueryInBackground(ReadOnlyMemory<byte> query) =>
-        Core.Handlers.OfQuery(query) is { InBackground: true } && Core.Last is var now
-            ? () => Core.Query(now, query)
-            : null;
+        Versions.QueryInBackground(query);
 
-    IMachineImage IStateMachine.Capture() => Core.Capture();
+    IMachineImage IStateMachine.Capture() => Versions.Capture();
 
-    void IStateMachine.Restore(Stream image) => Core.Restore(image);
+    void IStateMachine.Restore(Stream image) => Versions.Restore(image);
 
     private long? Measure()
     {
         _measured = Core.Steps;
         return _size = Core.Look(nameof(EstimatedBytes), this, static own => own.EstimatedBytes, _size);
-    }
-
-    /// <summary>Version 0.4.0 hashes only the state, so timers and effects count only from their level on.</summary>
-    private sealed class JsonHash(MachineCore core) : IImmutableState
-    {
-        public Func<(ulong Hash, long Bytes)> CaptureHash()
-        {
-            var (state, agenda) = (core.Last.State, core.Records ? core.Last.Agenda : Agenda.Empty);
-            var (handlers, isInvariant) = (core.Handlers, core.Records);
-            return () =>
-            {
-                var own = new StreamedState(handlers.Bytes.Format!, state, handlers.State, isInvariant).Digest;
-                var pending = AgendaHash.Of(agenda, core.Handlers);
-                return (own.Hash + pending.Hash, own.Bytes + pending.Bytes);
-            };
-        }
-    }
-
-    private sealed class ScopedHash(MachineCore core, IHashedState machine) : IHashedState
-    {
-        public ulong StateHash => core.Look(nameof(StateHash), machine, static own => own.StateHash, 0UL)
-            + (core.Records ? core.Last.Agenda.Outline : 0);
     }
 }

@@ -53,12 +53,44 @@ public sealed class InventorySpecs : TestKit
     [Fact]
     public void All_replicas_agree_after_every_fault() => RaftSimulation.Run(
         () => new Inventory(_carrier), AnyCommand, _ => new StockOf("tea"),
-        state => Assert.All(state.Free.Values, free => Assert.True(free >= 0)), seeds: 10);
+        state => Assert.Equal(
+            state.Orders.Values.Sum(order => order.Amount), state.Products.GetValueOrDefault("tea").Reserved),
+        seeds: 10);
 
     [Fact]
     public void A_cluster_of_version_1_can_be_upgraded() => RaftSimulation.Upgrade(
         () => new Version1.Inventory(_carrier), random => new Version1.AddStock("tea", random.Next(9)),
+        () => new Version2.Inventory(_carrier), AnyCommandOfVersion2, seeds: 2);
+
+    [Fact]
+    public void Version_3_succeeds_version_2() => RaftSimulation.Upgrade(
+        () => new Version2.Inventory(_carrier), AnyCommandOfVersion2,
         () => new Inventory(_carrier), AnyCommand, seeds: 2);
+
+    [Fact]
+    public void The_activation_counts_the_reserved_items()
+    {
+        using var cluster = new RaftTestCluster(
+            node => node.Start("inventory", () => new Version2.Inventory(_carrier)));
+        Send(cluster, new Version2.AddStock("tea", 5));
+        Send(cluster, new Version2.Reserve("order-1", "tea", 2));
+        foreach (var node in cluster.Nodes)
+            cluster.Restart(node, Start);
+        var inventory = cluster.WaitForLeader().Group().Client.For<Inventory>();
+
+        cluster.Wait(inventory.Activate(3));
+
+        Assert.Equal(new Product(Free: 3, Reserved: 2), cluster.Wait(inventory.Read(new StockOf("tea"))));
+        cluster.Advance(TimeSpan.FromSeconds(70));
+        Assert.Equal(new Product(Free: 5, Reserved: 0), cluster.Wait(inventory.Read(new StockOf("tea"))));
+    }
+
+    private static IAnyRaftCommand AnyCommandOfVersion2(Random random) => random.Next(3) switch
+    {
+        0 => new Version2.AddStock("tea", random.Next(9), random.Next(1, 3)),
+        1 => new Version2.Reserve($"order-{random.Next(5)}", "tea", random.Next(9)),
+        _ => new Version2.Ship($"order-{random.Next(5)}"),
+    };
 
     private static IAnyRaftCommand AnyCommand(Random random) => random.Next(4) switch
     {

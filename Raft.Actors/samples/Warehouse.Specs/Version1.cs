@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-// Inventory.cs as it was released first. The specs upgrade a cluster from it.
+// Inventory.cs as it was released first. The specs upgrade a cluster from it to version 2.
 namespace Warehouse.Version1;
 
 [RaftType("add-stock")] public sealed record AddStock(string Sku, int Amount) : IRaftCommand<long>;

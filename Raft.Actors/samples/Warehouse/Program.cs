@@ -20,11 +20,20 @@ app.MapPost("/stock", Execute<AddStock>);
 app.MapPost("/reservations", Execute<Reserve>);
 app.MapPost("/shipments", Execute<Ship>);
 app.MapGet("/stock/{sku}", async (string sku, IRaftClient<Inventory> inventory) =>
-    await inventory.TryRead(new StockOf(sku)) switch
+{
+    try
     {
-        { IsAnswered: true } free => Results.Ok(new { free.Value }),
-        var none => Results.Problem($"{none.Outcome}", statusCode: 503),
-    });
+        // Until version 3 is activated, the group answers only the old query.
+        if (!await inventory.IsActive(3))
+            return Results.Ok(new { Value = await inventory.Read(new Warehouse.Version2.StockOf(sku)) });
+        var (free, reserved) = await inventory.Read(new StockOf(sku));
+        return Results.Ok(new { Value = free, reserved });
+    }
+    catch (RaftRequestException none)
+    {
+        return Results.Problem($"{none.Outcome}", statusCode: 503);
+    }
+});
 app.MapGet("/sold-out", (StockWatcher watcher) => watcher.SoldOut);
 app.Run();
 

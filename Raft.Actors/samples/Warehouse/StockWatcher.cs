@@ -12,11 +12,12 @@ public sealed class StockWatcher(IRaftClient<Inventory> inventory) : BackgroundS
     {
         await foreach (var change in inventory.Changes(cancel))
         {
+            var products = change.State.Products;
             SoldOut = change switch
             {
-                { Command: null } => [.. change.State.Free.Where(free => free.Value == 0).Select(free => free.Key)],
+                { Command: null } => [.. products.Where(one => one.Value.Free == 0).Select(one => one.Key)],
                 { Command: Reserve last, Reply: 0L } => SoldOut.Add(last.Sku),
-                _ => SoldOut.Except(SoldOut.Where(sku => change.State.Free[sku] > 0)),
+                _ => SoldOut.Except(SoldOut.Where(sku => products[sku].Free > 0)),
             };
         }
     }

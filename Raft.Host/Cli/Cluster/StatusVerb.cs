@@ -42,6 +42,8 @@ internal sealed class StatusVerb : ClientVerb
         {
             if (view.Autopilot is { } autopilot)
                 WriteError(line, $"autopilot: {autopilot}");
+            if (IsEmbedded && await ActivateVerb.Summary(cluster, view, cancel) is { } versions)
+                WriteError(line, $"state machine: {versions}");
             foreach (var text in ProblemLines.Of(view, GivenNodes(line)))
                 WriteError(line, text);
             if (view.WhyNoLeader() is not { } why)

@@ -375,7 +375,7 @@ public sealed class AnalyzerSpecs
         string[] files =
         [
             "Raft.Actors/samples/Warehouse/Inventory.cs", "Raft.Specs/Embedding/Hall.cs",
-            "Raft.Specs/Pure/Typed/Planner.cs",
+            "Raft.Specs/Pure/Typed/Planner.cs", "Raft.Actors/samples/Warehouse/Version2.cs",
         ];
         const string carrier = "public interface ICarrier { Task Book(string id, string order, CancellationToken c); }";
 

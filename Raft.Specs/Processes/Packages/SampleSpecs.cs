@@ -12,6 +12,25 @@ public sealed class SampleSpecs : IDisposable
 {
     private const int Size = 3;
 
+    /// <summary>The routes that the spec uses, for the first version of the state machine.</summary>
+    private const string FirstProgram = """
+        using Raft.Actors.Hosting;
+        using Raft.Actors.Machines;
+        using Raft.Actors.Protocol;
+        using Warehouse;
+
+        var builder = WebApplication.CreateBuilder(args);
+        builder.Services.AddRaftGroup<Inventory>("inventory", builder.Configuration.GetSection("raft"));
+        builder.Services.AddSingleton<ICarrier, PrintingCarrier>();
+        var app = builder.Build();
+        app.MapHealthChecks("/health/ready", new() { Predicate = check => check.Tags.Contains("ready") });
+        app.MapPost("/stock", async (AddStock add, IRaftClient<Inventory> inventory) =>
+            await inventory.TrySend(add) is var answer && answer.IsCommitted
+                ? Results.Ok(new { answer.Value })
+                : Results.StatusCode(answer.Outcome is CommandAnswer.Unknown ? 504 : 503));
+        app.Run();
+        """;
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
 
     private readonly UserFolder _folder = new();
@@ -80,6 +99,8 @@ public sealed class SampleSpecs : IDisposable
         Assert.Empty(Directory.GetFiles(_folder.Path, "RaftOldNames.g.cs", SearchOption.AllDirectories));
         var first = await File.ReadAllTextAsync(Path.Combine(_folder.Path, "Warehouse.Specs", "Version1.cs"));
         await _folder.Write("Warehouse/Inventory.cs", first.Replace(".Version1;", ";", StringComparison.Ordinal));
+        await _folder.Write("Warehouse/Program.cs", FirstProgram);
+        File.Delete(Path.Combine(_folder.Path, "Warehouse", "StockWatcher.cs"));
         await _folder.Dotnet(["build", "Warehouse", "--no-restore", "-o", "first", .. options]);
     }
 

@@ -23,6 +23,7 @@ internal sealed class Samples(int seed)
             LibraryLevel = s._random.Next(3),
             UtcMs = s.Number(),
             Shards = s._random.Next(40),
+            StoredVersion = s._random.Next(5),
             History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },
         [typeof(OtherHistory)] = s => new OtherHistory(s.Number()),

@@ -57,6 +57,9 @@ public sealed class TestNode
     /// <summary>How long its thread pool seems to be blocked.</summary>
     internal TimeSpan PoolDelay { get; set; }
 
+    /// <summary>How long work on another thread seems to take.</summary>
+    internal TimeSpan BackgroundDelay { get; set; }
+
     /// <summary>Starts a group. <c>RaftGroups.Get(node.System).Start</c> does the same.</summary>
     /// <param name="group">The group's name.</param>
     /// <param name="machine">Creates the state machine.</param>
@@ -78,6 +81,14 @@ public sealed class TestNode
         : _images[group] = new MemoryImages { StateFolder = Path.Combine(_cluster.Folder, Name, group) };
 
     /// <summary>Gives a node of this process its virtual network, disk, timers and random numbers.</summary>
+    private void Deliver(object result, IActorRef to)
+    {
+        if (BackgroundDelay == TimeSpan.Zero)
+            to.Tell(result, ActorRefs.NoSender);
+        else
+            _system?.Scheduler.ScheduleTellOnce(BackgroundDelay, to, result, ActorRefs.NoSender);
+    }
+
     private NodeSetup Surround(NodeSetup setup)
     {
         var world = _cluster.World;
@@ -87,7 +98,7 @@ public sealed class TestNode
         return setup with
         {
             Peers = new TestPeers(world.Network, Name, setup.Group),
-            Background = (work, to) => to.Tell(work(), ActorRefs.NoSender),
+            Background = (work, to) => Deliver(work(), to),
             ShortTimers = Time,
             PoolDelay = () => PoolDelay,
             Images = ImagesOf(setup.Group),

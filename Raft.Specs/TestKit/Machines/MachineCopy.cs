@@ -13,7 +13,7 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
     private const byte Done = 0;
     private const byte Failed = 1;
 
-    private readonly IStateMachine _machine = tested.Create();
+    private readonly IStateMachine _machine = Newest(tested.Create());
     private string? _bug;
 
     MachineAbilities IStateMachine.Abilities => new() { Rehearsal = Own is null ? null : this };
@@ -37,7 +37,7 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
 
     public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader)
     {
-        var rehearsed = Own!.Rehearse(context, command, isInLog, leader);
+        var rehearsed = Own!.Rehearse(WithLevel(context), command, isInLog, leader);
         if (rehearsed.Bug is not null)
             _bug ??= $"At {tested.Describe(command)}, {rehearsed.Failure}\n"
                 + "To reject a command on purpose, throw a CommandFailedException.";
@@ -58,11 +58,22 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
         ? tested.Describe(answer[1..])
         : $"the failure \"{Encoding.UTF8.GetString(answer.Span[1..])}\"";
 
+    /// <summary>A simulated group is a new one, so it begins with the class under test.</summary>
+    private static IStateMachine Newest(IStateMachine machine)
+    {
+        (machine as RaftMachine)?.Versions.Reach(machine.Level);
+        return machine;
+    }
+
+    private CommandContext WithLevel(CommandContext context) => _machine is RaftMachine { Versions: var versions }
+        ? context with { Level = Math.Max(context.Level, versions.LevelOf(versions.Active)) }
+        : context;
+
     private byte[] Execute(CommandContext context, ReadOnlyMemory<byte> command)
     {
         try
         {
-            return [Done, .. _machine.Apply(context, command).Span];
+            return [Done, .. _machine.Apply(WithLevel(context), command).Span];
         }
         catch (CommandFailedException failed)
         {

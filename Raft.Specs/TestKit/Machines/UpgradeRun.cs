@@ -37,19 +37,24 @@ internal sealed record MachineVersion(
     /// <summary>Describes a version of a <see cref="RaftMachine{TState}"/> in the same way.</summary>
     public static MachineVersion Of(string name, Func<RaftMachine> create, Func<Random, IAnyRaftCommand> command)
     {
-        var handlers = create().Core.Handlers;
+        var machine = create();
+        var handlers = machine.Core.Handlers;
         return new MachineVersion(name, create, (group, random) =>
         {
             var sent = command(random);
             return Outcome(sent, group.Client.Execute(handlers.WriteCommand(sent), Timeout));
         })
         {
-            Describe = written => BytesText.Of(handlers, written),
+            Describe = written => BytesText.Of(handlers, ConvertedEntry.Read(written).Payload),
+            Newest = machine.FirstVersion,
         };
 
         static async Task<string?> Outcome(object sent, Task<CommandAnswer> call) =>
             ProblemOf(sent, await call.ConfigureAwait(false));
     }
+
+    /// <summary>The version with which its newest class begins.</summary>
+    public int Newest { get; private init; } = 1;
 
     /// <summary>A command or an answer as text.</summary>
     public required Func<ReadOnlyMemory<byte>, string> Describe { get; init; }
@@ -61,7 +66,7 @@ internal sealed record MachineVersion(
 /// <summary>
 /// Upgrades three nodes one by one, while clients write through all of them, and nodes crash and take snapshots. While
 /// that is possible, each node also goes back once. All versions must give each command the same answer, and no node
-/// may stop.
+/// may stop. A successor is activated at the end, amid the same faults.
 /// </summary>
 internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int seed)
 {
@@ -74,6 +79,9 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     private readonly List<Task<string?>> _calls = [];
     private readonly AgendaCheck? _agendas = next.Create() is RaftMachine latest ? new(latest.Core.Handlers) : null;
     private string? _fault;
+
+    /// <summary>Whose commands a node's clients send. Those of a successor need its activation.</summary>
+    private Func<MachineVersion, MachineVersion> _sender = own => next.Newest > old.Newest ? old : own;
 
     /// <exception cref="MachineFault">The versions cannot run together.</exception>
     public void Run()
@@ -92,6 +100,8 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
                 RollBack(cluster, node);
         }
 
+        if (next.Newest > old.Newest)
+            Activate(cluster);
         _calls.Clear();
         Work(cluster);
         if (_calls.Select(call => call.Result).FirstOrDefault(problem => problem is not null) is { } refused)
@@ -103,6 +113,32 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     {
         _versions[node] = version;
         node.Start("upgraded", () => _machines[node] = new Witness(this, version));
+    }
+
+    /// <summary>Activates the successor while a node crashes, and while some clients still send old commands.</summary>
+    private void Activate(RaftTestCluster cluster)
+    {
+        var limit = TimeSpan.FromMinutes(10);
+        var first = cluster.Start(() => Client().Activate(next.Newest));
+        cluster.Advance(TimeSpan.FromMilliseconds(_random.Next(10)));
+        cluster.Restart(cluster.Nodes[_random.Next(cluster.Nodes.Count)]);
+        _sender = _ => _random.Next(2) == 0 ? old : next;
+        Work(cluster);
+        try
+        {
+            cluster.AdvanceUntil(() => first.IsCompleted, limit);
+            var hasFailed = first.Exception?.InnerException is CommandFailedException;
+            cluster.Wait(hasFailed ? first : Client().Activate(next.Newest), limit);
+        }
+        catch (Exception failed) when (failed is CommandFailedException or RaftRequestException)
+        {
+            throw new MachineFault($"The activation fails: {failed.Message}.");
+        }
+
+        _sender = own => own;
+
+        IRaftClient<RaftMachine> Client() =>
+            cluster.Nodes[_random.Next(cluster.Nodes.Count)].Group().Client.For<RaftMachine>();
     }
 
     // Only a new leader appends what old nodes may not read.
@@ -134,7 +170,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
                 case 1 or 2: cluster.Isolate(node); break;
                 case 3 or 4 or 5: cluster.Heal(); break;
                 case 6 or 7: _ = node.Group().Client.TakeSnapshot(TimeSpan.FromSeconds(1)); break;
-                default: _calls.Add(_versions[node].Execute(node.Group(), _random)); break;
+                default: _calls.Add(_sender(_versions[node]).Execute(node.Group(), _random)); break;
             }
 
             cluster.Advance(TimeSpan.FromMilliseconds(_random.Next(200)));
@@ -220,7 +256,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
         public object State => _machine.State;
 
         /// <summary>What the last entry has done, if the machine has timers and effects.</summary>
-        public MachineStep? Step => (_machine as RaftMachine)?.Core.Last;
+        public MachineStep? Step => (_machine as RaftMachine)?.Versions.Current.Core.Last;
 
         // The run compares the versions itself.
         MachineAbilities IStateMachine.Abilities => _machine.Abilities with { Hashed = null, Immutable = null };

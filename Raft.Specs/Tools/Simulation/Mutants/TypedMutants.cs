@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
+using Raft.Specs.Pure.Consensus;
 using Raft.Specs.Pure.Typed;
 
 namespace Raft.Specs.Simulation.Mutants;
@@ -50,4 +51,12 @@ internal static class TypedMutants
             "LevelIn(command)) == false", "LevelIn(default)) == false"),
         new("dismisses failures that nobody has seen", nameof(FailureList), "failure.Index <= index", "index > 0"),
     }.Select(mutant => mutant with { Spec = nameof(FailureHandlerSpecs) });
+
+    private static IEnumerable<Mutant> OfSuccessors => new Mutant[]
+    {
+        new("appends commands during a conversion", nameof(Leader), " || Replica.HoldsCommands", ""),
+        new("commits an activation before its conversion", nameof(Replica), "index), i - 1);", "index), i);"),
+        new("a leader that converts counts as up to date", nameof(Leader),
+            "if (Log.TermAt(Replica.CommitIndex) != Ledger.Term)", "if (Replica.CommitIndex < 0)"),
+    }.Select(mutant => mutant with { Spec = nameof(HeldEntrySpecs) });
 }

@@ -1,0 +1,52 @@
+using Raft.Actors.Client;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Activates a successor of a <see cref="RaftMachine{TState}"/>, and tells how far its upgrade is. With the client of
+/// shards, each method covers all of them.
+/// </summary>
+public static class RaftActivation
+{
+    /// <summary>
+    /// Whether a version is active, so that you can send its commands and queries. It asks the leader until the answer
+    /// is true, and from then on costs nothing.
+    /// </summary>
+    /// <exception cref="RaftRequestException">The group could not answer. You can ask again.</exception>
+    public static ValueTask<bool> IsActive(
+        this IRaftClient<RaftMachine> client, int version, CancellationToken cancel = default) =>
+        Of(client).IsActive(version, cancel);
+
+    /// <summary>Asks the leader which version is active, and which versions the members still need.</summary>
+    /// <exception cref="RaftRequestException">The group could not answer. You can ask again.</exception>
+    public static Task<RaftVersions> Versions(
+        this IRaftClient<RaftMachine> client, CancellationToken cancel = default) => Of(client).Versions(cancel);
+
+    /// <summary>
+    /// Converts the state, and lets the class of a version take over. You cannot roll back afterwards. Commands and
+    /// timers wait during the conversion, for at most five minutes. A call for an active version does nothing. Shards
+    /// are all rehearsed first, and then activated one after the other.
+    /// </summary>
+    /// <param name="client">The client.</param>
+    /// <param name="version">The version that the class has passed to <c>Succeeds</c>.</param>
+    /// <param name="cancel">Cancels the wait, but not the activation.</param>
+    /// <exception cref="CommandFailedException">The conversion has failed, and has changed nothing.</exception>
+    /// <exception cref="RaftRequestException">
+    /// A member lacks the version or the memory, or the outcome is unknown. You can call it again.
+    /// </exception>
+    public static Task Activate(
+        this IRaftClient<RaftMachine> client, int version, CancellationToken cancel = default) =>
+        Of(client).Activate(version, onlyRehearses: false, cancel);
+
+    /// <summary>
+    /// Lets the leader convert its present state and discard the result. This changes nothing, and no command waits.
+    /// Only the leader needs the new release.
+    /// </summary>
+    /// <inheritdoc cref="Activate"/>
+    public static Task RehearseActivation(
+        this IRaftClient<RaftMachine> client, int version, CancellationToken cancel = default) =>
+        Of(client).Activate(version, onlyRehearses: true, cancel);
+
+    private static VersionCalls Of(IRaftClient<RaftMachine> client) => (client as MachineClient)?.VersionCalls
+        ?? throw new ArgumentException("Only a client from this library knows the versions of a group", nameof(client));
+}

@@ -1,0 +1,72 @@
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Client;
+
+/// <summary>Carries out the calls of <see cref="RaftActivation"/> for one group, or for all shards.</summary>
+/// <param name="groups">Returns the client of each group.</param>
+/// <param name="timeout">The time limit of a query.</param>
+internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<RaftClient>>> groups, TimeSpan timeout)
+{
+    private int _active = 1;                    // a version that is known to be active; none ever ends
+
+    public async ValueTask<bool> IsActive(int version, CancellationToken cancel) =>
+        version <= Volatile.Read(ref _active) || version <= (await Versions(cancel).ConfigureAwait(false)).Active;
+
+    public async Task<RaftVersions> Versions(CancellationToken cancel)
+    {
+        var all = await groups(cancel).ConfigureAwait(false);
+        var versions = Combine(
+            await Task.WhenAll(all.Select(group => VersionsOf(group, timeout, cancel))).ConfigureAwait(false));
+        Volatile.Write(ref _active, Math.Max(_active, versions.Active));
+        return versions;
+    }
+
+    public async Task Activate(int version, bool onlyRehearses, CancellationToken cancel)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(version, ActivationOrder.MaxVersion);
+        var all = (await groups(cancel).ConfigureAwait(false)).ToList();
+        var limit = Driver.Activation.TimeLimit + MachineClient.DefaultTimeout;
+        // One group rehearses as a part of its activation. Among several, a failure must not come after a success.
+        bool[] rounds = onlyRehearses ? [true] : all.Count > 1 ? [true, false] : [false];
+        foreach (var (group, isRehearsal) in rounds.SelectMany(_ => all, (round, group) => (group, round)))
+        {
+            // Without a leader, the call ends after the usual time and not after that of a conversion.
+            await VersionsOf(group, timeout, cancel).ConfigureAwait(false);
+            var order = new ActivationOrder(version, isRehearsal);
+            switch (await group.Execute(order.Write(), limit, cancel).ConfigureAwait(false))
+            {
+                case CommandAnswer.Committed: break;
+                case CommandAnswer.Failed failed: throw new CommandFailedException(failed.Reason);
+                case var other: throw new RaftRequestException(other);
+            }
+        }
+    }
+
+    /// <summary>The versions of one group.</summary>
+    /// <exception cref="RaftRequestException">The group could not answer.</exception>
+    private static async Task<RaftVersions> VersionsOf(RaftClient group, TimeSpan limit, CancellationToken cancel)
+    {
+        var outcome = await group.Read(RaftVersions.Query, ReadConsistency.Linearizable, limit, cancel)
+            .ConfigureAwait(false);
+        var told = outcome is ReadAnswer.Value value
+            ? RaftVersions.Read(value.Result) ?? new RaftVersions(1, 1, 1, [], [])
+            : throw new RaftRequestException(outcome);
+        // During a rolling upgrade the leader may not know the successor that this process has.
+        return group.Link is { Machine: { IsCompletedSuccessfully: true, Result: RaftMachine own }, Members: { } all }
+            && own.FirstVersion > told.Newest && own.Versions.LevelOf(own.FirstVersion) is var level
+                ? told with
+                {
+                    Newest = own.FirstVersion,
+                    NotUpgraded = [.. all.Members.Values.Where(one => one.Level < level).Select(one => one.Node)],
+                }
+                : told;
+    }
+
+    /// <summary>What holds for several groups together.</summary>
+    private static RaftVersions Combine(IReadOnlyList<RaftVersions> all) => new(
+        all.Min(one => one.Active), all.Max(one => one.Newest), all.Min(one => one.Oldest),
+        [.. all.SelectMany(one => one.NotUpgraded).Distinct()],
+        [.. all.SelectMany(one => one.WithOlderData).Distinct()]);
+}

@@ -1,0 +1,183 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// What a node does about the versions of its state machine: it admits only commands that the active version can run,
+/// begins the activations that nobody orders, and tells which versions the members still need.
+/// </summary>
+internal sealed class Succession : ICaller
+{
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Each attempt holds commands back, so a conversion that fails is not tried again soon.</summary>
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(10);
+
+    private readonly INodeState _node;
+    private readonly ISuccession _machine;
+    private readonly Func<LedgerSnapshot?> _latest;
+    private readonly VersionSwitch _switch;
+    private readonly Activation _activation;
+    private readonly Dictionary<NodeId, int> _stored = [];      // the versions of the members' latest snapshots
+    private (Leader Leader, TimeSpan Since)? _ready;            // all members know the newest version
+    private TimeSpan _lookAt = TimeSpan.MinValue;
+    private long _newUpTo;                                      // no entry up to here shows a past; -1 if one does
+
+    /// <param name="node">The node.</param>
+    /// <param name="thread">Its thread.</param>
+    /// <param name="requests">Its requests.</param>
+    /// <param name="machine">The versions of its state machine.</param>
+    /// <param name="latest">Returns its latest durable snapshot, or null.</param>
+    public Succession(
+        INodeState node, INodeThread thread, Requests requests, ISuccession machine, Func<LedgerSnapshot?> latest)
+    {
+        (_node, _machine, _latest, _switch) = (node, machine, latest, new VersionSwitch(node, thread, machine));
+        _activation = new Activation(node, thread, requests, machine, _switch);
+    }
+
+    /// <summary>See <see cref="Replica.Holds"/>. Null if this release has only one class.</summary>
+    public Func<LogEntry, bool>? Holds => _machine.Known.Count > 1 ? _switch.Holds : null;
+
+    /// <summary>The version that this node needs to start, for its peers; 0 if the machine has no successor.</summary>
+    public int StoredVersion => Newest > 1 ? _machine.VersionAt(_latest()?.Snapshot.Configuration.Level ?? 0) : 0;
+
+    private int Newest => _machine.Known[^1];
+
+    private Ledger Ledger => _node.Ledger;
+
+    private int LogLevel => Ledger.Configuration.Level;
+
+    /// <summary>
+    /// The last index before the activation of the version that runs at an entry, or 0 if the log begins later. A
+    /// snapshot with that version drops the entries up to there, so that no follower gets one of a deleted class.
+    /// </summary>
+    public long EndOfEarlierVersions(long index) => Newest == 1 ? 0
+        : Ledger.LastIndexBelow(_machine.LevelOf(_machine.VersionAt(Ledger.ConfigurationAt(index).Level)));
+
+    /// <summary>Why this release has no class for the log of this node, or null.</summary>
+    public string? WhyLogIsTooOld()
+    {
+        var log = Ledger.Log;
+        return _machine.Known[0] == 1 ? null : WhyTooOld(Ledger.ConfigurationAt(log.BaseIndex).Level, Entries());
+
+        IEnumerable<LogEntry> Entries()
+        {
+            for (var index = log.BaseIndex + 1; index <= log.LastIndex; index++)
+                yield return log[index];
+        }
+    }
+
+    /// <summary>Whether this release has the classes for the substitute of a damaged image.</summary>
+    public bool CanReplay(OlderSnapshot older) => older.Snapshot is { Snapshot.Configuration.Level: var level }
+        ? level >= _machine.LevelOf(_machine.Known[0])
+        : WhyTooOld(0, older.Entries) is null;
+
+    /// <summary>Records the version that a member needs to start.</summary>
+    public void Heard(Received received)
+    {
+        if (Newest > 1 && Ledger.Configuration.IsMember(received.From))
+            _stored[received.From] = received.StoredVersion;
+    }
+
+    /// <summary>Takes a leader's order to activate a version. Returns a signal for the role, or null.</summary>
+    public Signal? Order(ActivationOrder order, ICaller caller) => _activation.Begin(order, caller, (Leader)_node.Role);
+
+    /// <summary>Returns the refusal of a command, or else the feature level that the log must get before it.</summary>
+    public (CommandAnswer? Refusal, FeatureLevel Level) Admit(ReadOnlyMemory<byte> command)
+    {
+        if (Newest == 1 || LogLevel >= _machine.LevelOf(Newest))
+            return default;
+        if (WhyLogIsTooOld() is { } reason)
+            return (new CommandAnswer.NotCommitted(reason), default);
+        var version = IsNewGroup() ? Newest : Math.Max(_machine.Active, _machine.VersionAt(LogLevel));
+        return _machine.LaterVersionOf(command, version) is > 0 and var later
+            ? (new CommandAnswer.NeedsUpgrade(
+                $"the command belongs to version {later} of the state machine, which is not active yet: activate it, "
+                + $"or send a command of version {version}", NotUpgraded()), default)
+            : (null, version > 1 ? _activation.LevelOf(version) : default);
+    }
+
+    /// <summary>The answer to <see cref="RaftVersions.Query"/>.</summary>
+    public ReadAnswer.Value Versions()
+    {
+        var active = IsNewGroup() ? Newest : _machine.Active;
+        var stored = Ledger.Configuration.Members.Keys.Select(member => (Member: member, Version: Math.Clamp(
+            member == _node.Settings.Node ? StoredVersion : _stored.GetValueOrDefault(member), 1, active))).ToList();
+        var versions = new RaftVersions(
+            active, Newest, stored.Select(one => one.Version).Append(active).Min(), NotUpgraded(),
+            [.. stored.Where(one => one.Version < active).Select(one => one.Member)]);
+        return new ReadAnswer.Value(versions.Write(), _node.Applier.Position);
+    }
+
+    /// <summary>Takes the next steps after a turn. Returns a signal for the role, or null.</summary>
+    public Signal? TurnEnded()
+    {
+        if (_machine.Known.Count == 1)
+            return null;
+        if (_machine.Active < Newest && _node.Now >= _lookAt)
+            ActivateIfDue();
+        _activation.TurnEnded();
+        _machine.IsNewGroup = IsNewGroup();
+        _node.Role.Replica.HoldsCommands = _activation.HoldsCommands;
+        return _switch.TurnEnded();
+    }
+
+    void ICaller.Answer(ClientAnswer answer) => _lookAt = _node.Now
+        + (answer is CommandAnswer.Failed or CommandAnswer.StateFull ? PauseAfterFailure : LookInterval);
+
+    /// <summary>Why this release has no class for some entries, which follow a feature level; or null.</summary>
+    private string? WhyTooOld(int level, IEnumerable<LogEntry> entries)
+    {
+        foreach (var entry in entries.TakeWhile(_ => level < _machine.LevelOf(_machine.Known[0])))
+        {
+            level = entry.Configuration?.Level ?? level;
+            if (entry.Kind == EntryKind.Command)
+                return _machine.WhyTooOld(level);
+        }
+
+        return null;
+    }
+
+    private List<NodeId> NotUpgraded() => Newest == 1 ? [] :
+    [
+        .. Ledger.Configuration.Members.Keys
+            .Where(member => !_node.Role.Replica.Levels.Of(member).Covers(_activation.LevelOf(Newest))),
+    ];
+
+    private void ActivateIfDue()
+    {
+        if (_node.ActingLeader is not { } leader || _activation.IsInProgress
+            || (IsNewGroup() ? TimeSpan.Zero : _machine.ActivatesAfter) is not { } after)
+            return;
+        var now = _node.Now;
+        _lookAt = now + LookInterval;
+        _ready = leader.Refuse(_activation.LevelOf(Newest), now) is not null ? null
+            : _ready?.Leader == leader ? _ready
+            : (leader, now);
+        if (now - _ready?.Since >= after)
+            _activation.Begin(new ActivationOrder(Newest, IsRehearsal: false), this, leader);
+    }
+
+    /// <summary>
+    /// Whether this release has founded the group, which then begins with the newest version. A group without commands
+    /// is not enough: an empty shard of an earlier release must not end the rollback.
+    /// </summary>
+    private bool IsNewGroup()
+    {
+        var (log, level) = (Ledger.Log, _machine.LevelOf(Newest));
+        if (_newUpTo < 0 || _machine.Active == Newest || log.BaseIndex > 0)
+            return false;
+        for (var index = Math.Min(_newUpTo, _node.Role.Replica.CommitIndex) + 1; index <= log.LastIndex; index++)
+        {
+            var hasPast = log[index].Kind == EntryKind.Command
+                || log[index].Configuration?.Members.Values.Any(one => one.Level > 0 && one.Level < level) == true;
+            _newUpTo = hasPast ? -1 : index;
+            if (hasPast)
+                return false;
+        }
+
+        return _node.Role.Replica.Levels.DoAllHeardKnow(new FeatureLevel(level, 0));
+    }
+}

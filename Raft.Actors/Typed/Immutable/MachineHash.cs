@@ -1,0 +1,36 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The hash of the active class of a <see cref="RaftMachine{TState}"/>. A node asks once which kind of hash its machine
+/// has, so the newest class decides that, and a predecessor that lacks this kind has the hash 0. Version 0.4.0 hashes
+/// only the state, so the timers and effects count from the level for records on.
+/// </summary>
+internal sealed class MachineHash(MachineVersions versions) : IImmutableState, IHashedState
+{
+    private readonly MachineClass[] _withJson = [.. versions.All.Where(one => IsOfJson(one.Machine))];
+
+    /// <summary>The user's hash.</summary>
+    public ulong StateHash => versions.Current is { Machine: IHashedState machine, Core: var core }
+        ? core.Look(nameof(StateHash), machine, static own => own.StateHash, 0UL)
+            + (core.Records ? core.Last.Agenda.Outline : 0)
+        : 0;
+
+    /// <summary>Whether the nodes compare the JSON of a machine's state.</summary>
+    public static bool IsOfJson(RaftMachine machine) =>
+        machine is not IHashedState && !StorableTypes.HasHashTable(machine.Core.Handlers.State);
+
+    public Func<(ulong Hash, long Bytes)> CaptureHash()
+    {
+        if (!_withJson.Contains(versions.Current))
+            return () => default;
+        var core = versions.Current.Core;
+        var (state, agenda) = (core.Last.State, core.Records ? core.Last.Agenda : Agenda.Empty);
+        var (handlers, isInvariant) = (core.Handlers, core.Records);
+        return () =>
+        {
+            var own = new StreamedState(handlers.Bytes.Format!, state, handlers.State, isInvariant).Digest;
+            var pending = AgendaHash.Of(agenda, handlers);
+            return (own.Hash + pending.Hash, own.Bytes + pending.Bytes);
+        };
+    }
+}

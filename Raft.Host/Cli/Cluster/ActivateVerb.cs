@@ -1,0 +1,63 @@
+using System.CommandLine;
+using Raft.AspNetCore;
+using Raft.Host.Client;
+using Raft.Host.Configuration;
+
+namespace Raft.Host.Cli;
+
+/// <summary><c>raft activate VERSION</c>: lets the successor of an application's state machine take over.</summary>
+internal sealed class ActivateVerb : ClientVerb
+{
+    private readonly Argument<int> _version = new("VERSION")
+    {
+        Description = "The version that the new class passes to Succeeds",
+    };
+
+    private readonly Option<bool> _dryRun = new("--dry-run")
+    {
+        Description = "Only let the leader try the conversion. Nothing changes, and no command waits",
+    };
+
+    private readonly Option<bool> _allShards = new("--all-shards")
+    {
+        Description = "Also the other shards of the group. All are rehearsed before the first is activated",
+    };
+
+    public ActivateVerb()
+        : base(
+            "activate",
+            "Convert the state of an application's RaftMachine, and let its new class take over. You cannot roll back "
+                + "afterwards.",
+            "raft activate 3 --nodes shop:8101/raft --group billing --dry-run",
+            "raft activate 3 --nodes shop:8101/raft --group billing")
+    {
+        Add(_version);
+        Add(_dryRun);
+        Add(_allShards);
+    }
+
+    protected override bool IsForAnyGroup => true;
+
+    protected override string DefaultTimeout => "10m";
+
+    /// <summary>The versions in sentences; null without a leader, and if the machine has had no successor.</summary>
+    public static async Task<string?> Summary(ClusterClient cluster, ClusterView view, CancellationToken cancel) =>
+        view.Nodes.FirstOrDefault(node => node.Status?.Role == "leader") is { } leader
+        && await cluster.Ask(leader.Address, HttpMethod.Get, "/v1/version?shards=all", cancel) is { Ok: true } answer
+        && answer.Read(AdminJson.Bodies.VersionBody) is { Newest: > 1 } versions
+            ? versions.Summary
+            : null;
+
+    protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
+    {
+        if (!IsEmbedded)
+            throw new UsageException("--group is missing: only the RaftMachine of an application has versions");
+        using var cluster = Cluster(line);
+        var (version, isDry) = (line.GetValue(_version), line.GetValue(_dryRun));
+        var query = $"dryRun={(isDry ? "true" : "false")}{(line.GetValue(_allShards) ? "&shards=all" : "")}";
+        var path = FormattableString.Invariant($"/v1/version/{version}/activate?{query}");
+        var answer = await cluster.Write(HttpMethod.Post, path, null, null, cancel);
+        return Report(line, answer, output => output.WriteLine(
+            (isDry ? "The conversion works. " : "") + answer.Read(AdminJson.Bodies.VersionBody).Summary));
+    }
+}

@@ -1,0 +1,80 @@
+using System.Net;
+using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Specs.Embedding.Admin;
+using Raft.Specs.Host;
+
+namespace Raft.Specs.Embedding.Succession;
+
+/// <summary>An operator activates the shards of an application with the raft command.</summary>
+public sealed class OperatorSpecs
+{
+    [Fact]
+    public async Task All_shards_are_rehearsed_before_the_first_is_activated()
+    {
+        var conversions = 0;
+        await using var shop = await Upgraded(what =>
+        {
+            if (what == "state" && Interlocked.Increment(ref conversions) == 2)
+                throw new FormatException("a bug");
+        });
+        var billing = shop[0].GetRequiredService<IRaftClient<V3.Billing>>();
+        Assert.False(await billing.IsActive(3));
+
+        var failed = await Run(shop, "activate", "3", "--all-shards");
+        Assert.True(failed.Code == 1 && failed.Error.Contains("a bug", StringComparison.Ordinal), failed.Error);
+        Assert.Equal(
+            "The conversion works. Version 2 is active. Version 3 can be activated.\n",
+            (await Run(shop, "activate", "3", "--dry-run")).Output);
+        Assert.Contains("Version 3 can be activated", (await Run(shop, "status")).Error, StringComparison.Ordinal);
+
+        Assert.StartsWith("Version 3 is active.", (await Run(shop, "activate", "3")).Output, StringComparison.Ordinal);
+        Assert.False(await billing.IsActive(3));
+        await billing.Activate(3);
+        Assert.True(await billing.IsActive(3));
+        await Wait.Until("no shard needs the old class", async () => (await billing.Versions()).Oldest == 3);
+        Assert.Contains("you can delete it", (await Run(shop, "status")).Error, StringComparison.Ordinal);
+        foreach (var path in (string[])["0/activate", "x/activate", "3/activate?dryRun=1", "3/activate?shards=2"])
+        {
+            using var answer = await shop.Send("POST", $"/groups/billing-1/v1/version/{path}");
+            Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
+        }
+    }
+
+    /// <summary>An application with the third release, and two shards with subscriptions of version 2.</summary>
+    internal static async Task<ShopCluster> Upgraded(Action<string> check)
+    {
+        var isUpgraded = false;
+        ShopCluster shop = null!;
+        shop = new ShopCluster
+        {
+            HasNodes = false,
+            Services = services => _ = isUpgraded
+                ? Add<V3.Billing>(services.AddSingleton(check).AddTransient(_ => new V2.Billing(new(), false)))
+                : Add<V2.Billing>(services),
+        };
+        await shop.Start(0);
+        foreach (var email in (string[])["ana", "bob", "eve", "joe"])
+            await shop[0].GetRequiredService<IRaftClient<V2.Billing>>().Send(new V2.Subscribe(email, "Oslo", 1));
+        await shop.Stop(0);
+        isUpgraded = true;
+        await shop.Start(0);
+        return shop;
+
+        IServiceCollection Add<T>(IServiceCollection services)
+            where T : RaftMachine
+        {
+            var raft = new ConfigurationBuilder().AddJsonFile(shop.Settings)
+                .AddCommandLine(["--raft:node=n0", $"--raft:dataFolder={shop.Data(0)}"]).Build().GetSection("raft");
+            services.AddSingleton<Provider>().AddAkka("shop", akka => akka.WithRaftRemoting()
+                .WithRaftShards<T>("billing", 2, raft, request => ((V2.Subscribe)request).Email));
+            return services.AddRaftClient<T>("billing");
+        }
+    }
+
+    private static Task<Cli> Run(ShopCluster shop, params string[] arguments) =>
+        Cli.Run([.. arguments, "--nodes", shop.Root(), "--group", "billing-1", "--token", "admin"]);
+}

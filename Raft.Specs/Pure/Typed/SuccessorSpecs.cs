@@ -1,0 +1,202 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Pure.Typed;
+
+/// <summary>A class must fit its predecessor, so that no message can be read in the wrong shape.</summary>
+public sealed class SuccessorSpecs
+{
+    private static readonly JsonSerializerOptions Other = new();
+
+    private enum Size { Small, Large }
+
+    private enum SameSize { Small, [JsonStringEnumMemberName("Large")] Big, [Since(2)] Huge }
+
+    private enum OtherSize { Small, Medium }
+
+    public static TheoryData<Type, Type, string?> Shapes => new()
+    {
+        { typeof(Line), typeof(SameLine), null },
+        { typeof(RaftMap<string, Line>), typeof(RaftMap<string, SameLine>), null },
+        { typeof((Line, Size?)), typeof((SameLine, SameSize?)), null },
+        { typeof(Line[]), typeof(SameLine[]), null },
+        { typeof(Shape), typeof(SameShape), null },
+        { typeof(double), typeof(decimal), "was a Double, and is a Decimal" },
+        { typeof(int), typeof(Line), "was a Int32" },
+        { typeof(Size), typeof(OtherSize), "has other values" },
+        { typeof(Line), typeof(LongerLine), "LongerLine.Note is new" },
+        { typeof(LongerLine), typeof(Line), "Line.Note is gone" },
+        { typeof(RaftList<Line>), typeof(RaftList<LongerLine>), "Note is new" },
+        { typeof(RaftList<int>), typeof(ImmutableStack<int>), "was a RaftList<Int32>" },
+        { typeof(Shape), typeof(OtherShape), "(Disc).Radius was a Int32" },
+        { typeof(Pay), typeof(PayCents), "different stored names" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Shapes))]
+    public void Types_have_one_shape_if_they_differ_only_by_additions(Type old, Type next, string? difference)
+    {
+        var found = new StoredShape(JsonFormat.OfStorable(null), known: 1).Difference(old, next);
+
+        Assert.True(difference is null ? found is null : found?.Contains(difference, StringComparison.Ordinal), found);
+    }
+
+    [Fact]
+    public void A_stored_name_cannot_change_its_shape_or_that_of_its_reply()
+    {
+        Assert.Matches("Amount was a Double.*Set Version = 2", Refusal(new Next<PayExactly, int>()));
+        Assert.Matches("'pay' has another shape.*was a Int32, and is a Int64", Refusal(new Next<PayForLong, long>()));
+    }
+
+    [Fact]
+    public void A_conversion_must_lead_from_an_old_handler_to_a_new_one()
+    {
+        Assert.Contains("but also a handler", Refusal(new Next<Pay, int>(all => all.Convert((Pay pay) => pay))));
+        Assert.Contains(
+            "version 1 has no handler",
+            Refusal(new Next<PayCents, long>(all => all.Convert((Line _) => new PayCents(1)))));
+        Assert.Contains("no such handler", Refusal(new Next<PayCents, long>(all => all.Convert((Pay pay) => pay))));
+        Assert.Contains(
+            "converts the reply from Int64 back to the Int32",
+            Refusal(new Next<PayCents, long>(all => all.Convert((Pay _) => new PayCents(1)))));
+    }
+
+    [Fact]
+    public void A_successor_needs_a_higher_version_the_same_options_and_its_own_predecessor()
+    {
+        var (second, shared) = (new Next<PayCents, long>(), new First());
+        _ = new Next<Pay, int>(previous: shared);
+
+        Assert.Contains("needs a version above 2", Refusal(new Next<PayCents, long>(previous: second)));
+        Assert.Contains("the same JsonSerializerOptions", Refusal(new Next<Pay, int>(json: Other)));
+        Assert.Throws<InvalidOperationException>(() => new Next<Pay, int>(previous: shared));
+    }
+
+    [Fact]
+    public void A_state_that_a_snapshot_cannot_store_fails_the_rehearsal()
+    {
+        var versions = new Next<Pay, int>(state: _ => new Lossy(1)).Versions;
+        versions.Current.Core.Adopt(new MachineStep(new Ledger(5), Agenda.Empty));
+
+        versions.Prepare(2, isRehearsal: false)();
+        Assert.Throws<UnrestorableStateException>(() => versions.Prepare(2, isRehearsal: true)());
+    }
+
+    [Fact]
+    public void An_image_names_its_version_and_that_of_a_first_class_is_as_without_a_successor()
+    {
+        var next = new Next<Pay, int>();
+        Assert.Equal(ImageOf(new First()), ImageOf(next));
+
+        next.Versions.Reach(1002);
+
+        var refused = Assert.Throws<InvalidDataException>(
+            () => new First().Versions.Restore(new MemoryStream(ImageOf(next))));
+        Assert.Contains("calls Succeeds(version: 2)", refused.Message, StringComparison.Ordinal);
+        var copy = new Next<Pay, int>();
+        copy.Versions.Restore(new MemoryStream(ImageOf(next)));
+        Assert.Equal(2, copy.Versions.Active);
+    }
+
+    [Fact]
+    public void The_parsers_read_what_was_written_and_never_throw()
+    {
+        var random = new Random(79);
+        for (var i = 0; i < 2000; i++)
+        {
+            var order = new ActivationOrder(random.Next(1, ActivationOrder.MaxVersion + 1), random.Next(2) == 0);
+            var versions = new RaftVersions(order.Version, 9, 1, [new NodeId($"n{i}"), new NodeId("b")], []);
+            var entry = new ConvertedEntry(Bytes(), (ReadOnlyMemory<byte>)Bytes());
+            Assert.Equal(order, ActivationOrder.Read(order.Write()));
+            Assert.Equal(versions.Write().ToArray(), RaftVersions.Read(versions.Write())!.Write().ToArray());
+            Assert.Equal(entry.Reply!.Value.ToArray(), ConvertedEntry.Read(entry.Write()).Reply!.Value.ToArray());
+
+            byte[] noise = [(byte)(0xE1 + (i % 3)), .. Bytes()];
+            Assert.InRange(ActivationOrder.Read(noise)?.Version ?? 1, 1, ActivationOrder.MaxVersion);
+            Assert.InRange(RaftVersions.Read(noise)?.Active ?? 1, 0, ActivationOrder.MaxVersion);
+            Assert.InRange(ConvertedEntry.Read(noise).Payload.Length, 0, noise.Length);
+        }
+
+        byte[] Bytes() =>
+            [.. Enumerable.Range(0, random.Next(8)).Select(_ => (byte)(random.Next(256) >> random.Next(8)))];
+    }
+
+    private static string Refusal(RaftMachine machine) =>
+        Assert.Throws<InvalidOperationException>(() => machine.Versions).Message;
+
+    private static byte[] ImageOf(IStateMachine machine)
+    {
+        using var image = new MemoryStream();
+        machine.Capture().WriteTo(image);
+        return image.ToArray();
+    }
+
+    private sealed record Line(string Text, Size Size, Line? Next);
+
+    private sealed record SameLine(
+        SameSize Size, [property: JsonPropertyName("Text")] string Words, SameLine? Next, [Since(2)] int Count = 1);
+
+    private sealed record LongerLine(string Text, Size Size, Line? Next, string Note);
+
+    private abstract record Shape;
+
+    [RaftType("circle")] private sealed record Circle(int Radius) : Shape;
+
+    private abstract record SameShape;
+
+    [RaftType("circle")] private sealed record Ring(int Radius) : SameShape;
+
+    [RaftType("square", Version = 2)] private sealed record Square(int Side) : SameShape;
+
+    private abstract record OtherShape;
+
+    [RaftType("circle")] private sealed record Disc(long Radius) : OtherShape;
+
+    [RaftType("pay")] private sealed record Pay(double Amount) : IRaftCommand<int>;
+
+    [RaftType("pay")] private sealed record PayExactly(decimal Amount) : IRaftCommand<int>;
+
+    [RaftType("pay")] private sealed record PayForLong(double Amount) : IRaftCommand<long>;
+
+    [RaftType("pay", Version = 2)] private sealed record PayCents(long Cents) : IRaftCommand<long>;
+
+    private record Ledger(long Sum);
+
+    /// <summary>Its converter loses the sum.</summary>
+    [RaftType("lossy")]
+    private sealed record Lossy(long Sum) : Ledger(Sum)
+    {
+        [JsonConverter(typeof(Forgetful))]
+        public long Lost { get; init; } = Sum;
+    }
+
+    private sealed class Forgetful : JsonConverter<long>
+    {
+        public override long Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => -1;
+
+        public override void Write(Utf8JsonWriter writer, long value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue(value);
+    }
+
+    private sealed class First : RaftMachine<Ledger>
+    {
+        public First() : base(new(0)) => Command((Pay _) => 0);
+    }
+
+    private sealed class Next<TCommand, TReply> : RaftMachine<Ledger>
+        where TCommand : IRaftCommand<TReply>
+    {
+        public Next(
+            Action<RaftSuccession>? convert = null, RaftMachine<Ledger>? previous = null,
+            JsonSerializerOptions? json = null, Func<Ledger, Ledger>? state = null)
+            : base(new(0), json)
+        {
+            var succession = Succeeds(version: 2, previous ?? new First(), state ?? (old => old));
+            convert?.Invoke(succession);
+            Command((TCommand _) => default(TReply)!);
+        }
+    }
+}
