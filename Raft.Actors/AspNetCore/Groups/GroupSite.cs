@@ -63,6 +63,8 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
     public static string TextOf(RaftGroup group, ReadOnlyMemory<byte> command, bool isWhole = false) =>
         group.Journal?.Describe(command) ?? CommandText.Of(command, group.Name, isWhole);
 
+    public override bool SeesState(HttpContext context) => isAdmin;
+
     public override Task<NodePicture?> Picture(CancellationToken cancel) => GroupNode.PictureOf(client, cancel);
 
     // A status does not carry the version of its process.
