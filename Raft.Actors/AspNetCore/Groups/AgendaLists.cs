@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
-using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
