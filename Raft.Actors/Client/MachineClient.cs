@@ -37,8 +37,10 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     public Props? Proxy { get; init; }
 
     /// <summary>Asks for the versions of the machine, and activates them.</summary>
-    public VersionCalls VersionCalls => field ??= new VersionCalls(
-        async cancel => (await Connect(cancel).ConfigureAwait(false)).Route.All(), _timeout);
+    public VersionCalls VersionCalls => field ??= new VersionCalls(Groups, _timeout);
+
+    /// <summary>The time limit of a request.</summary>
+    public TimeSpan Timeout => _timeout;
 
     /// <summary>The class whose state the change feed has.</summary>
     protected virtual Type Machine => typeof(RaftMachine);
@@ -88,6 +90,10 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             ? new(new ReadAnswer.Unavailable(problem), default)
             : await calls.Read<TReply>(client, query, query.GetType(), options, limit, cancel).ConfigureAwait(false);
     }
+
+    /// <summary>The client of the group, or those of all shards.</summary>
+    public async Task<IEnumerable<RaftClient>> Groups(CancellationToken cancel) =>
+        (await Connect(cancel).ConfigureAwait(false)).Route.All();
 
     public Props ProxyProps() => Proxy ?? GroupActor.Props(new MachineRequests(this), _timeout);
 

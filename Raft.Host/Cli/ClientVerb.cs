@@ -83,6 +83,14 @@ internal abstract class ClientVerb : Verb
     protected ClusterClient Cluster(ParseResult line) =>
         new(_embedded?.Nodes ?? Nodes(line), TimeoutOf(line), _access.Read(line)) { IsEmbedded = IsEmbedded };
 
+    /// <summary>A client for the routes of an application's group, which the paths of its members lack.</summary>
+    protected ClusterClient MachineGroup(ParseResult line) => _embedded is { } group
+        ? new([.. group.Nodes.Select(EmbeddedGroup.Above).Distinct()], TimeoutOf(line), _access.Read(line))
+        {
+            IsEmbedded = true,
+        }
+        : throw new UsageException("--group is missing: this command is for the RaftMachine of an application");
+
     /// <summary>Finds the members of an embedded group, if the command line names one or has a path.</summary>
     protected override async Task<int?> Prepare(ParseResult line, CancellationToken cancel)
     {

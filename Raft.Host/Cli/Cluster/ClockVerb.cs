@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Raft.AspNetCore;
-using Raft.Host.Configuration;
 
 namespace Raft.Host.Cli;
 
@@ -24,9 +23,7 @@ internal sealed class ClockVerb : ClientVerb
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
-        if (!IsEmbedded)
-            throw new UsageException("this command is for a RaftMachine of an application: name it with --group");
-        using var cluster = Cluster(line);
+        using var cluster = MachineGroup(line);
         if (line.GetValue(_reset))
         {
             var done = await cluster.Write(HttpMethod.Post, "/v1/clock/reset", null, null, cancel);

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Raft.AspNetCore;
-using Raft.Host.Configuration;
 using Raft.Host.Output;
 
 namespace Raft.Host.Cli;
@@ -24,9 +23,7 @@ internal sealed class FailuresVerb : ClientVerb
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
-        if (!IsEmbedded)
-            throw new UsageException("this command is for a RaftMachine of an application: name it with --group");
-        using var cluster = Cluster(line);
+        using var cluster = MachineGroup(line);
         var answer = await cluster.Get("/v1/failures", cancel);
         var listed = answer.Ok ? answer.Read(MachineJson.Bodies.FailuresBody) : null;
         var code = Report(line, answer, output => Print(listed!, output));

@@ -169,7 +169,8 @@ public sealed class TimeOfDaySpecs : IDisposable
 
         Assert.Equal([("ahead", ahead), ("soon", ahead)], Agreed().Select(note => (note.Text, note.At)));
         Assert.Contains("raft clock", Assert.Single(_cluster.Log));
-        _cluster.Wait(_cluster.Follower().Group().Client.Execute(MachineOrders.ResetTime("ana"), DiaryCluster.Limit));
+        var back = _cluster.Wait(ClientAt(_cluster.Follower()).ResetUtcNow());
+        Assert.InRange(back, Year - TimeSpan.FromMinutes(1), Year);
         Assert.InRange(Send(new Dated("after")).At, _cluster.UtcNow - Moment, _cluster.UtcNow);
         Assert.Equal(term, Status.Term);
 

@@ -1,0 +1,40 @@
+using Raft.Actors.Client;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>The stored time of day of a <see cref="RaftMachine{TState}"/>.</summary>
+public static class RaftClock
+{
+    /// <summary>
+    /// Sets <see cref="CommandContext.UtcNow"/> to the time that a majority of the voters agrees on, in the group or
+    /// in all shards. Call it after their clocks were ahead, because that time otherwise stands still until they have
+    /// caught up. Later commands then get an earlier time than some before them. The state and the timers stay.
+    /// </summary>
+    /// <param name="client">The client.</param>
+    /// <param name="cancel">Cancels the wait, but not the order.</param>
+    /// <returns>How far the time has gone back, in the shard where that was most; zero if it was not ahead.</returns>
+    /// <exception cref="CommandFailedException">A member has a version of RaftAkka before 0.5.0.</exception>
+    /// <exception cref="RaftRequestException">
+    /// No majority agrees on a time, or the outcome is unknown. You can call it again.
+    /// </exception>
+    /// <exception cref="ArgumentException">The client is not one of this library.</exception>
+    public static async Task<TimeSpan> ResetUtcNow(
+        this IRaftClient<RaftMachine> client, CancellationToken cancel = default)
+    {
+        var own = client as MachineClient ?? throw new ArgumentException("It is no client of a group", nameof(client));
+        var mostMs = 0L;
+        foreach (var group in await own.Groups(cancel).ConfigureAwait(false))
+        {
+            var order = group.Execute(MachineOrders.ResetTime("the application"), own.Timeout, cancel);
+            mostMs = await order.ConfigureAwait(false) switch
+            {
+                CommandAnswer.Committed done => Math.Max(mostMs, MachineOrders.AmountIn(done)),
+                CommandAnswer.Failed failed => throw new CommandFailedException(failed.Reason),
+                var other => throw new RaftRequestException(other),
+            };
+        }
+
+        return TimeSpan.FromMilliseconds(mostMs);
+    }
+}
