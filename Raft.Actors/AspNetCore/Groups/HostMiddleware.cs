@@ -49,9 +49,10 @@ internal static class HostMiddleware
             // A stream of events has no other end.
             return response.StatusCode;
         }
-        catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
+        catch (OperationCanceledException)
+            when (context.RequestAborted.IsCancellationRequested || response.ContentType == "text/event-stream")
         {
-            // It is answered below.
+            // It is answered below. A stream is cancelled before its start if the host stops.
         }
 
         await EndCancelled(context);

@@ -73,7 +73,7 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
         await Expect(page.Locator("#problems")).ToContainTextAsync($"n{(node + 1) % 3}");
         await shop.Stop(node);
         await Expect(page.Locator("#problems")).ToContainTextAsync("The problems are unknown");
-        Assert.Empty(_complaints);
+        Assert.True(_complaints.Count == 0, string.Join('\n', _complaints));
     }
 
     [BrowserFact]
@@ -100,7 +100,7 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
         await Expect(page.Locator("#ring .leader")).ToBeVisibleAsync();
         await Expect(page.Locator("#details")).ToBeHiddenAsync();
         await ShootAll(page, "group-ring");
-        Assert.Empty(_complaints);
+        Assert.True(_complaints.Count == 0, string.Join('\n', _complaints));
     }
 
     [BrowserFact]
@@ -124,7 +124,7 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
         await Expect(viewer.Locator("#contents")).ToContainTextAsync("only for users who may take a backup");
         await Expect(viewer.Locator("#fact-leader")).ToHaveTextAsync("n0");
         Assert.DoesNotContain("account-", await viewer.ContentAsync(), StringComparison.Ordinal);
-        Assert.Empty(_complaints);
+        Assert.True(_complaints.Count == 0, string.Join('\n', _complaints));
     }
 
     [GeneratedRegex(@"\d m?s$")]
@@ -158,7 +158,7 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
             if (line.Type == "error" && !line.Text.Contains("status of 401", StringComparison.Ordinal)
                 && !line.Text.Contains("status of 503", StringComparison.Ordinal)
                 && !line.Text.Contains("net::", StringComparison.Ordinal))
-                _complaints.Add(line.Text);
+                _complaints.Add($"{line.Text} at {line.Location}");
         };
         await page.GotoAsync(address);
         await page.Locator("#token").FillAsync(token);
