@@ -43,6 +43,10 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         ? Nodes.First(node => ReferenceEquals(node.Status, best))
         : null;
 
+    /// <summary>The node that leads the largest side, or null.</summary>
+    internal NodeView? Leader =>
+        Nodes.FirstOrDefault(node => node.Status is { Role: "leader" } && node.Status == Latest);
+
     /// <summary>The answers with the problems of all members, that of <see cref="Collector"/> first.</summary>
     internal IReadOnlyList<StatusBody> Collected { get; init; } = [];
 
@@ -136,6 +140,8 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
     // The leader has the latest information; without one, the node with the latest term. A restored node that nobody
     // follows has a later term than any leader, so the terms alone would mislead.
     private IEnumerable<StatusBody> ByInformation => Nodes.Select(node => node.Status).OfType<StatusBody>()
-        .OrderByDescending(status => status.Leader is not null).ThenByDescending(status => status.Term)
+        .OrderByDescending(status => status.Leader is not null)
+        .ThenByDescending(status => Nodes.Count(node => node.Status is { } other && other.History == status.History))
+        .ThenByDescending(status => status.Term)
         .ThenByDescending(status => status.Role == "leader").ThenByDescending(status => status.LastIndex);
 }

@@ -18,8 +18,8 @@ export const problemItem = ({ code: name, severity, member, message, remedy, com
   command ? el("code", { class: "command" }, command) : "");
 
 /** A {@link Problem} in one line. */
-export const problemLine = ({ severity, message }) =>
-  el("li", { class: toneOf(severity) }, el("span", { class: "severity" }, `${severity}: `), message);
+export const problemLine = ({ severity, member, message }) => el("li", { class: toneOf(severity) },
+  el("span", { class: "severity" }, `${severity}: `), member ? el("b", {}, `${member}: `) : "", message);
 
 /** An item that says why the page has no list. */
 export const notice = (text) => el("li", {}, text);

@@ -216,7 +216,8 @@ internal sealed class MembershipChange(
             return WithoutMajority(first, now);
         var votes = first.Voters.Contains(node);
         // Its operator may just have mended it, so the client tries again until its time is up.
-        if (votes && Configuration.Members.GetValueOrDefault(node)?.Place == added.Place && WhyUnfit(node) is { } unfit)
+        if ((votes || Reconfiguration.IsDone(Configuration, first))
+            && Configuration.Members.GetValueOrDefault(node)?.Place == added.Place && WhyUnfit(node) is { } unfit)
             return Responds(node, now) == true
                 ? new CommandAnswer.Refused(unfit)
                 : new CommandAnswer.NotCommitted(unfit);

@@ -13,6 +13,9 @@ namespace Raft.Actors.Protocol;
 /// </param>
 internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
 {
+    // Longer than the pause of an idle leader's heartbeats.
+    private const long SilentMs = 5000;
+
     /// <summary>The problems that one node knows of, the most severe first.</summary>
     public IReadOnlyList<GroupProblem> Of(NodeStatus status)
     {
@@ -27,24 +30,35 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     /// <param name="answers">The status of each node that has answered. There is at least one.</param>
     public IReadOnlyList<GroupProblem> Of(IReadOnlyList<NodeStatus> answers)
     {
-        // A node without a leader, such as one of another history, is no judge of those that have one.
-        var isLed = answers.Any(one => one.Leader is not null);
+        // Only the largest side that has a leader judges other members. A stray that leads itself would blame them.
+        var judges = answers.Where(one => one.Leader is not null).GroupBy(one => one.History)
+            .MaxBy(side => side.Count())?.ToList() ?? [.. answers];
         var all = answers.OrderBy(one => one.Role != NodeRole.Leader).SelectMany(one => Of(one).Where(
-            problem => !isLed || one.Leader is not null || problem.Member == one.Node)).ToList();
-        if (isLed)
-            return Sorted(all.Where(problem => !IsExplained(problem, all)));
+            problem => judges.Contains(one) || problem.Member == one.Node)).ToList();
+        var leader = judges.Find(one => one.Role == NodeRole.Leader);
+        var members = (leader ?? judges.MaxBy(one => one.LastIndex)!).Configuration;
+        var remedies = new Remedies(Group, members);
+        var unanswered = members.Members.Values.Where(member => answers.All(one => one.Node != member.Node)).Select(
+            member => new Symptom(
+                ProblemCode.MemberSilent, member.Node, $"The node does not respond at {member.Address}."));
+        if (judges[0].Leader is null)
+        {
+            // Without a leader nobody watches the members, and nobody can remove one.
+            const string advice = $"Start it, or check its log, its machine and the network. {Remedies.NoMajority}";
+            return Sorted(all.Select(problem => problem.Symptom.Sentence == ServingSymptoms.NoLeader
+                    ? problem with { Symptom = problem.Symptom with { Member = null } }
+                    : problem)
+                .Concat(unanswered.Select(symptom => remedies.For(symptom with { Advice = advice }))));
+        }
 
-        // Without a leader, nobody watches the members. So those count as silent that have not answered here.
-        var members = answers.MaxBy(one => one.LastIndex)!.Configuration;
-        var silent = members.Members.Values.Where(member => answers.All(one => one.Node != member.Node))
-            .Select(member => new Remedies(Group, members).For(
-                new(ProblemCode.MemberSilent, member.Node, $"The node does not respond at {member.Address}.")
-                {
-                    Advice = $"Start it, or check its log, its machine and the network. {Remedies.NoMajority}",
-                }));
-        return Sorted(all.Select(problem => problem.Symptom.Sentence == ServingSymptoms.NoLeader
-            ? problem with { Symptom = problem.Symptom with { Member = null } }
-            : problem).Concat(silent));
+        // A leader before 0.5.0 reports no symptoms, but says when it has last heard each member.
+        all.AddRange(unanswered.Where(symptom => !all.Exists(one => one.Member == symptom.Member)
+                && leader?.Peers.Any(peer => peer.Node == symptom.Member && !(peer.LastHeardMs < SilentMs)) == true)
+            .Select(remedies.For).ToList());
+        if (leader is not null
+            && WithoutSpareVoter(members.Voters, leader.Node, all.ConvertAll(one => one.Symptom)) is { } bare)
+            all.Add(remedies.For(bare));
+        return Sorted(all.Where(problem => !IsExplained(problem, all)));
     }
 
     /// <summary>The problems that keep a node itself from serving. Those of other members never do.</summary>
@@ -69,7 +83,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     private static bool IsExplained(GroupProblem problem, List<GroupProblem> all) => all.Exists(other =>
         other.Member == problem.Member && (problem.Code, other.Code) is
             (ProblemCode.Diverged, ProblemCode.Outvoted)
-            or (ProblemCode.MemberSilent, ProblemCode.NodeStopped)
+            or (ProblemCode.MemberSilent, ProblemCode.NodeStopped) or (ProblemCode.OtherHistory, ProblemCode.DiskLost)
             or (ProblemCode.MemberLagging, ProblemCode.Starting or ProblemCode.Repairing)
             or (ProblemCode.NoLeader or ProblemCode.NotFounded,
                 ProblemCode.DiskLost or ProblemCode.OtherHistory or ProblemCode.MemberTooOld));
@@ -88,8 +102,10 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         List<Symptom> all = [.. status.Symptoms, .. ServingSymptoms.Of(serving, self, status.Divergence)];
         if (LagOf(status) is { } lag && !all.Exists(one => one.Member == self && one.Code.StopsServing()))
             all.Add(new(ProblemCode.MemberLagging, self, lag));
-        all.AddRange((status.OtherHistories ?? []).Select(other => new Symptom(
-            ProblemCode.OtherHistory, other, $"{self} ignores {other}, {NodeStatus.OfOtherHistory}")));
+        // The alarm outlasts a stranger that has been emptied since.
+        all.AddRange((status.OtherHistories ?? [])
+            .Where(other => !all.Exists(one => one.Code == ProblemCode.DiskLost && one.Member == other))
+            .Select(other => Stranger(status, other)).ToList());
         // The leader hears nothing from a member that it ignores.
         all.RemoveAll(one => one is { Code: ProblemCode.MemberSilent, Member: { } member } && member != self
             && status.OtherHistories?.Contains(member) == true);
@@ -104,6 +120,14 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
             all.Add(bare);
         return all;
     }
+
+    /// <summary>Only a side that serves may advise emptying one of its own members.</summary>
+    private static Symptom Stranger(NodeStatus status, NodeId other) => new(
+        ProblemCode.OtherHistory, other, $"{status.Node} ignores {other}, {NodeStatus.OfOtherHistory}")
+    {
+        Advice = status.Serving.Has(Hindrances.NoLeader | Hindrances.Outnumbered) || other == status.Node
+            || !status.Configuration.IsMember(other) ? Remedies.ChooseHistory : null,
+    };
 
     private string? LagOf(NodeStatus status) => MaxApplyLag switch
     {

@@ -51,7 +51,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "Start the voters that are down, and check that the nodes can connect to each other.", null),
         ProblemCode.Outnumbered => (ChooseHistory, null),
         ProblemCode.OtherHistory => (
-            $"{ChooseHistory} When this member runs with an empty folder:", Add(node)),
+            $"{ChooseHistory} The side without this member has a leader. To keep that side, start this member with an "
+            + "empty folder, and then:", Add(node)),
         ProblemCode.AwaitsVoters => (
             "Start the others with empty data folders, or repeat the command and tell it to run alone.", null),
         ProblemCode.CutOff => ("Check that the nodes can connect to each other in both directions.", null),

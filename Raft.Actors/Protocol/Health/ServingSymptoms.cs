@@ -47,7 +47,8 @@ internal static class ServingSymptoms
             _ when serving.Has(Hindrances.OtherDisk) => (
                 ProblemCode.DiskLost, DiskLost,
                 serving.Has(Hindrances.NoLeader)
-                    ? $"{Remedies.NoMajority} Otherwise add it again, through another node:" : null),
+                    ? $"First start the other voters. {Remedies.NoMajority} When they have a leader, add it again:"
+                    : null),
             { Doubt: { } doubt, IsReady: false } => (
                 ProblemCode.NotFounded, $"{empty} founds no cluster: {doubt}.",
                 "Correct that on the node that has found it, and start that node again."),

@@ -44,7 +44,7 @@ internal sealed class StatusVerb : ClientVerb
                 WriteError(line, $"autopilot: {autopilot}");
             if (IsEmbedded && await ActivateVerb.Summary(cluster, view, cancel) is { } versions)
                 WriteError(line, $"state machine: {versions}");
-            foreach (var text in ProblemLines.Of(view, GivenNodes(line)))
+            foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view)))
                 WriteError(line, text);
             if (view.WhyNoLeader() is not { } why)
                 return ExitCode.Done;
@@ -52,10 +52,16 @@ internal sealed class StatusVerb : ClientVerb
             return ExitCode.NotFound;
         }
 
-        foreach (var text in ProblemLines.Of(view, GivenNodes(line)))
+        foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view)))
             WriteError(line, text);
         return FailWithoutStatus(line, view.Nodes);
     }
+
+    /// <summary>The node that the user has asked may be the one that cannot serve, so this adds the leader.</summary>
+    private string? NodesForCommands(ParseResult line, ClusterView view) =>
+        IsEmbedded || view.Leader is not { Address: var leader } || Nodes(line).Contains(leader)
+            ? GivenNodes(line)
+            : string.Join(',', Nodes(line).Prepend(leader).Select(node => node.AbsoluteUri.TrimEnd('/')));
 
     internal static string Json(IReadOnlyList<NodeView> nodes, IReadOnlyList<GroupProblemBody>? problems = null)
     {

@@ -118,6 +118,34 @@ public sealed class ProblemSpecs : IDisposable
     }
 
     [Fact]
+    public void A_stray_that_leads_itself_does_not_get_the_real_leader_blamed()
+    {
+        using var ward = new Ward("stray");
+        ward.Start();
+        var stray = ward.Join();
+        ward.Secede(stray, calls: ward.Leader);
+        ward.Cluster.Wait(ward.Cluster.Start(
+            () => ward.Leader.Group().Client.Members.AddLearner(Ward.MemberOf(stray), Ward.Limit)));
+        ward.Pass(5);
+
+        Assert.Contains(stray.Group().Problems(), problem => problem.Member?.Value == ward.Leader.Name);
+        Assert.Equal([stray.Name], ProblemsOf(ward).Select(problem => problem.Member).Distinct());
+    }
+
+    [Fact]
+    public void Under_a_leader_that_reports_no_symptoms_a_dead_voter_is_listed_all_the_same()
+    {
+        using var ward = new Ward("old-leader");
+        Faults.Cause(ProblemCode.MemberSilent, ward);
+        ward.Pass(10);
+
+        var problems = new GroupProblems(null).Of(
+            [.. ward.Running.Select(node => node.Group().KnownStatus() with { Symptoms = [] })]);
+
+        Assert.Equal([ProblemCode.NoSpareVoter, ProblemCode.MemberSilent], problems.Select(problem => problem.Code));
+    }
+
+    [Fact]
     public void A_node_that_has_shown_no_status_for_long_is_not_ready()
     {
         using var ward = new Ward("hanging");

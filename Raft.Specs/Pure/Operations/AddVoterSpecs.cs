@@ -73,6 +73,8 @@ public sealed class AddVoterSpecs
 
         Assert.Contains("another history", Assert.IsType<CommandAnswer.Refused>(answer).Reason);
         Assert.True(leader.Ledger.Configuration is { Target: null, Voters.Count: 3, Members.Count: 4 });
+        Assert.IsType<CommandAnswer.NotCommitted>(
+            _site.Ask(leader, Reconfiguration.With(leader.Ledger.Configuration, Spare.Member, votes: false)));
     }
 
     private ClientAnswer? Add(Member member) =>

@@ -138,6 +138,7 @@ internal static class Runbooks
 
     private static void RestoreOne(Shell shell, Machine machine, Slip slip)
     {
+        shell.NextDay();
         machine.MoveFolderAside();
         shell.Restore(machine, slip);
         shell.Start(machine);

@@ -69,6 +69,9 @@ internal sealed class Shell
         (Promised, _today) = (kept, _today.AddDays(1));
     }
 
+    /// <summary>A day passes, so the next restore has a later term and a higher jump.</summary>
+    public void NextDay() => _today = _today.AddDays(1);
+
     /// <summary>Writes through a leader that is ready. Returns the write, or null if none acknowledges it.</summary>
     public Write? Put()
     {
@@ -235,7 +238,7 @@ internal sealed class Shell
 
     private void RestoreByTheBook()
     {
-        _today = _today.AddDays(1);
+        NextDay();
         Array.ForEach(Three, machine => machine.MoveFolderAside());
         Restore(Three[0], Slip.None);
         Array.ForEach(Three, machine => Start(machine, joins: machine != Three[0]));
