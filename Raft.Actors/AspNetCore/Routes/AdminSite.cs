@@ -29,7 +29,7 @@ internal abstract class AdminSite(IRunningNode node, RequestReader requests)
     public virtual Task<NodeStatus?> Status(CancellationToken cancel) => node.Status(cancel);
 
     /// <summary>Whether this client may see text that quotes the state.</summary>
-    public virtual bool SeesState(HttpContext context) => false;
+    public abstract bool SeesState(HttpContext context);
 
     /// <summary>The status as this client may see it.</summary>
     public abstract StatusBody StatusOf(HttpContext context, NodeStatus status);
