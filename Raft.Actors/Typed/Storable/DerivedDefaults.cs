@@ -25,12 +25,17 @@ internal static class DerivedDefaults
     /// <summary>The problems of a finished contract, as sentences with the remedy.</summary>
     public static IEnumerable<string> In(JsonTypeInfo contract) =>
         from member in contract.Properties
-        where JsonContracts.VersionOf(member) > 1 && JsonContracts.ParameterOf(member) is null
+        where JsonContracts.VersionOf(member) > 1 && !IsParameter(contract, member)
         let source = SourceOf(contract, member)
         where source is not null
         select $"{TypeNames.Show(contract.Type)}.{member.Name} has [Since], so it needs a constant default for older "
             + $"data, but its initial value depends on {source.Name}. Make it nullable, and compute the value where "
             + "it is null";
+
+    // A finished contract creates its objects without the constructor, and no longer knows its members' parameters.
+    private static bool IsParameter(JsonTypeInfo contract, JsonPropertyInfo member) =>
+        member.AttributeProvider is MemberInfo own && JsonContracts.ConstructorOf(contract)?.GetParameters()
+            .Any(parameter => own.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)) == true;
 
     private static ParameterInfo? SourceOf(JsonTypeInfo contract, JsonPropertyInfo member)
     {
