@@ -1,5 +1,4 @@
 using Raft.Actors.Protocol;
-using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Machines;
 
