@@ -96,7 +96,7 @@ internal sealed class EffectRunner(
         var hasEnded = done.Outcome is CommandAnswer.Committed
             || (done.Outcome is CommandAnswer.Failed or null && !_agenda.Has(effect.Id));
         var problem = hasEnded ? null
-            : $"Attempt {done.Attempt.Number} of the effect '{effect.Kind}' {IdOf(effect)} has failed: "
+            : $"Attempt {done.Attempt.Number} of the effect {NameOf(effect)} has failed: "
                 + (done.Cause is { } cause ? TextOf(cause) : $"its result is not applied: {done.Outcome}");
         _effects.Ended(done.Attempt, problem, NowMs);
         if (problem is not null && _throttle.Allows(effect.Kind))
@@ -119,6 +119,8 @@ internal sealed class EffectRunner(
         : failure.Message;
 
     private string IdOf(PendingEffect effect) => effect.Id.In(group);
+
+    private string NameOf(PendingEffect effect) => effect.IsUnknown ? IdOf(effect) : $"'{effect.Kind}' {IdOf(effect)}";
 
     private async Task Run(EffectAttempt attempt, IActorRef self)
     {

@@ -138,6 +138,12 @@ internal sealed class JsonFormat
     /// <summary>The stored members of a type; none if it is a collection, or if a converter writes it.</summary>
     public IList<JsonPropertyInfo> MembersOf(Type type) => _options.GetTypeInfo(type).Properties;
 
+    /// <summary>The JSON of the value that a member gets if it is not stored; null if it must be stored.</summary>
+    public string? DefaultOf(Type type, JsonPropertyInfo member) =>
+        member.IsRequired || _options.GetTypeInfo(type).CreateObject?.Invoke() is not { } empty
+            ? null
+            : JsonSerializer.Serialize(member.Get!(empty), _options.GetTypeInfo(member.PropertyType));
+
     /// <summary>Writes an object. Returns the name of its type, and the first version that can read it.</summary>
     public (string Name, int Version) Write(
         object? value, Type declared, IBufferWriter<byte> target, bool refusesNull = false)

@@ -58,6 +58,9 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// <summary>Whether the applied log has the level <see cref="Protocol.FeatureLevel.Records"/>.</summary>
     public bool Records { get; set; }
 
+    /// <summary>Whether it has applied an entry from before that level, whose effects only its handler knows.</summary>
+    public bool HasAppliedUnrecorded { get; private set; }
+
     /// <summary>The step of the last applied entry.</summary>
     public MachineStep Last
     {
@@ -100,6 +103,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
+        HasAppliedUnrecorded |= !Records;
         // The same index and term mean the same log up to here (§5.3).
         if (_rehearsed.TryDequeue(out var known) && known.Context == context)
             Last = known.Step;
@@ -255,6 +259,11 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     {
         public void WriteTo(Stream target)
         {
+            // Only a replay of their entry by the right release can bring these back.
+            if (step.Agenda.Unknown > 0)
+                throw new UnrestorableStateException(
+                    "it would lack pending effects that this release cannot reproduce. Let them end on a node that "
+                    + "knows them, or give them up");
             var state = new StreamedState(handlers.Bytes.Format!, step.State, handlers.State, isInvariant);
             if (handlers.Checks.Refusal(state.DifferenceOnReading()) is { } reason)
                 throw new UnrestorableStateException(reason);

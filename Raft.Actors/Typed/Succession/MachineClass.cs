@@ -72,8 +72,22 @@ internal sealed class MachineClass
         // So a new group has the same state whether or not its nodes still have the previous class.
         if (ValueComparer.AreIdentical(old, Previous!.Core.Initial.State))
             return Core.Initial.State;
-        using var scope = new HandlerScope(Previous.Core, old, Agenda.Empty, null);
-        return Run("the state", () => Machine.Succession!.State(old) ?? throw IsNull());
+        return RunOnState(old);
+    }
+
+    /// <summary>
+    /// A state that equals the initial one is not converted, although commands may have brought it back there. So this
+    /// refuses to activate a used group if that would make a difference.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">It would make a difference.</exception>
+    public void CheckUsedState(object old)
+    {
+        if (ValueComparer.AreIdentical(old, Previous!.Core.Initial.State)
+            && !ValueComparer.AreIdentical(RunOnState(old), Core.Initial.State))
+            throw new InvalidOperationException(
+                $"the state equals the initial one of version {Previous.Number}, so it would become the initial one of "
+                + $"version {Number}, but the conversion gives another. Make these two agree, or activate the version "
+                + "after the next change of the state");
     }
 
     /// <summary>Converts a state of the previous version. Its timers keep their times, and effects their ids.</summary>
@@ -133,6 +147,12 @@ internal sealed class MachineClass
         {
             throw new InvalidOperationException($"{what} cannot be converted: {broken.Message.TrimEnd('.')}", broken);
         }
+    }
+
+    private object RunOnState(object old)
+    {
+        using var scope = new HandlerScope(Previous!.Core, old, Agenda.Empty, null);
+        return Run("the state", () => Machine.Succession!.State(old) ?? throw IsNull());
     }
 
     private void CheckSharedNames(MachineClass earlier)

@@ -67,10 +67,17 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     public Func<Action> Prepare(int version, bool isRehearsal)
     {
         var (from, to) = (_active, At(LevelOf(version)));
-        var source = from.Core.Last;
+        var (source, isUsed) = (from.Core.Last, from.Core.Steps > 0);
         return () =>
         {
-            var step = Between(from, to).Aggregate(source, (before, next) => next.Convert(before));
+            var step = source;
+            foreach (var next in Between(from, to))
+            {
+                if (isRehearsal && isUsed)
+                    next.CheckUsedState(step.State);
+                step = next.Convert(step);
+            }
+
             if (isRehearsal)
                 to.Core.ImageOf(step).WriteTo(Stream.Null);
             return () => _prepared = new Conversion(source, to, step);

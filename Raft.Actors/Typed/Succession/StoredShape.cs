@@ -65,15 +65,24 @@ internal sealed class StoredShape(JsonFormat format, int known)
     private string? CompareMembers(Type old, Type next, string place)
     {
         var before = format.MembersOf(old).ToDictionary(member => member.Name, StringComparer.Ordinal);
-        foreach (var member in format.MembersOf(next).Where(member => JsonContracts.VersionOf(member) <= known))
+        foreach (var member in format.MembersOf(next))
         {
             var path = $"{place}.{member.Name}";
             if (!before.Remove(member.Name, out var same))
-                return $"{path} is new";
+            {
+                if (JsonContracts.VersionOf(member) <= known)
+                    return $"{path} is new";
+                continue;
+            }
+
             if (ConverterOf(same.AttributeProvider) != ConverterOf(member.AttributeProvider))
                 return $"{path} has another JsonConverter";
             if (Compare(same.PropertyType, member.PropertyType, path) is { } found)
                 return found;
+            // The default of a member with [Since] is not stored, so its reader must supply the same one.
+            if (Math.Max(JsonContracts.VersionOf(same), JsonContracts.VersionOf(member)) > 1
+                && format.DefaultOf(old, same) != format.DefaultOf(next, member))
+                return $"{path} has another default, or none";
         }
 
         return before.Keys.FirstOrDefault() is { } gone ? $"{place}.{gone} is gone" : null;
@@ -84,7 +93,7 @@ internal sealed class StoredShape(JsonFormat format, int known)
         var before = TypeNames.Below(old).Where(one => one.Value != old).ToDictionary(StringComparer.Ordinal);
         foreach (var (name, type) in TypeNames.Below(next))
         {
-            if (type == next || TypeNames.Of(type)!.Version > known)
+            if (type == next || (TypeNames.Of(type)!.Version > known && !before.ContainsKey(name)))
                 continue;
             if (!before.Remove(name, out var same))
                 return $"the subclass '{name}' of {place} is new";

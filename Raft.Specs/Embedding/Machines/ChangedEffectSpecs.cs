@@ -1,4 +1,6 @@
+using Raft.Actors;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Till;
@@ -32,6 +34,25 @@ public sealed class ChangedEffectSpecs
     }
 
     [Fact]
+    public void Entries_from_before_the_log_recorded_effects_are_not_replayed_by_a_later_release()
+    {
+        using var cluster = new RaftTestCluster(
+            node => RaftGroups.Get(node.System).Start(
+                "till", RaftSettings.Create(node.System.Settings.Config.GetConfig("raft")) with { LibraryLevel = 1 },
+                () => new Till("", Run)),
+            nodes: 1);
+        Send(cluster, new Buy("ana"));
+        cluster.Restart(cluster.Nodes[0], node => node.Start("till", () => new Till("", Run)));
+        Send(cluster, new Buy("bob"));
+        cluster.Pass(2);
+
+        cluster.Restart(cluster.Nodes[0], node => node.Start("till", () => new Till("m", Run)));
+        cluster.Pass(20);
+
+        Assert.Empty(_calls);
+    }
+
+    [Fact]
     public void A_node_that_cannot_reproduce_large_effects_runs_none_and_raises_the_alarm_until_they_have_ended()
     {
         using var cluster = Start(_ => new Till("c", Run), "raft.max-command-size = 1KiB");
@@ -46,6 +67,7 @@ public sealed class ChangedEffectSpecs
         Assert.All(cluster.Nodes, node => Assert.NotNull(node.Group().Link.Divergence));
         Assert.Contains(cluster.Log, line => line.Contains("this node does not know it"));
         var sound = cluster.Follower();
+        Assert.IsType<CommandAnswer.Refused>(cluster.Wait(sound.Group().Client.TakeSnapshot(DiaryCluster.Limit)));
         cluster.Restart(sound, one => one.Start("till", () => new Till("c", Run)));
         cluster.Pass(1);
         cluster.Wait(sound.Group().Client.TransferLeadership(sound.Group().Settings.Node, DiaryCluster.Limit));

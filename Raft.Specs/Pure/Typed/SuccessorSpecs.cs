@@ -33,6 +33,9 @@ public sealed class SuccessorSpecs
         { typeof(RaftList<int>), typeof(ImmutableStack<int>), "was a RaftList<Int32>" },
         { typeof(Shape), typeof(OtherShape), "(Disc).Radius was a Int32" },
         { typeof(Pay), typeof(PayCents), "different stored names" },
+        { typeof(Euros), typeof(SameEuros), null },
+        { typeof(Euros), typeof(Dollars), "Currency has another default" },
+        { typeof(Euros), typeof(AnyMoney), "Currency has another default, or none" },
     };
 
     [Theory]
@@ -83,6 +86,18 @@ public sealed class SuccessorSpecs
 
         versions.Prepare(2, isRehearsal: false)();
         Assert.Throws<UnrestorableStateException>(() => versions.Prepare(2, isRehearsal: true)());
+    }
+
+    [Fact]
+    public void A_used_state_that_equals_the_initial_one_is_not_replaced_in_silence()
+    {
+        var versions = new Next<Pay, int>(state: old => new Ledger(old.Sum + 1)).Versions;
+        versions.Prepare(2, isRehearsal: true)();
+
+        versions.Current.Core.Adopt(new MachineStep(new Ledger(0), Agenda.Empty));
+
+        var refused = Assert.Throws<InvalidOperationException>(() => versions.Prepare(2, isRehearsal: true)());
+        Assert.Contains("the conversion gives another", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -140,6 +155,14 @@ public sealed class SuccessorSpecs
         SameSize Size, [property: JsonPropertyName("Text")] string Words, SameLine? Next, [Since(2)] int Count = 1);
 
     private sealed record LongerLine(string Text, Size Size, Line? Next, string Note);
+
+    private sealed record Euros(long Amount, [Since(2)] string Currency = "EUR", [Since(2)] Line? Note = null);
+
+    private sealed record SameEuros(long Amount, [Since(2)] string Currency = "EUR", [Since(2)] SameLine? Note = null);
+
+    private sealed record Dollars(long Amount, [Since(2)] string Currency = "USD", [Since(2)] Line? Note = null);
+
+    private sealed record AnyMoney(long Amount, string Currency, [Since(2)] Line? Note = null);
 
     private abstract record Shape;
 
