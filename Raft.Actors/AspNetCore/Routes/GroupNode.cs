@@ -26,7 +26,7 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
 
     Serving IRunningNode.Serving => Serving;
 
-    NodeStatus? IRunningNode.SilentStatus => client != group.Client && client != group.Local ? null
+    NodeStatus? IRunningNode.SilentStatus => client.Link is null ? null
         : group.KnownStatus() is var known && known.Symptoms.Any(one => one.Code == ProblemCode.NodeStopped) ? known
         : known with { Symptoms = [.. known.Symptoms, ServingSymptoms.Hanging(known.Node)] };
 

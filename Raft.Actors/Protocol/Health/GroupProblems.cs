@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 
 namespace Raft.Actors.Protocol;
@@ -139,7 +140,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     };
 
     /// <summary>A group of one or two has no spare voter by design, so this needs a voter that has failed.</summary>
-    private static Symptom? WithoutSpareVoter(IReadOnlyCollection<NodeId> voters, NodeId leader, List<Symptom> all)
+    private static Symptom? WithoutSpareVoter(ImmutableSortedSet<NodeId> voters, NodeId leader, List<Symptom> all)
     {
         var failed = voters.Where(
             voter => voter != leader && all.Exists(one => one.Member == voter && one.Code.TakesVote())).ToList();

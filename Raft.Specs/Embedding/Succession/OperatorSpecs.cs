@@ -57,7 +57,7 @@ public sealed class OperatorSpecs
                 : Add<V2.Billing>(services),
         };
         await shop.Start(0);
-        foreach (var email in (string[])["ana", "bob", "eve", "joe"])
+        foreach (var email in (string[])["ana", "bob", "kim", "max"])    // two for each shard
             await shop[0].GetRequiredService<IRaftClient<V2.Billing>>().Send(new V2.Subscribe(email, "Oslo", 1));
         await shop.Stop(0);
         isUpgraded = true;

@@ -64,7 +64,9 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
         Assert.Equal("node-2 is killed\n", (await Order("kill", "node-2")).Output);
         Assert.Equal("node-3 is killed\n", (await Order("kill", "node-3")).Output);
         const string why = "raft: No leader: 1 of 3 voters responds, 2 are needed. Down: node-2, node-3.\n";
-        await Until("status says why", async () => await Run("status") is { Code: 1 } status && status.Error == why);
+        await Until("status says why", async () => await Run("status") is { Code: 1 } status
+            && status.Error.EndsWith(why, StringComparison.Ordinal)
+            && status.Error.Contains("[member-silent] node-3", StringComparison.Ordinal));
         // On a busy machine the node may answer too late. Then the result is unknown.
         await Until("a write is refused with the reason", async () =>
             await Run("set", "ana", "4") == new Cli(3, "", why));

@@ -1,6 +1,5 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
-using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Operations;
 

@@ -72,7 +72,9 @@ public sealed class RecordedEffectSpecs
         var leader = new LeadingMachine(new Till("cm")) { SpareBytes = 0 };
         leader.Commit(new Buy("ana"));
 
-        var pending = LeadingMachine.Copy(leader.Replay(new Till(emits)), new Till(emits)).Last.Agenda;
+        var replayed = leader.Replay(new Till(emits));
+        var pending = replayed.Last.Agenda;
+        Assert.Throws<UnrestorableStateException>(() => replayed.Capture().WriteTo(Stream.Null));
         foreach (var effect in pending.Effects)
             leader.Commit(new MachineEntry(EntryCause.Effect, Effect: effect.Id).Write());
 
