@@ -11,7 +11,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
 {
     private static readonly TimeSpan AnswerInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SortedDictionary<NodeId, (TimeSpan HeardAt, TimeSpan AnswerAt)> _strangers = [];
+    // Each with the disk that the member of that name had at the time.
+    private readonly SortedDictionary<NodeId, (TimeSpan HeardAt, TimeSpan AnswerAt, long Disk)> _strangers = [];
 
     private enum Sender
     {
@@ -58,7 +59,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         if (signal is not StrangersSeen seen)
             return signal is not Received received || Admits(received);
         foreach (var stranger in seen.Voters.Where(HasRoomFor))
-            _strangers[stranger] = (node.Now, _strangers.GetValueOrDefault(stranger).AnswerAt);
+            _strangers[stranger] = (node.Now, _strangers.GetValueOrDefault(stranger).AnswerAt, DiskOf(stranger));
         Publish();
         return false;
     }
@@ -87,14 +88,15 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     public bool Admits(ClientCall call) =>
         call.History == 0 || (Replica.History.Name is var own && (own == 0 || own == call.History));
 
-    /// <summary>Ends the alarm for the strangers that have become silent.</summary>
+    /// <summary>Ends the alarm for the strangers that have become silent, or have joined with a new disk.</summary>
     public void TurnEnded()
     {
         if (Strangers is null)
             return;
         foreach (var stranger in Strangers)
         {
-            if (node.Now - _strangers[stranger].HeardAt > Memory)
+            var (heardAt, _, disk) = _strangers[stranger];
+            if (node.Now - heardAt > Memory || (DiskOf(stranger) is not 0 and var now && now != disk))
                 _strangers.Remove(stranger);
         }
 
@@ -157,7 +159,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         var known = _strangers.GetValueOrDefault(received.From);
         // An earlier version cannot read the answer.
         var answers = received is { History: not null, Message: not OtherHistory } && now >= known.AnswerAt;
-        _strangers[received.From] = (now, answers ? now + AnswerInterval : known.AnswerAt);
+        _strangers[received.From] = (now, answers ? now + AnswerInterval : known.AnswerAt, DiskOf(received.From));
         // Only an answer proves that the stranger is at the member's address.
         if (received.Message is OtherHistory)
             (node.Role as Leader)?.Peers.GetValueOrDefault(received.From)?.HasOtherHistory = true;
@@ -165,6 +167,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             effects.Reply(received, new OtherHistory(0));
         Publish();
     }
+
+    private long DiskOf(NodeId member) => Ledger.Configuration.Members.GetValueOrDefault(member)?.Incarnation ?? 0;
 
     private bool HasRoomFor(NodeId stranger) =>
         _strangers.Count < MemberRules.MaxMembers || _strangers.ContainsKey(stranger);

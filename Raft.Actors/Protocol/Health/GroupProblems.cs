@@ -31,9 +31,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     /// <param name="answers">The status of each node that has answered. There is at least one.</param>
     public IReadOnlyList<GroupProblem> Of(IReadOnlyList<NodeStatus> answers)
     {
-        // Only the largest side that has a leader judges other members. A stray that leads itself would blame them.
-        var judges = answers.Where(one => one.Leader is not null).GroupBy(one => one.History)
-            .MaxBy(side => side.Count())?.ToList() ?? [.. answers];
+        var judges = JudgesAmong(answers);
         var all = answers.OrderBy(one => one.Role != NodeRole.Leader).SelectMany(one => Of(one).Where(
             problem => judges.Contains(one) || problem.Member == one.Node)).ToList();
         var leader = judges.Find(one => one.Role == NodeRole.Leader);
@@ -78,6 +76,18 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
             && first.Code is ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.MemberNotAdded
                 ? $"{first.Message(withDetail)} {NodeStatus.HistoryAlarm(others)}"
                 : first.Text(withDetail);
+    }
+
+    /// <summary>
+    /// The nodes that may judge other members: those of the largest history, and of these the ones with a leader if any
+    /// has one. A stray that leads itself would blame the others.
+    /// </summary>
+    private static List<NodeStatus> JudgesAmong(IReadOnlyList<NodeStatus> answers)
+    {
+        var side = answers.Where(one => one.History is not null || one.Leader is not null).GroupBy(one => one.History)
+            .MaxBy(nodes => (nodes.Count(), nodes.Max(one => one.Configuration.Voters.Count),
+                nodes.Any(one => one.Leader is not null)))?.ToList() ?? [.. answers];
+        return side.FindAll(one => one.Leader is not null) is [_, ..] led ? led : side;
     }
 
     /// <summary>Whether another entry of the list says the same about a member, or names the cause.</summary>

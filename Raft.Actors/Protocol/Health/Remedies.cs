@@ -22,6 +22,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
     /// <summary>The node whose own address <see cref="Members"/> may lack, and that address; or null.</summary>
     public Member? Own { get; init; }
 
+    private string InCode => Group is null ? "" : " (or with Members.AddVoter)";
+
     /// <summary>Adds the cure to a symptom.</summary>
     public GroupProblem For(Symptom symptom)
     {
@@ -41,18 +43,17 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "wrong, replace it with that of the leader:", $"reset {node}"),
         ProblemCode.Repairing => (AwaitRepair, null),
         ProblemCode.MemberRemoved => ("Use another node, and stop this one. Or add it again:", Add(node)),
-        ProblemCode.DiskLost => (
-            "Add it again while it runs, through another node (or with Members.AddVoter):", Add(node)),
+        ProblemCode.DiskLost => ($"Add it again while it runs, through another node{InCode}:", Add(node)),
         ProblemCode.NotFounded => ("Start all of raft.members.", null),
         ProblemCode.MemberNotAdded => (
-            $"Check its name and address. {NoMajority} Otherwise add it through another node (or with "
-            + "Members.AddVoter):", Add(node)),
+            $"Check its name and address. {NoMajority} Otherwise add it through another node{InCode}:", Add(node)),
         ProblemCode.NoLeader => (
             "Start the voters that are down, and check that the nodes can connect to each other.", null),
         ProblemCode.Outnumbered => (ChooseHistory, null),
         ProblemCode.OtherHistory => (
-            $"{ChooseHistory} The side without this member has a leader. To keep that side, start this member with an "
-            + "empty folder, and then:", Add(node)),
+            "Each side may hold writes that the other lacks, so delete no data folder. The side without this member "
+            + "has a leader. To keep that side, stop this member, move its folder aside, start it empty, and then:",
+            Add(node)),
         ProblemCode.AwaitsVoters => (
             "Start the others with empty data folders, or repeat the command and tell it to run alone.", null),
         ProblemCode.CutOff => ("Check that the nodes can connect to each other in both directions.", null),

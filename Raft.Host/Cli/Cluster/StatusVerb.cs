@@ -57,11 +57,15 @@ internal sealed class StatusVerb : ClientVerb
         return FailWithoutStatus(line, view.Nodes);
     }
 
-    /// <summary>The node that the user has asked may be the one that cannot serve, so this adds the leader.</summary>
-    private string? NodesForCommands(ParseResult line, ClusterView view) =>
-        IsEmbedded || view.Leader is not { Address: var leader } || Nodes(line).Contains(leader)
+    /// <summary>The nodes that the user has asked may be those that cannot serve, so this adds some that can.</summary>
+    private string? NodesForCommands(ParseResult line, ClusterView view)
+    {
+        var able = view.Leader is { } leader ? [leader] : view.Nodes.Where(node => node.Status?.LastIndex > 0);
+        var missing = able.Select(node => node.Address).Except(Nodes(line)).ToList();
+        return IsEmbedded || missing.Count == 0
             ? GivenNodes(line)
-            : string.Join(',', Nodes(line).Prepend(leader).Select(node => node.AbsoluteUri.TrimEnd('/')));
+            : string.Join(',', missing.Concat(Nodes(line)).Select(node => node.AbsoluteUri.TrimEnd('/')));
+    }
 
     internal static string Json(IReadOnlyList<NodeView> nodes, IReadOnlyList<GroupProblemBody>? problems = null)
     {

@@ -161,6 +161,8 @@ internal static class Faults
             ward.Erase(ward.Follower);
             ward.Restart(ward.Follower);
             ward.Type(problem.Command!);
+            ward.Pass(1);
+            Assert.Empty(ward.Leader.Group().Problems());
         });
     }
 

@@ -130,6 +130,11 @@ public sealed class ProblemSpecs : IDisposable
 
         Assert.Contains(stray.Group().Problems(), problem => problem.Member?.Value == ward.Leader.Name);
         Assert.Equal([stray.Name], ProblemsOf(ward).Select(problem => problem.Member).Distinct());
+
+        ward.Running.Except([ward.Leader, stray]).ToList().ForEach(ward.Cluster.Crash);
+        ward.Pass(5);
+        var left = new GroupProblems(null).Of([stray.Group().KnownStatus(), ward.Leader.Group().KnownStatus()]);
+        Assert.Equal(2, left.Count(problem => problem.Code == ProblemCode.MemberSilent));
     }
 
     [Fact]
