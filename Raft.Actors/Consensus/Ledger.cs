@@ -84,9 +84,9 @@ public sealed class Ledger
     }
 
     /// <summary>The index before the entry that raises the log to a feature level, or 0 if it has none.</summary>
-    internal long LastIndexBelow(int level)
+    internal long LastIndexBelow(FeatureLevel level)
     {
-        var at = _configurations.FindIndex(one => one.Configuration.Level >= level);
+        var at = _configurations.FindIndex(one => one.Configuration.Levels.Covers(level));
         return at > 0 ? _configurations[at].Index - 1 : 0;
     }
 

@@ -122,9 +122,6 @@ internal interface IAgenda
     /// <summary>Whether it has effects that this node could not reproduce from their entry's checksum.</summary>
     bool HasUnknownEffects { get; }
 
-    /// <summary>Whether the log records effects now, and this node has applied entries from before that.</summary>
-    bool HasUnrecordedPast { get; }
-
     /// <summary>The stored time of day in Unix milliseconds, or 0.</summary>
     long UtcMs { get; }
 

@@ -71,16 +71,10 @@ internal sealed class SnapshotPace(INodeState node)
         return Allows(entry.Index, latest);
     }
 
-    /// <summary>
-    /// Whether a version has been activated since the latest snapshot, or the log has begun to record effects. In both
-    /// cases the next release should not have to replay the entries before that.
-    /// </summary>
+    /// <summary>Whether the latest snapshot leaves entries that the next release should not replay.</summary>
     public bool IsDueForVersion(LedgerSnapshot? latest) =>
-        ((node.Succession?.EndOfEarlierVersions(node.Applier.AppliedIndex) is > 0 and var end
-                && end >= (latest?.Snapshot.Index ?? 0))
-            || (node.Abilities.Agenda is { HasUnrecordedPast: true }
-                && (latest?.Snapshot.Configuration.LibraryLevel ?? 0) < FeatureLevel.Records))
-        && Allows(node.Applier.AppliedIndex, latest);
+        node.Succession?.EndOfEarlierVersions(node.Applier.AppliedIndex) is > 0 and var end
+        && end >= (latest?.Snapshot.Index ?? 0) && Allows(node.Applier.AppliedIndex, latest);
 
     /// <summary>Whether a snapshot up to an index would not disturb a node that catches up.</summary>
     public bool Allows(long index, LedgerSnapshot? latest) => IsNearEnd(index, latest) && !IsTransferWorthMore(latest);

@@ -50,11 +50,11 @@ internal sealed class Succession : ICaller
     private int LogLevel => Ledger.Configuration.Level;
 
     /// <summary>
-    /// The last index before the activation of the version that runs at an entry, or 0 if the log begins later. A
-    /// snapshot with that version drops the entries up to there, so that no follower gets one of a deleted class.
+    /// The last index that the release which runs at an entry should not replay, or 0 if the log has none. Entries
+    /// before the activation of its version are of a class that may be deleted, and those before the log recorded
+    /// effects would emit whatever a later handler does. A snapshot drops them, so that no follower gets one.
     /// </summary>
-    public long EndOfEarlierVersions(long index) => Newest == 1 ? 0
-        : Ledger.LastIndexBelow(_machine.LevelOf(_machine.VersionAt(Ledger.ConfigurationAt(index).Level)));
+    public long EndOfEarlierVersions(long index) => Math.Max(EndOfEarlierClasses(index), EndOfUnrecorded(index));
 
     /// <summary>Why this release has no class for the log of this node, or null.</summary>
     public string? WhyLogIsTooOld()
@@ -158,6 +158,21 @@ internal sealed class Succession : ICaller
             : (leader, now);
         if (now - _ready?.Since >= after)
             _activation.Begin(new ActivationOrder(Newest, IsRehearsal: false), this, leader);
+    }
+
+    private long EndOfEarlierClasses(long index) => Newest == 1 ? 0 : Ledger.LastIndexBelow(
+        new FeatureLevel(_machine.LevelOf(_machine.VersionAt(Ledger.ConfigurationAt(index).Level)), 0));
+
+    private long EndOfUnrecorded(long index)
+    {
+        var (log, end) = (Ledger.Log, Ledger.LastIndexBelow(new FeatureLevel(0, FeatureLevel.Records)));
+        if (end >= index)
+            return 0;
+        // A group that this version has founded raises the level before its first command.
+        var hasPast = log.BaseIndex > 0;
+        for (var at = log.BaseIndex + 1; at <= end && !hasPast; at++)
+            hasPast = log[at].Kind == EntryKind.Command;
+        return hasPast ? end : 0;
     }
 
     /// <summary>

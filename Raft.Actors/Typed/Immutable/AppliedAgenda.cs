@@ -13,8 +13,6 @@ internal sealed class AppliedAgenda(MachineVersions machine) : IAgenda
 
     public bool HasUnknownEffects => Now.Unknown > 0;
 
-    public bool HasUnrecordedPast => machine.Current.Core is { Records: true, HasAppliedUnrecorded: true };
-
     public long UtcMs => Now.UtcMs;
 
     public FailureList Failures => Now.Failures;

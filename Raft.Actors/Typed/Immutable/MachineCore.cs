@@ -58,9 +58,6 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// <summary>Whether the applied log has the level <see cref="Protocol.FeatureLevel.Records"/>.</summary>
     public bool Records { get; set; }
 
-    /// <summary>Whether it has applied an entry from before that level, whose effects only its handler knows.</summary>
-    public bool HasAppliedUnrecorded { get; private set; }
-
     /// <summary>The step of the last applied entry.</summary>
     public MachineStep Last
     {
@@ -103,7 +100,6 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        HasAppliedUnrecorded |= !Records;
         // The same index and term mean the same log up to here (§5.3).
         if (_rehearsed.TryDequeue(out var known) && known.Context == context)
             Last = known.Step;

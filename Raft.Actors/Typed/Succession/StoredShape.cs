@@ -79,6 +79,8 @@ internal sealed class StoredShape(JsonFormat format, int known)
                 return $"{path} has another JsonConverter";
             if (Compare(same.PropertyType, member.PropertyType, path) is { } found)
                 return found;
+            if (same.IsGetNullable && !member.IsGetNullable)
+                return $"{path} could be null, and cannot any more";
             // The default of a member with [Since] is not stored, so its reader must supply the same one.
             if (Math.Max(JsonContracts.VersionOf(same), JsonContracts.VersionOf(member)) > 1
                 && format.DefaultOf(old, same) != format.DefaultOf(next, member))

@@ -46,6 +46,9 @@ public sealed class ChangedEffectSpecs
         Send(cluster, new Buy("bob"));
         cluster.Pass(2);
 
+        // A new member would get these.
+        var kept = cluster.Wait(cluster.Nodes[0].Group().Client.ReadLog(1, 100, DiaryCluster.Limit)).Entries;
+        Assert.DoesNotContain(kept, entry => entry.Payload.Span.IndexOf("ana"u8) >= 0);
         cluster.Restart(cluster.Nodes[0], node => node.Start("till", () => new Till("m", Run)));
         cluster.Pass(20);
 

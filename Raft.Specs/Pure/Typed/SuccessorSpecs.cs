@@ -33,6 +33,8 @@ public sealed class SuccessorSpecs
         { typeof(RaftList<int>), typeof(ImmutableStack<int>), "was a RaftList<Int32>" },
         { typeof(Shape), typeof(OtherShape), "(Disc).Radius was a Int32" },
         { typeof(Pay), typeof(PayCents), "different stored names" },
+        { typeof(Memo), typeof(StrictMemo), "Text could be null" },
+        { typeof(StrictMemo), typeof(Memo), null },
         { typeof(Euros), typeof(SameEuros), null },
         { typeof(Euros), typeof(Dollars), "Currency has another default" },
         { typeof(Euros), typeof(AnyMoney), "Currency has another default, or none" },
@@ -155,6 +157,10 @@ public sealed class SuccessorSpecs
         SameSize Size, [property: JsonPropertyName("Text")] string Words, SameLine? Next, [Since(2)] int Count = 1);
 
     private sealed record LongerLine(string Text, Size Size, Line? Next, string Note);
+
+    private sealed record Memo(string? Text);
+
+    private sealed record StrictMemo(string Text);
 
     private sealed record Euros(long Amount, [Since(2)] string Currency = "EUR", [Since(2)] Line? Note = null);
 
