@@ -319,8 +319,9 @@ internal sealed class MembershipChange(
             return true;
         var (log, most) = (replica.Ledger.Log, replica.Settings.ElectionTimeoutMin);
         if (!peers.TryGetValue(node, out var progress) || progress.Match == 0 || progress.Match < log.BaseIndex
-            || progress.AnsweredAt is not { } answered || now - answered >= most
-            || progress.HasOtherDisk || WhyUnfit(node) is not null)
+            || progress.AnsweredAt is not { } answered || now - answered >= most)
+            return false;
+        if (progress.HasOtherDisk || WhyUnfit(node) is not null)
             return false;
         return progress.Match == log.LastIndex
             || clockMs(now) - log[progress.Match + 1].ClockMs < most.TotalMilliseconds;

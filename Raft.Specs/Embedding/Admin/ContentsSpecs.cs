@@ -74,7 +74,8 @@ public sealed class ContentsSpecs
         var node = shop.Follower();
 
         var activity = await Wait.For(
-            "all have failed", () => shop.Json("/v1/activity", node), now => (int?)now["failingEffects"] == 3);
+            "all have failed, and the follower has them", () => shop.Json("/v1/activity", node),
+            now => (int?)now["failingEffects"] == 3 && (int?)now["effects"] == 3);
         var part = await Wait.For(
             "they pause", () => shop.Json("/v1/effects?failing=true&from=1", node),
             list => Rows(list, "nextAttemptInMs") is [not ("" or "0"), not ("" or "0")]);

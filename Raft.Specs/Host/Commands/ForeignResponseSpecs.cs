@@ -25,6 +25,9 @@ public sealed class ForeignResponseSpecs : HttpFixture
         "user token ana", "user remove ana", "quota set a 1MiB", "quota remove a",
     ];
 
+    private static readonly string[] OfMachines =
+        ["clock", "clock --reset", "failures", "failures --dismiss", "activate 2"];
+
     private static IEnumerable<string> All => Looks.Concat(Reads).Concat(Writes).Append("hash");
 
     [Fact]
@@ -32,7 +35,8 @@ public sealed class ForeignResponseSpecs : HttpFixture
     {
         // The prompt sends the requests of get, set, delete and show.
         var untested = Names(CommandLine.Root(), "")
-            .Where(name => name != "shell " && !All.Any(line => $"{line} ".StartsWith(name, StringComparison.Ordinal)));
+            .Where(name => name != "shell "
+                && !All.Concat(OfMachines).Any(line => $"{line} ".StartsWith(name, StringComparison.Ordinal)));
 
         Assert.Empty(untested);
 
@@ -65,6 +69,28 @@ public sealed class ForeignResponseSpecs : HttpFixture
         }
 
         Assert.NotEqual(ExitCode.Done, (await Run("hash", proxy.Address, "60s")).Code);
+    }
+
+    [Fact]
+    public async Task The_commands_for_the_machine_of_an_application_quote_the_response_too()
+    {
+        await using var proxy = await SpecProxy.Start((through, context) =>
+        {
+            var path = context.Request.Path.Value!;
+            if (path.EndsWith("/v1/dashboard", StringComparison.Ordinal))
+                return SpecProxy.Answer(context, 200, "application/json", """{"node":"n","nodes":{"n":""}}""");
+            return path.EndsWith("/v1/status", StringComparison.Ordinal)
+                ? through.Forward(context, Client.BaseAddress!, "/v1/status")
+                : SpecProxy.Answer(context, 200, "text/html", Page);
+        });
+
+        foreach (var command in OfMachines)
+        {
+            var result = await Run($"{command} --group bank", proxy.Address, "60s");
+
+            Assert.True(result is { Code: not ExitCode.Done, Output: "" }, $"{command}: {result}");
+            Assert.Contains($"'{Page}'", result.Error, StringComparison.Ordinal);
+        }
     }
 
     [Fact]

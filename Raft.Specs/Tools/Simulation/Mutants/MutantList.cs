@@ -227,7 +227,8 @@ internal static partial class MutantList
             "if (_sessions.Find(entry) is { } known)",
             "if (_sessions.Find(entry) is CommandAnswer.NoSession known)"),
         new("keeps no answer for a retry", nameof(Applier),
-            "if (answer is not CommandAnswer.NeedsUpgrade)\n            _sessions.Store(entry, answer);\n",
+            "if (answer is not (CommandAnswer.NeedsUpgrade or CommandAnswer.NotCommitted))\n"
+                + "            _sessions.Store(entry, answer);\n",
             ""),
         new("says not committed of what may be", nameof(ProposalQueue),
             "new CommandAnswer.Unknown(\"this node lost its leadership before the command was committed\")",
@@ -275,7 +276,8 @@ internal static partial class MutantList
             "if (_transferee != peer || progress.Match != replica.Ledger.Log.LastIndex)",
             "if (_transferee != peer)"),
         new("an image forgets the sessions", nameof(Applier),
-            "(index, clockMs, sessions);", "(index, clockMs, new Sessions());", "etcd#13766") { Seed = 10 },
+            "(index, clockMs, sessions, members);", "(index, clockMs, new Sessions(), members);", "etcd#13766")
+        { Seed = 10 },
         new("sessions end by another clock than the log's", nameof(Sessions),
             "while (_byUse.First is { } longest && longest.Value.IsOver(clockMs))",
             "while (_byUse.First is { } longest && longest.Value.IsOver(clockMs + Random.Shared.Next(20_000)))"),
