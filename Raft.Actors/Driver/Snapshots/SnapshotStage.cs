@@ -61,7 +61,7 @@ internal enum SnapshotReasons
     /// <summary>The log and the changes exceed their part of the memory plan.</summary>
     Plan = 128,
 
-    /// <summary>The latest snapshot is from before an activation, so the node still needs the earlier class.</summary>
+    /// <summary>The latest snapshot is from before an activation, or before the log recorded effects.</summary>
     Version = 256,
 
     /// <summary>The reasons that a failure ends too. The others last, and wait for a pause after it.</summary>
