@@ -2,16 +2,22 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Consensus;
 
-/// <summary>Who ordered an election.</summary>
+/// <summary>
+/// Who ordered an election. Voters that hear from a leader normally refuse their votes, and an order overrides that.
+/// </summary>
 internal enum ElectionOrder
 {
-    /// <summary>Nobody: the leader is silent.</summary>
+    /// <summary>Nobody: the candidate campaigns on its own, usually because its election timeout has passed.</summary>
     None,
 
-    /// <summary>The leader, which has no lease any more. The others vote although they have a leader.</summary>
+    /// <summary>
+    /// The leader, which transfers leadership and has given up its read lease. Voters vote although they have a leader.
+    /// </summary>
     Leader,
 
-    /// <summary>An operator. The others vote although they have a leader, but not during a lease.</summary>
+    /// <summary>
+    /// An operator. Voters vote although they have a leader, unless that leader may still hold a read lease.
+    /// </summary>
     Operator,
 }
 
@@ -110,7 +116,8 @@ internal sealed class Candidate : Role
         turn.Become(candidate);
         var log = replica.Ledger.Log;
         var isOrdered = order == ElectionOrder.Operator;
-        // Voters of an older version respect no lease in an ordered election.
+        // Voters of older versions ignore IsOrdered, and vote for a transfer even during a read lease. So an operator's
+        // order is marked as a transfer only if no lease is in use.
         var request = new RequestVote(
             term, log.LastIndex, log.LastTerm, isPreVote,
             order == ElectionOrder.Leader || (isOrdered && replica.Lease == TimeSpan.Zero))

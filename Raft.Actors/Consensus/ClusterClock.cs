@@ -3,11 +3,11 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// The cluster's clock in the term of one leader. It gives each entry its time. It starts at the time of the last entry
-/// before the election, or at a later time of that entry's leader, so it never runs backwards.
+/// The cluster's clock during the term of one leader, which stamps each entry with it. It continues from the time of
+/// the last entry, or from the later time that <see cref="IdleClock"/> knows, so it never runs backwards.
 /// </summary>
 /// <param name="ledger">The leader's ledger at its election.</param>
-/// <param name="idle">The time after the last entry.</param>
+/// <param name="idle">The time that the previous leader's clock reached after its last entry.</param>
 /// <param name="electedAt">The time of the election.</param>
 internal sealed class ClusterClock(Ledger ledger, IdleClock idle, TimeSpan electedAt)
 {
@@ -16,7 +16,7 @@ internal sealed class ClusterClock(Ledger ledger, IdleClock idle, TimeSpan elect
     /// <summary>The cluster's time in milliseconds.</summary>
     public long Ms(TimeSpan now) => _atElectionMs + (long)(now - electedAt).TotalMilliseconds;
 
-    /// <summary>Creates the leader's next entry. It is not for commands.</summary>
+    /// <summary>Creates the leader's next entry without a payload, such as a no-op or a configuration.</summary>
     public LogEntry NewEntry(EntryKind kind, TimeSpan now, ClusterConfiguration? configuration = null) => new()
     {
         Index = ledger.Log.LastIndex + 1,

@@ -30,7 +30,10 @@ public sealed record ConsensusSettings
     /// </summary>
     public bool PreVote { get; init; } = true;
 
-    /// <summary>Who must be empty before an empty node founds a cluster. With null it asks nobody.</summary>
+    /// <summary>
+    /// Which members must confirm that they have no data before this node, if it has none either, founds a cluster.
+    /// With null it founds one without asking.
+    /// </summary>
     internal Founders? Founders { get; init; }
 
     /// <summary>Whether a leader steps down if no majority answers for <see cref="ElectionTimeoutMax"/>.</summary>
@@ -70,7 +73,9 @@ public sealed record ConsensusSettings
         init => FixedUncommittedBatches = value;
     }
 
-    /// <summary>The same, or null if the leader decides.</summary>
+    /// <summary>
+    /// The value that was set for <see cref="MaxUncommittedBatches"/>, or null if the leader decides.
+    /// </summary>
     internal int? FixedUncommittedBatches { get; init; }
 
     /// <summary>The most proposals that wait for a batch. Above this limit the answer is Busy.</summary>

@@ -165,7 +165,9 @@ internal abstract record Decision
             + "you have reset it";
     }
 
-    /// <summary>A follower needs the state, and this leader was outvoted.</summary>
+    /// <summary>
+    /// A follower needs a snapshot, but this leader sends none, because its own state differs from the majority's.
+    /// </summary>
     /// <param name="Follower">The follower.</param>
     public sealed record StateWithheld(NodeId Follower) : Decision
     {
@@ -222,7 +224,7 @@ internal abstract record Decision
     }
 
     /// <summary>An empty node does not found a cluster.</summary>
-    /// <param name="Reason">What it has heard, or waits for.</param>
+    /// <param name="Reason">Why: a member has data, objects, or has not answered yet.</param>
     public sealed record FoundingWaits(string Reason) : Decision
     {
         public override bool IsFault => true;

@@ -10,7 +10,10 @@ namespace Raft.Actors.Consensus;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EntryLog
 {
-    /// <summary>The memory of an entry's row and array, beyond its <see cref="LogEntry.SizeBytes"/>.</summary>
+    /// <summary>
+    /// The memory that an entry needs beyond its <see cref="LogEntry.SizeBytes"/>: its row in <see cref="EntryRows"/>,
+    /// and the header of its payload's array.
+    /// </summary>
     private const int ObjectBytes = 96;
 
     private readonly EntryRows _rows = new();
@@ -112,7 +115,10 @@ public sealed class EntryLog
         return entries;
     }
 
-    /// <summary>The index before the first of the entries up to <paramref name="upTo"/> that fit both limits.</summary>
+    /// <summary>
+    /// Finds the longest run of entries that ends at <paramref name="upTo"/> and stays within both limits. Returns the
+    /// index before its first entry.
+    /// </summary>
     internal long StartOfTail(long upTo, int maxEntries, long maxBytes)
     {
         var start = upTo;
@@ -129,7 +135,10 @@ public sealed class EntryLog
     /// <summary>The memory of the entries up to an index, in bytes.</summary>
     internal long MemoryUpTo(long index) => SumUpTo(Math.Clamp(index, BaseIndex, LastIndex)) - _baseSum;
 
-    /// <summary>The index after which the entries up to <paramref name="upTo"/> fit into some memory.</summary>
+    /// <summary>
+    /// Finds the longest run of entries that ends at <paramref name="upTo"/> and needs at most <paramref name="bytes"/>
+    /// of memory. Returns the index before its first entry.
+    /// </summary>
     internal long StartWithin(long upTo, long bytes)
     {
         var (low, high, excess) = (BaseIndex, LastIndex, MemoryUpTo(upTo) - bytes);

@@ -3,9 +3,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// A queue of entries, stored as rows of a few arrays and not as objects. An entry stays until a snapshot, and its
-/// command often stays longer, as part of the state. So each object would be copied by the collector, and would then
-/// leave a hole between two commands that is too small to use.
+/// A queue of log entries, stored as structs in chunked arrays to relieve the garbage collector. Entries live until the
+/// next snapshot, so an object for each would be copied into the old generation. Payloads often live longer still, as
+/// part of the state, so the dead entries between them would fragment the heap.
 /// </summary>
 internal sealed class EntryRows
 {
@@ -53,7 +53,7 @@ internal sealed class EntryRows
         Count = count;
     }
 
-    // The chunk of a removed row may stay, but its command must not.
+    // Zeroes removed rows. Their chunk may stay in use, and must not keep their payloads alive.
     private void Clear(int from, int to)
     {
         for (var number = from; number < to; number++)
@@ -73,7 +73,10 @@ internal sealed class EntryRows
 
         public long Term { get; } = entry.Term;
 
-        /// <summary>The memory of this entry and of all that were ever before it.</summary>
+        /// <summary>
+        /// The running total of memory, up to and including this entry. The difference of two totals gives the memory
+        /// of a range without a loop.
+        /// </summary>
         public long Sum { get; } = sum;
 
         public int SizeBytes => _payload.Length + LogEntry.OverheadBytes;

@@ -8,7 +8,8 @@ namespace Raft.Actors.Consensus;
 /// </summary>
 internal sealed class Follower : Role
 {
-    // The limit of raft.idle-pause. A message of a faulty leader must not stop the elections of this node.
+    // The upper bound for the idle pause and the lease length that a leader announces, and the limit of
+    // raft.idle-pause. Without it, one message from a faulty leader could keep this node from ever campaigning.
     private const long MaxWaitMs = 10 * 60 * 1000;
 
     private readonly FollowerReads _reads;
@@ -74,8 +75,9 @@ internal sealed class Follower : Role
     }
 
     /// <summary>
-    /// During a write the state machine can be behind the commit index. So only a stale read without conditions is
-    /// answered. For the others, the request for the read index leaves.
+    /// During a journal write, the state machine can be behind the commit index. So a stale read is answered only if it
+    /// demands no minimum index and no maximum age. Any other stale read waits for the write. A linearizable read can
+    /// already ask the leader for its read index.
     /// </summary>
     public override bool ServesDuringWrite(ClientRead read) =>
         read.Consistency != ReadConsistency.Stale || read is { MaxStalenessMs: 0, MinIndex: null or 0 };
@@ -83,7 +85,10 @@ internal sealed class Follower : Role
     protected override bool ConcernsReads(Received received) =>
         received.Message is AppendEntries append && append.Round > _answeredRound;
 
-    /// <summary>Answers a new round, and acknowledges only the entries before the batch in the journal.</summary>
+    /// <summary>
+    /// Answers a new heartbeat round during a journal write. The reply acknowledges only the entries before the batch
+    /// being written, because that batch is not durable yet.
+    /// </summary>
     protected override void HandleDuringWrite(NodeId from, PeerMessage message, Turn turn)
     {
         var append = (AppendEntries)message;
@@ -109,8 +114,8 @@ internal sealed class Follower : Role
     internal void RestartElectionTimer(TimeSpan now) => _deadline = now + Replica.DrawElectionTimeout();
 
     /// <summary>
-    /// The transferee has ended the leader's term, and may lose its election. So this node waits for it only for one
-    /// heartbeat interval.
+    /// Called when this node has refused its vote to the target of a leadership transfer. That candidate has ended the
+    /// old leader's term and may not win, so this node campaigns after one heartbeat interval, not a full timeout.
     /// </summary>
     internal void OnTransfereeRefused(TimeSpan now)
     {
@@ -145,7 +150,10 @@ internal sealed class Follower : Role
             RestartElectionTimer(turn.Now);
     }
 
-    /// <summary>A voter answers which entries it has, because this node's disk lost some or is empty.</summary>
+    /// <summary>
+    /// Handles a voter's answer to the question of where its log ends. A follower asks that before it founds a cluster
+    /// (<see cref="Founding"/>), and after its disk has lost entries (<see cref="LostEntries"/>).
+    /// </summary>
     private void OnVoteReply(NodeId from, VoteReply reply, Turn turn)
     {
         if (reply.LogEndIndex == 0 && Replica is { Founding.IsOpen: true, Leader: null, MayLead: true }
@@ -194,7 +202,10 @@ internal sealed class Follower : Role
             _deadline = turn.Now;
     }
 
-    /// <summary>The leader's heartbeats wait behind a large message, so this node waits for them.</summary>
+    /// <summary>
+    /// Bytes are moving on a slow link to the leader, so its heartbeats may be queued behind a large message. This
+    /// postpones the election timeout.
+    /// </summary>
     private void OnPeerActive(NodeId peer, TimeSpan now)
     {
         if (Replica.Leader == peer && now - Replica.LeaderContactAt < Contact.LongestMessage + Replica.LeaderPause)
@@ -266,7 +277,8 @@ internal sealed class Follower : Role
     }
 
     /// <summary>
-    /// Promises to keep the leader's lease, whatever the settings of this node are, now and after its next restart.
+    /// Stores the length of the leader's read lease. This node then withholds its vote for that long after each message
+    /// from the leader, whatever its own settings say, and also after a restart.
     /// </summary>
     private void RecordLease(long lengthMs, Turn turn)
     {

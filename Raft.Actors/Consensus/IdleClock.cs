@@ -1,12 +1,13 @@
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// The cluster's time after the last entry. An idle leader appends nothing, so its heartbeats carry its clock, and
-/// votes pass it on to a candidate that has restarted. The next leader continues from there.
+/// Remembers how far the cluster's clock has advanced since the last entry. An idle leader appends nothing, so that
+/// time would be lost at each election. Instead, heartbeats carry the leader's clock, and vote replies pass it to a
+/// candidate that has restarted. The next leader continues from there.
 /// </summary>
 /// <remarks>
-/// A time counts only while the last entry is of the same term. The clock of another leader can be ahead of the one
-/// that has granted a lease, which would then expire early.
+/// A remembered time is used only if the last entry is from the same leader's term. Another leader's clock can be ahead
+/// of the one that stamped that entry, so a TTL or a lock would expire early.
 /// </remarks>
 internal sealed class IdleClock(Ledger ledger)
 {
@@ -14,13 +15,16 @@ internal sealed class IdleClock(Ledger ledger)
 
     private (long Term, long Ms) _latest;
 
-    /// <summary>Records a time of the leader of a term.</summary>
+    /// <summary>Records a clock reading from the leader of a term.</summary>
     public void Heard(long term, long clockMs)
     {
         if (clockMs > 0 && (term, clockMs).CompareTo(_latest) > 0)
             _latest = (term, clockMs);
     }
 
-    /// <summary>The latest time of the leader of a term; 0 if it is not known, or if the log has about it.</summary>
+    /// <summary>
+    /// The latest clock reading from the leader of a term. Returns 0 if there is none, or if it is less than a second
+    /// after the last entry, which makes it not worth sending.
+    /// </summary>
     public long MsOf(long term) => term == _latest.Term && _latest.Ms - ledger.ClockMs >= LeastMs ? _latest.Ms : 0;
 }

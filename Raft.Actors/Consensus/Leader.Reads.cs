@@ -8,12 +8,15 @@ namespace Raft.Actors.Consensus;
 /// </summary>
 internal sealed partial class Leader
 {
-    /// <summary>The state machine has reached the commit index, also during the write.</summary>
+    /// <summary>
+    /// Always true: a leader's state machine has applied all committed entries, even during a journal write.
+    /// </summary>
     public override bool ServesDuringWrite(ClientRead read) => true;
 
     /// <summary>
-    /// This commits only commands that the leader's own disk has. The commit of its first entry, of a configuration or
-    /// of the history's identity leads to more events, so those wait for the end of the write.
+    /// Commits earlier batches while the journal writes a later one, but only entries that the leader's own disk has.
+    /// Committing the leader's first entry, a configuration or the history's identity would cause further journal
+    /// events, so in those cases it does nothing, and the commit waits for the write.
     /// </summary>
     public override Turn? CommitDuringWrite(Received received, TimeSpan now)
     {
@@ -62,7 +65,10 @@ internal sealed partial class Leader
         _pace.Resume(turn.Now);
     }
 
-    /// <summary>No timer fires during a write, so then a round does not wait for more reads.</summary>
+    /// <summary>
+    /// Answers the confirmed reads, and begins a heartbeat round for the others if one is due. A round normally waits a
+    /// moment to gather more reads. During a journal write it begins at once, because no timer would end that wait.
+    /// </summary>
     private void ConfirmReads(Turn turn)
     {
         _reads.Release(turn);

@@ -52,8 +52,8 @@ internal sealed partial class Leader : Role
         get
         {
             var flushAt = BatchAt < _reads.RoundAt ? BatchAt : _reads.RoundAt;
-            // Under load the next batch is always due at once. It is due since the last one, so a heartbeat that was
-            // due before comes first.
+            // Under load a batch is always due, and must not starve the heartbeats. So it counts as due only since the
+            // last flush, and a heartbeat that was due before that goes first.
             var since = Later(flushAt, _flushedAt);
             if (since < _pace.NextAt && since < _commitIndexDueAt)
                 return (Flush.Instance, flushAt);
@@ -80,13 +80,16 @@ internal sealed partial class Leader : Role
     /// <summary>The bytes of these proposals.</summary>
     internal long PendingBytes => _proposals.Bytes;
 
-    /// <summary>Whether it has committed an entry of its term, and so all that earlier leaders have.</summary>
+    /// <summary>
+    /// Whether this leader has committed an entry of its own term. Only then does its commit index cover everything
+    /// that earlier leaders committed.
+    /// </summary>
     public bool IsEstablished => Replica.CommitIndex >= _noOpIndex;
 
     /// <summary>The ticket of the proposal at an index that is not committed yet, or 0.</summary>
     public long TicketOf(long index) => _proposals.TicketOf(index);
 
-    /// <summary>The reason why the log cannot get a feature level, or null.</summary>
+    /// <summary>The refusal to give if the log cannot be raised to a feature level now, or null if it can.</summary>
     public CommandAnswer? Refuse(FeatureLevel level, TimeSpan now) => Replica.Levels.Refuse(level, IsNew(now));
 
     /// <summary>The cluster's clock, in milliseconds.</summary>
@@ -162,7 +165,10 @@ internal sealed partial class Leader : Role
     /// <summary>The candidate did not get this leader's heartbeats, so the next one follows at once.</summary>
     internal override void OnVoteRefused(TimeSpan now) => _pace.Resume(now);
 
-    /// <summary>For a voter: the disk of its first answer, until the configuration has one.</summary>
+    /// <summary>
+    /// The incarnation of a member's disk. Until the configuration records one for a voter, the leader goes by the disk
+    /// from which that voter has answered.
+    /// </summary>
     internal override long IncarnationOf(NodeId member) => base.IncarnationOf(member) is var written && written == 0
         && Ledger.Configuration.IsVoter(member) ? _replication.IncarnationOf(member) : written;
 
@@ -202,8 +208,9 @@ internal sealed partial class Leader : Role
     }
 
     /// <summary>
-    /// Accepts a command if all members can apply it. If it needs a higher level than the log has, that level comes
-    /// before it in the log, so that older versions never reach it.
+    /// Accepts a command if all members can apply it. If it needs a higher feature level than the log has, an entry
+    /// that raises the level is appended first. An older version stops at that entry, and so never misapplies the
+    /// command.
     /// </summary>
     private void OnPropose(Propose propose, Turn turn)
     {
@@ -277,7 +284,8 @@ internal sealed partial class Leader : Role
             Install(withoutUnfit, turn);
         if (!_transfer.IsInProgress && Replica.History.Missing() is { } id)
             Append([_clock.NewEntry(EntryKind.NoOp, turn.Now).Proposing(id)], turn);
-        // After the last entry of this heartbeat: without that entry the transferee would lose the election.
+        // A transfer starts only after the appends above, because a transferee that lacks an entry would lose the
+        // election.
         _transfer.OfferToHigherPriority(_peers, turn);
         Heartbeat(turn);
     }
@@ -296,8 +304,8 @@ internal sealed partial class Leader : Role
         || _peers.Values.Any(peer => peer.Match < Log.LastIndex && _pace.IsAnswered(peer, now));
 
     /// <summary>
-    /// How long the followers have owed the answers of a majority. Zero while no round is unanswered: then this leader
-    /// was slow, not its followers.
+    /// How long the oldest heartbeat round has been waiting for a majority. It is zero if all rounds are confirmed, so
+    /// a leader that was itself too slow to send heartbeats does not blame its followers.
     /// </summary>
     private TimeSpan SilenceOfMajority(TimeSpan now)
     {

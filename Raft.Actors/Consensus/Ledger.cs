@@ -47,22 +47,26 @@ public sealed class Ledger
     /// <summary>Whether the disk has neither an entry nor a history. It may have a name, a term and a vote.</summary>
     internal bool IsEmpty => History is null && Log.LastIndex == 0;
 
-    /// <summary>The latest identity that an entry proposes, or null.</summary>
+    /// <summary>The latest history identity that an entry proposes, with that entry's index; or null.</summary>
     internal (long Index, long Id)? ProposedHistory => _proposedHistories.Count > 0 ? _proposedHistories[^1] : null;
 
-    /// <summary>The position of an entry of the current epoch.</summary>
+    /// <summary>
+    /// Converts a log index of the current epoch to a position, which also encodes the epoch. That makes positions
+    /// comparable across restores.
+    /// </summary>
     internal long PositionOf(long index) => ClusterConfiguration.PositionOf(Configuration.Epoch, index);
 
     /// <summary>The epoch of the configuration, or null if it has no members.</summary>
     public long? Epoch => Configuration.Members.IsEmpty ? null : Configuration.Epoch;
 
     /// <summary>
-    /// The epoch of this disk's data. An empty disk has none, also if it has the members of a configuration file.
+    /// The epoch of the data on this disk, or null if the disk is empty. An empty disk can still have a configuration,
+    /// taken from <c>raft.members</c>, but that says nothing about the epoch of the cluster that it will join.
     /// </summary>
     internal long? DataEpoch => Log.LastIndex == 0 && Epoch == 0 && History is not { Awaited: 0 }
         && Configuration.Equals(Bootstrap!.Configuration) ? null : Epoch;
 
-    /// <summary>Whether a node's epoch is another one than that of this disk's data.</summary>
+    /// <summary>Whether a peer's epoch differs from that of this disk's data. False if either is unknown.</summary>
     internal bool IsOtherEpoch(long? epoch) => epoch is { } theirs && DataEpoch is { } ours && theirs != ours;
 
     /// <summary>
@@ -226,8 +230,8 @@ public sealed class Ledger
     }
 
     /// <summary>
-    /// An operator gave the members new addresses. The event of a recovery has another epoch, and changes nothing here:
-    /// the next entry has the members.
+    /// Applies the new addresses that an operator gave the members offline. A forced recovery uses the same event, with
+    /// a new epoch. That case changes nothing here, because the next log entry carries its members.
     /// </summary>
     private void Move(ClusterConfiguration addresses)
     {

@@ -27,7 +27,9 @@ internal sealed class Replica
         (Snapshot, Image) = (snapshot, snapshot);
         Receiver = new SnapshotReceiver(this, receiving);
         (Lost, Founding) = (new LostEntries(this), new Founding(this));
-        // A part of what was committed when the disk joined would show a past that this node has never served.
+        // After a restart, stale reads wait until the node has replayed its log up to here, so that they never go back
+        // in time. A node that is still joining has only a prefix of the cluster's data, so it waits until it has
+        // caught up.
         _heldAtStart = ledger is { Log.LastIndex: 0 } or { History.Awaited: > 0 }
             ? long.MaxValue
             : ledger.Log.LastIndex;
@@ -59,25 +61,27 @@ internal sealed class Replica
     /// <summary>The log together with its archive on the disk.</summary>
     public ArchivedLog Archived { get; init; }
 
-    /// <summary>The cluster's time after the last entry.</summary>
+    /// <summary>How far the cluster's clock has advanced since the last entry.</summary>
     public IdleClock IdleClock { get; }
 
     /// <summary>
-    /// Replaces the payloads of a batch before the leader appends it, or null. It can return only the beginning of the
-    /// batch. If the next command needs a higher feature level than the log has, it also returns that level.
+    /// Lets the state machine run a batch on the leader before it is appended, and rewrite the payloads; or null. The
+    /// function may accept only a prefix of the batch. If the next command needs a higher feature level than the log
+    /// has, it also returns that level.
     /// </summary>
     public Func<IReadOnlyList<LogEntry>, (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed)>? Rehearse { get; init; }
 
     /// <summary>
-    /// Whether the state machine cannot apply a committed entry yet, or null if it always can. The commit index then
-    /// stays before that entry. That is safe, because a node may learn of a commit at any later time.
+    /// Returns true for a committed entry that the state machine is not ready to apply, such as the switch to a
+    /// successor whose state is still being converted; or null if that never happens. The commit index then stops
+    /// before that entry. This is safe, because Raft allows a node to learn of a commit arbitrarily late.
     /// </summary>
     public Func<LogEntry, bool>? Holds { get; init; }
 
-    /// <summary>The last entry before which <see cref="Holds"/> has stopped the commit index, or 0.</summary>
+    /// <summary>The index of the latest entry that <see cref="Holds"/> has held back, or 0.</summary>
     public long HeldAt { get; private set; }
 
-    /// <summary>The commit index that this node would have had then.</summary>
+    /// <summary>The commit index that this node would have reached without <see cref="Holds"/>.</summary>
     public long HeldCommit { get; private set; }
 
     /// <summary>Whether a leader keeps its proposals waiting, because the state machine changes its version.</summary>
@@ -93,13 +97,15 @@ internal sealed class Replica
     internal Founding Founding { get; }
 
     /// <summary>
-    /// Whether the state has all that the disk had at the start, or all that a leader has committed at some time since.
+    /// Whether the state is recent enough for stale reads after a start: the node has committed the whole log that it
+    /// started with, or has caught up with a leader at least once.
     /// </summary>
     internal bool HasReplayed => CommitIndex >= _heldAtStart || Data.CurrentAt is not null;
 
     /// <summary>
-    /// Whether the node has joined a history, and has never had all of it. A leader that has just started names too
-    /// low a commit index, so a node that began empty must also have caught up once.
+    /// Whether the node has joined a cluster but has not yet received all of its data. Reaching the commit index that
+    /// was announced at the join is not enough, because a newly started leader announces too low a one. So a node that
+    /// began empty must also have caught up once.
     /// </summary>
     internal bool IsJoining => Ledger.History is { } joined
         && (joined.Awaited > 0 || (_heldAtStart == long.MaxValue && !HasReplayed));
@@ -150,8 +156,9 @@ internal sealed class Replica
     internal bool IsElectionPlanned { get; set; }
 
     /// <summary>
-    /// Whether a candidate without this node's last entries has requested its vote since the last leader. Perhaps only
-    /// this node can win then, so it may lead with priority 0 or a state that differs. Later it transfers leadership.
+    /// Whether this node has seen, since it last had a leader, a candidate whose log is behind its own. It may then be
+    /// the only node that can win, so it may campaign even with priority 0 or a diverged state. It hands leadership on
+    /// once the others have its entries.
     /// </summary>
     internal bool HasNewerLog { get; set; }
 
@@ -172,15 +179,17 @@ internal sealed class Replica
     /// <summary>Whether a member's time of day is wrong. A leader avoids such a successor too.</summary>
     internal Func<NodeId, bool> HasWrongClock { get; init; } = _ => false;
 
-    /// <summary>The library's level that the log gets with the next command, if all members know it; or 0.</summary>
+    /// <summary>
+    /// The library feature level to which the next command raises the log if all members support it; or 0.
+    /// </summary>
     internal int WantedLibraryLevel { get; init; }
 
     /// <summary>The members that must not lead, because their state differs from the majority.</summary>
     internal IReadOnlyList<NodeId> Diverged { get; set; } = [];
 
     /// <summary>
-    /// The index at which a majority outvoted this node, or 0. It passes on only later entries, and no image: an entry
-    /// that it has skipped would spread the difference too.
+    /// The index at which this node's state was found to differ from the majority's, or 0. To keep the difference from
+    /// spreading, it sends no snapshot, and no entries up to that index: it may have skipped one of them.
     /// </summary>
     internal long OutvotedAt { get; set; }
 

@@ -64,8 +64,8 @@ internal abstract class Role(Replica replica)
     }
 
     /// <summary>
-    /// Reads pass the write of a batch, but not for long: their rounds are heartbeats, and the others must replace a
-    /// leader whose disk hangs.
+    /// Whether reads may be served while the journal writes a batch. This is allowed for one heartbeat interval only:
+    /// confirming reads sends heartbeats, which would keep a leader with a hung disk from being replaced.
     /// </summary>
     /// <param name="writing">The turn whose events the journal writes.</param>
     /// <param name="took">The time since the write began.</param>
@@ -131,8 +131,8 @@ internal abstract class Role(Replica replica)
     }
 
     /// <summary>
-    /// Whether a leader other than the candidate was active within the shortest election timeout. Then this node
-    /// refuses its vote (§4.2.3 of the thesis).
+    /// Whether a leader other than the candidate was active within the shortest election timeout. If so, this node
+    /// refuses its vote (leader stickiness, §4.2.3 of the thesis).
     /// </summary>
     internal virtual bool HasOtherLeader(NodeId candidate, TimeSpan now) => false;
 
@@ -215,9 +215,9 @@ internal abstract class Role(Replica replica)
     }
 
     /// <summary>
-    /// Whether a message is only true if the sender still has its durable state: its vote, its log and its acknowledged
-    /// entries. A leader's messages do not need this, because a majority elected it. They may also be the first news
-    /// that the leader was removed and added again with another disk.
+    /// Whether a message can be trusted only if the sender still has its original disk, with its vote and its
+    /// acknowledged entries. A leader's messages are exempt, because a majority elected it. It may even have been
+    /// re-added with a new disk by an entry that this node has not received yet.
     /// </summary>
     private static bool NeedsSendersState(PeerMessage message) =>
         message is RequestVote or VoteReply or AppendReply or SnapshotReply;
@@ -310,7 +310,8 @@ internal abstract class Role(Replica replica)
         var (from, _, incarnation) = received;
         if (request.AsksLogEnd)
         {
-            // The sender requests no vote, so a voter with priority 0 learns only here that it may have to lead.
+            // The sender asks where the log ends, and does not campaign. So only here can a voter with priority 0 learn
+            // that its log is ahead, and that it may have to lead.
             replica.HasNewerLog |= !EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), Log.End);
             turn.Role.OnVoteRefused(turn.Now);
             TellLogEnd(from, request, incarnation, turn);

@@ -32,7 +32,9 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>See <see cref="PeerEnvelope.StoredVersion"/>.</summary>
     public int StoredVersion { get; init; }
 
-    /// <summary>Where the message came from. Only the effects of the node know what that is.</summary>
+    /// <summary>
+    /// An opaque handle for the sender's connection. Only the actor, or the simulation, interprets it.
+    /// </summary>
     public object? Origin { get; init; }
 
     /// <summary>The message's W3C traceparent, or null.</summary>
@@ -133,8 +135,11 @@ internal sealed record StatesCompared(IReadOnlyList<NodeId> Diverged) : Signal;
 /// <param name="Members">The future voters. This node is one of them.</param>
 internal sealed record BootstrapGroup(IReadOnlyList<Member> Members) : Signal;
 
-/// <summary>Autopilot has found nodes of another history. They send this node no messages of their own.</summary>
-/// <param name="Voters">Those of them that vote there.</param>
+/// <summary>
+/// Autopilot has found nodes that belong to another history ("strangers"). This node would not notice them otherwise,
+/// because they send it no Raft messages.
+/// </summary>
+/// <param name="Voters">Those that are voters in their own cluster.</param>
 internal sealed record StrangersSeen(IReadOnlyList<NodeId> Voters) : Signal;
 
 /// <summary>A client's command, to replicate it.</summary>
@@ -152,13 +157,17 @@ internal sealed record Propose(
     long Acknowledged = 0, int Level = 0, int WantedLevel = 0, int LibraryLevel = 0) : Signal
 {
     /// <summary>
-    /// A level that it needs only if it succeeds in its rehearsal. All members must know it, but the log gets it only
-    /// then, so a rejected command does not keep earlier versions from starting.
+    /// A feature level that the command needs only if it succeeds when the leader runs it in advance. All members must
+    /// support the level, but the log is raised to it only on success. A rejected command therefore does not rule out a
+    /// rollback to an older version.
     /// </summary>
     public int TrialLevel { get; init; }
 }
 
-/// <summary>The leader appends a feature level that activates a version, unless that is not possible now.</summary>
+/// <summary>
+/// Asks the leader to raise the log to a feature level, in order to activate a successor of the state machine. The
+/// leader ignores this if it cannot do so now.
+/// </summary>
 /// <param name="Level">The level.</param>
 internal sealed record RaiseLevel(FeatureLevel Level) : Signal;
 

@@ -126,8 +126,8 @@ internal sealed class Turn
     public bool ChangesRole => !ReferenceEquals(Role, _began);
 
     /// <summary>
-    /// Whether the journal writes only a batch of entries now, of this turn or of the one that this turn passes. Reads
-    /// do not depend on these entries: see <see cref="Role.DuringWrite"/>.
+    /// Whether the journal write in progress contains only a batch of entries: this turn's, or that of the turn which
+    /// this one overtakes. Reads do not depend on those entries, and need not wait: see <see cref="Role.DuringWrite"/>.
     /// </summary>
     public bool IsWritingBatch { get; internal set; }
 

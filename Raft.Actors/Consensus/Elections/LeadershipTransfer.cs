@@ -130,9 +130,12 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
     }
 
     /// <summary>
-    /// The best voter for a transfer: among those that answered recently and lack at most a batch, the one that answers
-    /// for the longest time. A node that has just started is slow at first, and in a rolling restart the others stop
-    /// next. The log alone is not enough: without writes the log of a dead node is as long as the others.
+    /// Chooses the next leader. In order of importance, it prefers a voter that has answered recently, that has neither
+    /// a blocked thread pool nor a wrong clock, that lacks at most one batch, and that has been up the longest.
+    /// <para>
+    /// Log length alone would mislead: without writes, a dead node's log is as long as the others'. Uptime counts
+    /// because a node that has just started is slow at first.
+    /// </para>
     /// </summary>
     private NodeId? BestVoter(SortedList<NodeId, Progress> peers, TimeSpan now)
     {

@@ -3,16 +3,23 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// The entries that this node's disk lost after the node may have acknowledged them. A leader that has them sends them
-/// again. If each voter lost them, there can be no such leader. So this node asks all voters, and then waits only for
-/// the entries that one of them has. A node that gave up a damaged state has lost all its entries in this way.
+/// Tracks log entries that this node may have acknowledged, but no longer has, because its disk lost them or because it
+/// discarded a damaged state. Until a leader has sent them again, the node does not campaign, and votes only for
+/// candidates that have them.
+/// <para>
+/// If every voter lost the same entries, that wait would never end. So while there is no leader, the node asks all
+/// voters where their logs end, and then waits only for entries that one of them still has.
+/// </para>
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
 internal sealed class LostEntries(Replica replica)
 {
     private const int RoundsBeforeWarning = 10;
 
-    /// <summary>The other damaged nodes need this node's answer to come to the same conclusion.</summary>
+    /// <summary>
+    /// How many more times the node asks before it stops for lack of an intact copy. Other damaged nodes need its
+    /// answers meanwhile, to reach the same conclusion.
+    /// </summary>
     private const int RoundsBeforeStop = 3;
 
     private readonly SortedSet<NodeId> _silent = [];
@@ -31,16 +38,23 @@ internal sealed class LostEntries(Replica replica)
     /// <summary>Whether the log still lacks entries that a leader can send again.</summary>
     public bool AreMissing => !EntryLog.Covers(replica.Ledger.Log.End, End);
 
-    /// <summary>What the node gave up for a repair, or null.</summary>
+    /// <summary>
+    /// The log end, commit index and members that the node had before it discarded its state for a repair, or null.
+    /// </summary>
     public LostState? State { get; set; }
 
     /// <summary>Whether the node gave up its state, and does not have its log again yet.</summary>
     public bool LacksState => State is not null && AreMissing;
 
-    /// <summary>The members at <see cref="End"/>. A log that begins again has earlier ones for a while.</summary>
+    /// <summary>
+    /// The members as of <see cref="End"/>. While a repair refills the log from its beginning, the ledger's own
+    /// configuration is an outdated one.
+    /// </summary>
     public ClusterConfiguration Members => LacksState ? State!.Members : replica.Ledger.Configuration;
 
-    /// <summary>Whether all voters have answered, and none with a sound state can be elected.</summary>
+    /// <summary>
+    /// Whether a repair is impossible: all voters have answered, and none with an intact state can win an election.
+    /// </summary>
     public bool HasNoCopy => _hopelessSince is var (round, leaderAt)
         && leaderAt == replica.LeaseSince && _rounds >= round + RoundsBeforeStop;
 
@@ -96,8 +110,8 @@ internal sealed class LostEntries(Replica replica)
     }
 
     /// <summary>
-    /// Whether a majority would vote for the longest log that has a sound state. Otherwise it may lack committed
-    /// entries.
+    /// Whether a repair has a source: among the voters with an intact state, the one with the longest log could win an
+    /// election. If it could not, it may lack committed entries.
     /// </summary>
     private bool FindsCopy()
     {

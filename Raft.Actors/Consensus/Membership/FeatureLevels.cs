@@ -13,7 +13,8 @@ namespace Raft.Actors.Consensus;
 internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own)
 {
     /// <summary>
-    /// The first level that is written into the log. Versions with a lower level tell none, and cannot read the entry.
+    /// The first feature level that is recorded by an entry of a special kind. Versions below it report no level in
+    /// their messages, and cannot read that entry.
     /// </summary>
     public const int FirstWritten = 2;
 
@@ -28,7 +29,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     /// <summary>The level of the log.</summary>
     public FeatureLevel OfLog => ledger.Configuration.Levels;
 
-    /// <summary>Records the level that a peer's message tells.</summary>
+    /// <summary>Records the feature levels that a peer reports in a message.</summary>
     public void Heard(Received received)
     {
         if (_heard.Count >= MaxHeard && !_heard.ContainsKey(received.From))
@@ -37,12 +38,14 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     }
 
     /// <summary>
-    /// Forgets what the peers told, before an election. A follower hears only from its leader, so the others may have
-    /// changed their version long ago.
+    /// Forgets the reported levels before an election. A follower hears only from its leader, so what it remembers of
+    /// the other members may date from before their last upgrade or downgrade.
     /// </summary>
     public void Forget() => _heard.Clear();
 
-    /// <summary>The level of a node: what it told last, or what the configuration has. 0 if it is not known.</summary>
+    /// <summary>
+    /// A node's level: the one that it last reported, or else the one in the configuration, or else 0.
+    /// </summary>
     public FeatureLevel Of(NodeId node)
     {
         if (node == self)
@@ -76,7 +79,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
             behind);
     }
 
-    /// <summary>Whether no node that has told its level lacks this one.</summary>
+    /// <summary>Whether every peer that has reported its level supports this one.</summary>
     public bool DoAllHeardKnow(FeatureLevel level) => _heard.Values.All(heard => heard.Covers(level));
 
     /// <summary>Returns a level if the log lacks it and all members know it; otherwise 0.</summary>
@@ -87,16 +90,17 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     public bool MustRaise(FeatureLevel needed) => !OfLog.Covers(needed);
 
     /// <summary>
-    /// The kind of the entry that raises the log to a level. The second version has level 1 and must read the entry, so
-    /// it is an ordinary configuration.
+    /// The kind of entry that raises the log to a level. Level 1 uses an ordinary configuration entry, because the
+    /// release that has level 1 knows no special kind and must be able to read it.
     /// </summary>
     public static EntryKind KindFor(FeatureLevel level) =>
         level.Library > 0 ? EntryKind.LibraryLevel
         : level.Machine < FirstWritten ? EntryKind.Configuration : EntryKind.Level;
 
     /// <summary>
-    /// Whether a node gets entries and votes. A version without levels does not notice that it cannot apply the log,
-    /// and 0.3.0 does not notice the library's. A later version gets them, and says itself why it stops.
+    /// Whether it is safe to send a node entries and to vote for it. Two kinds of old version would misapply the log
+    /// without noticing: those that predate feature levels, and 0.3.0, which ignores the library's level. Later
+    /// versions check the level themselves and stop with a clear message, so they always pass.
     /// </summary>
     public bool CanRead(NodeId node) => OfLog == default
         || Of(node).Covers(new(Math.Min(OfLog.Machine, FirstWritten), Math.Min(OfLog.Library, FeatureLevel.Stamps)));
@@ -107,11 +111,12 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     private bool HasAnswered(NodeId member) =>
         member == self || _heard.ContainsKey(member) || ledger.Configuration.Members[member].Incarnation != 0;
 
-    // No decision needs such a node. If it starts with an earlier version, it is like one that is added later.
+    // Whether a node is a learner that has never run. Its unknown version does not block a new level: if it turns out
+    // to be too old, it is treated like any old node that is added later.
     private bool IsUnstarted(NodeId node) => node != self && !_heard.ContainsKey(node)
         && !ledger.Configuration.IsVoter(node) && ledger.Configuration.Members[node] is { Incarnation: 0, Level: 0 };
 
-    // The first version that tells no level has no epoch either, and the second one has an epoch as soon as it has
-    // members.
+    // The state machine's level on the sender. The two oldest releases report none, so the epoch tells them apart: the
+    // release with level 0 sends no epoch, and the one with level 1 sends it as soon as it has members.
     private static int LevelOf(Received received) => received.Level ?? (received.Epoch is null ? 0 : 1);
 }

@@ -2,20 +2,28 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Consensus;
 
-/// <summary>The members that must answer that they are empty before a cluster is founded.</summary>
+/// <summary>
+/// Which members must confirm that they have no data before a cluster is founded: <c>raft.founders</c>.
+/// </summary>
 internal enum Founders
 {
-    /// <summary>A majority, after the others have had time to object.</summary>
+    /// <summary>
+    /// A majority is enough, once the others have had two election timeouts to report that they have data.
+    /// </summary>
     Majority,
 
-    /// <summary>All members of the settings.</summary>
+    /// <summary>Every member that is listed in <c>raft.members</c>.</summary>
     All,
 }
 
 /// <summary>
-/// Decides whether an empty node may found a cluster with the members of its settings. It cannot tell a first start
-/// from a lost disk, but the others can. So before each election it asks them whether they have data. A
-/// member that has no log, but a doubt about its folder, objects.
+/// Decides whether a node without data may found a new cluster with the members in its settings. Such a node cannot
+/// tell a first start from a lost disk, but the other members can. So before each election it asks them whether they
+/// have data.
+/// <para>
+/// A member can also object without having a log. It does so if it has a <em>doubt</em>: its folder holds data of this
+/// group under another name, which suggests a renamed node and not a new cluster.
+/// </para>
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
 internal sealed class Founding(Replica replica)
@@ -26,7 +34,9 @@ internal sealed class Founding(Replica replica)
     private TimeSpan? _quietSince;
     private string? _reported;
 
-    /// <summary>Whether the node has nothing but the members of its settings.</summary>
+    /// <summary>
+    /// Whether founding is still an open question: the node has no data, and its settings list it as a voter.
+    /// </summary>
     public bool IsOpen => replica.Settings.Founders is not null
         && replica.Ledger is { IsEmpty: true } ledger && ledger.Configuration.IsVoter(replica.Self);
 
@@ -40,25 +50,33 @@ internal sealed class Founding(Replica replica)
         set;
     }
 
-    /// <summary>The doubt of this node, or else the news that a listed member has one; or null.</summary>
+    /// <summary>
+    /// Why this node or a listed member objects to founding a cluster, for the log and the status; or null.
+    /// </summary>
     public string? Objection => Doubt ?? (_objectors.Count > 0 && IsOpen
         ? $"{string.Join(", ", _objectors)} objects, because it has found other data in its folder. Its log and its "
             + "status say what to do"
         : null);
 
-    /// <summary>Whether the group has, or may have, data that a founding would hide.</summary>
+    /// <summary>
+    /// Whether the group has, or may have, existing data that a new, empty cluster would take the place of.
+    /// </summary>
     public bool MayHideData => KnowsHistory || Objection is not null;
 
-    /// <summary>Whether a listed member has a history, to which this empty node belongs.</summary>
+    /// <summary>
+    /// Whether a listed member has reported existing data, so that this empty node must join that cluster.
+    /// </summary>
     public bool KnowsHistory => _withHistory.Count > 0 && IsOpen;
 
-    /// <summary>The identity of that history, or 0.</summary>
+    /// <summary>The identity of the history that a listed member has reported, or 0.</summary>
     public long HeardHistory { get; private set; }
 
     /// <summary>Whether the node must not found a cluster now, even at an operator's request.</summary>
     public bool Forbids => MayHideData || (replica.Settings.Founders == Founders.All && IsOpen && Unheard.Any());
 
-    /// <summary>Long enough for the first connections and a round trip.</summary>
+    /// <summary>
+    /// How long silent members get to report their data: enough to connect and to complete a round trip.
+    /// </summary>
     private TimeSpan Patience => replica.Settings.ElectionTimeoutMax * 2;
 
     private IEnumerable<NodeId> Unheard =>
@@ -80,12 +98,15 @@ internal sealed class Founding(Replica replica)
             turn.Request(voter, new RequestVote(replica.Ledger.Term + 1, 0, 0, PreVote: true) { AsksLogEnd = true });
     }
 
-    /// <summary>The next election needs new answers.</summary>
+    /// <summary>
+    /// Forgets which members said that they are empty. They may get data at any time, so each election asks again.
+    /// </summary>
     public void Forget() => _empty.Clear();
 
     /// <summary>
-    /// A node with a doubt never says that it is empty, and gives a founding neither its vote nor its acknowledgement.
-    /// It follows only a history that exists. Returns whether the role must not handle the message.
+    /// If this node has a <see cref="Doubt"/>, keeps it out of a founding: it answers vote requests with an objection,
+    /// and drops a founder's entries. Messages from a cluster that already exists pass. Returns true if the message is
+    /// dealt with, so that the role must not see it.
     /// </summary>
     public bool Objects(Received received, Turn turn)
     {
@@ -101,7 +122,7 @@ internal sealed class Founding(Replica replica)
         return true;
     }
 
-    /// <summary>Takes what any message of a listed member says about its data.</summary>
+    /// <summary>Notes whether a listed member has data, is empty or objects, as far as its message shows.</summary>
     public void Heard(Received received, TimeSpan now)
     {
         if (!IsOpen || !replica.Ledger.Configuration.IsVoter(received.From))

@@ -16,7 +16,7 @@ internal static class GroupBootstrap
     /// <param name="epoch">The group's epoch.</param>
     public static LogEntry Entry(Ledger ledger, NodeId self, IReadOnlyList<Member> members, long epoch)
     {
-        // The others start with empty disks, which this node does not know yet.
+        // The other members will start with empty disks, so their recorded incarnations and levels are cleared.
         var known = members
             .Select(m => m.Node == self ? OnlyVoter(m) : m with { Incarnation = 0, Levels = default }).ToList();
         var target = known.Count == 1 ? null : known.Select(m => m.Node);

@@ -3,9 +3,13 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// Gives a history its identity. Raft takes two entries with the same index and term for the same entry, which is only
-/// true within one history. So a leader proposes a random number in an entry, and stores it when that entry is
-/// committed. Followers store it when their leader says so. A proposal that is never committed binds nobody.
+/// Gives a history (a cluster's log since its founding or restore) a random identity, so that nodes can recognise a
+/// foreign cluster. Raft assumes that entries with the same index and term are equal, which holds only within one
+/// history.
+/// <para>
+/// A leader proposes the identity in an entry, and stores it once that entry is committed. Followers store it when
+/// their leader reports it as committed. Until then another leader's proposal can replace it.
+/// </para>
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
 /// <param name="random">A random number of this start of the node.</param>
@@ -23,7 +27,7 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     /// </summary>
     public long Name => NameOf(Id, Ledger);
 
-    /// <summary>The name of an identity in an epoch.</summary>
+    /// <summary>Hashes an identity and an epoch into the one number that clients and operators see.</summary>
     public static long NameOf(long id, long epoch) => (long)FieldHash.Empty.And(id).And(epoch).Value;
 
     /// <summary>The name of a stored identity as operators see it, or null.</summary>
@@ -41,11 +45,13 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     public bool IsRestored => Ledger is { History: null, Bootstrap.StartIndex: > 0 };
 
     /// <summary>
-    /// Whether a log lacks entries that were committed when this disk joined. Its owner must not lead: its members may
-    /// be those of a configuration file, and their disks may all be empty.
+    /// Whether a log lacks entries that were already committed when this disk joined the cluster. A node with such a
+    /// log must not lead. Otherwise two wiped nodes could elect each other, with the members from their settings.
     /// </summary>
     /// <param name="lastIndex">The end of the log.</param>
-    /// <param name="epoch">The epoch of its owner. Null stands for this node's, which is 0 while it is empty.</param>
+    /// <param name="epoch">
+    /// The epoch of the node that has this log. Null means this node's own, which is 0 while it is empty.
+    /// </param>
     public bool IsTooShort(long lastIndex, long? epoch = null) =>
         ClusterConfiguration.PositionOf(epoch ?? Ledger.Configuration.Epoch, lastIndex) < Ledger.History?.Awaited;
 
@@ -59,9 +65,15 @@ internal sealed class HistoryIdentity(Replica replica, long random)
         Ledger.Configuration.Members.GetValueOrDefault(to)?.Incarnation ?? 0);
 
     /// <summary>
-    /// The first entries of a new leader. In a new log they propose the identity, and repeat the members, because the
-    /// files from which the other nodes started may list others. After a restore they also carry out the jump of the
-    /// positions. Nodes that were restored separately have different jumps, and the one that is committed counts.
+    /// The first entries of a new leader: usually just the no-op.
+    /// <para>
+    /// In a new log, the no-op proposes the identity. It also carries the members, because the other nodes' settings
+    /// may list different ones.
+    /// </para>
+    /// <para>
+    /// After a restore, the entries make the positions jump ahead, so that clients never see a number twice. Nodes that
+    /// were restored separately have chosen different jumps, and the one that is committed wins.
+    /// </para>
     /// </summary>
     public IReadOnlyList<LogEntry> FirstEntries(LogEntry noOp)
     {
@@ -76,7 +88,8 @@ internal sealed class HistoryIdentity(Replica replica, long random)
             return [first with { Configuration = members.From(members.Base with { Jump = 0 }, members.AwaitedVoters) }];
         members = members.At(members.Levels.And(level))
             .From(new PositionBase(noOp.Index, Math.Max(jump, members.PositionAt(noOp.Index))), members.AwaitedVoters);
-        // Version 0.3.0 would ignore the new positions. It cannot read the second entry.
+        // Version 0.3.0 would ignore the jump and compute wrong positions. The second entry, which it cannot read,
+        // stops it.
         return
         [
             first with { Configuration = members },
@@ -85,9 +98,9 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     }
 
     /// <summary>
-    /// The identity that a leader should propose now for a log without one, or null. An earlier version leaves the
-    /// identity out of its snapshots, so a member may know one that the leader has lost. That is why a new identity
-    /// needs the word of all members, and not only of a majority.
+    /// The identity that the leader should propose now if its log has none, or null. Older versions leave the identity
+    /// out of their snapshots, so a follower may still know one that the leader has lost, and that one is reused. A new
+    /// one is therefore drawn only after all members have answered, not just a majority.
     /// </summary>
     public long? Missing()
     {
@@ -108,7 +121,7 @@ internal sealed class HistoryIdentity(Replica replica, long random)
             Join(new JoinedHistory(id, 0), turn);
     }
 
-    /// <summary>Takes the claim of a message of the current term.</summary>
+    /// <summary>Processes what a peer's message of the current term says about the sender's history.</summary>
     public void Heard(Received received, Turn turn)
     {
         if (received.History is not { } claim)
@@ -121,7 +134,8 @@ internal sealed class HistoryIdentity(Replica replica, long random)
             _followers[received.From] = claim;
         if (received.Message is not (AppendEntries or InstallSnapshot) || replica.Installing)
             return;
-        // The first entries of two histories can have the same term, so the usual check would not tell them apart.
+        // This node holds the uncommitted first entry of a rival founder. It can have the same index and term as the
+        // leader's, so Raft's log matching would not notice the conflict. Delete it here.
         if (IsFounding && claim.Id != 0 && claim.Id != Id)
             turn.Record(new EntriesAppended(Ledger.ProposedHistory!.Value.Index - 1, []));
         if (claim.Committed > 0)

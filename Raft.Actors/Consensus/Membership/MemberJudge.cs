@@ -3,11 +3,14 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// A leader's judgement of its members. The results of membership changes and the list of problems both rest on it.
+/// Diagnoses a member from what its leader has seen of it. Membership changes use this to refuse an unfit voter, and
+/// the node's status to report problems.
 /// </summary>
 internal static class MemberJudge
 {
-    /// <summary>A restart or a pause of the runtime is no problem yet.</summary>
+    /// <summary>
+    /// How long a member may be silent or behind before it is reported. A restart or a GC pause takes less.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Whether a member has answered this leader with a version that cannot apply the log.</summary>

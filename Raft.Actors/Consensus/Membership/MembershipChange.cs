@@ -49,8 +49,8 @@ internal sealed class MembershipChange(
             return null;
         }
 
-        // Another change may still wait for learners. Its caller waits on, unless this change undoes it, or replaces
-        // the same disk in another way.
+        // An earlier change may still be waiting for a learner to catch up. Its caller keeps waiting, unless this
+        // change undoes that one, or re-adds the same member differently.
         End(
             other => !other.IsDone([.. caller.Change.Voters])
                 || (other.Returning?.Member.Node == request.Change.ChangedNode && other.Returning is not null
@@ -60,8 +60,9 @@ internal sealed class MembershipChange(
     }
 
     /// <summary>
-    /// The next configuration of the change, or null if the present one stays. Nothing can undo a joint configuration
-    /// whose new voters are down. So it waits until a majority of them has the configuration before it.
+    /// The next configuration of the change, or null if it is too early. A joint configuration cannot be undone without
+    /// a majority of its new voters. So one that removes a voter waits until that majority has shown that it is alive,
+    /// by storing the current configuration.
     /// </summary>
     public ClusterConfiguration? Next(TimeSpan now)
     {
@@ -76,7 +77,8 @@ internal sealed class MembershipChange(
     }
 
     /// <summary>
-    /// Adds a member again whose former disk is now removed. Returns the first configuration of that, or null.
+    /// The second half of replacing a disk: once the member has been removed, adds it again with its new disk. Returns
+    /// the first configuration of that addition, or null if none is due.
     /// </summary>
     public ClusterConfiguration? Readmit()
     {
@@ -104,8 +106,8 @@ internal sealed class MembershipChange(
     }
 
     /// <summary>
-    /// Refuses the requests that wait for a learner which has answered, and cannot become a voter. Returns the
-    /// configuration in which it stays a learner, or null.
+    /// Refuses the requests that wait for a learner which can never become a voter, because its version is too old or
+    /// its data is from another history. Returns the configuration in which it stays a learner, or null.
     /// </summary>
     public ClusterConfiguration? RefuseUnfit(Turn turn)
     {
@@ -129,9 +131,9 @@ internal sealed class MembershipChange(
     }
 
     /// <summary>
-    /// The same configuration with the incarnations of the disks that members answer from, and with their levels, or
-    /// null if none is new. It waits until all new members have answered, but at most an election timeout. Afterwards
-    /// nodes ignore a member that has another disk.
+    /// Records in the configuration which disk (incarnation) and feature level each member has. From then on, nodes
+    /// ignore a member that comes back with another disk. To save entries, this waits up to an election timeout for all
+    /// new members to answer. Returns the new configuration, or null if there is nothing to record yet.
     /// </summary>
     public ClusterConfiguration? Identify(Replication replication, TimeSpan now)
     {
@@ -172,7 +174,10 @@ internal sealed class MembershipChange(
             }
             : new Caller(request.Ticket, request.Change, EvidenceOf(request.Change));
 
-    /// <summary>What the commit of a change proves. A new voter has caught up by then, but no other member.</summary>
+    /// <summary>
+    /// Which kind of change the caller is told about on success, so that it knows what has been verified. A new voter
+    /// has caught up by the time the change commits, but a learner or a moved member may not even be running.
+    /// </summary>
     private string? EvidenceOf(ChangeMembership change) => AddedBy(change) switch
     {
         null => null,
@@ -187,7 +192,8 @@ internal sealed class MembershipChange(
 
     private ClusterConfiguration Begin(Caller caller)
     {
-        // A repeated request to replace a disk waits for the same addition. Otherwise the change would never end.
+        // If an earlier request is between removing this member and adding it again, it now waits for this request's
+        // addition. Otherwise it would wait for ever for the member to be absent.
         var added = AddedBy(caller.Change)?.Node;
         for (var i = 0; i < _callers.Count; i++)
         {
@@ -200,7 +206,10 @@ internal sealed class MembershipChange(
         return Reconfiguration.Begin(Configuration, caller.Change);
     }
 
-    /// <summary>The answer to a request that starts no change, or null.</summary>
+    /// <summary>
+    /// The immediate answer to a request that is invalid, too early or already fulfilled; or null if the change should
+    /// begin.
+    /// </summary>
     /// <param name="asked">The request.</param>
     /// <param name="first">The change with which it would begin.</param>
     /// <param name="now">The time.</param>
@@ -215,7 +224,8 @@ internal sealed class MembershipChange(
         if (AddedBy(first) is not { Node: var node } added)
             return WithoutMajority(first, now);
         var votes = first.Voters.Contains(node);
-        // Its operator may just have mended it, so the client tries again until its time is up.
+        // Refuse a member that is too old or from another history. If it has stopped responding, the operator may be
+        // fixing it right now, so the answer is NotCommitted, which the client retries until its timeout.
         if ((votes || Reconfiguration.IsDone(Configuration, first))
             && Configuration.Members.GetValueOrDefault(node)?.Place == added.Place && WhyUnfit(node) is { } unfit)
             return Responds(node, now) == true
@@ -229,7 +239,10 @@ internal sealed class MembershipChange(
                 : Committed(0, MemberEvidence.Added));
     }
 
-    /// <summary>The answer for a voter that has not just acknowledged entries from its disk, or null.</summary>
+    /// <summary>
+    /// Checks a request to add a node that is a voter already. Success needs a recent acknowledgement from its disk,
+    /// because it may be down or wiped. Returns the answer if that is missing, or else null.
+    /// </summary>
     private CommandAnswer? WithoutEvidence(NodeId voter, TimeSpan now) => peers.GetValueOrDefault(voter) switch
     {
         null => null,                           // this leader
@@ -246,10 +259,12 @@ internal sealed class MembershipChange(
     /// <summary>The refusal of a change after which no majority of the voters would respond, or null.</summary>
     private CommandAnswer? WithoutMajority(ChangeMembership change, TimeSpan now)
     {
-        // The removal of one voter does not wait for future voters that have not started. Any other change does.
+        // A change of a single member does not wait for future voters that have never started, so they are not counted.
+        // A change that lists all voters does wait for them.
         var voters = change.Voters.Where(node => change.ChangedNode is null || !IsUnstarted(node))
             .ToImmutableSortedSet();
-        // A voter is silent at its new address until it has moved. A group of one or two cannot avoid that pause.
+        // A voter that gets a new address is unreachable until it restarts there, so it counts as silent. If the move
+        // alone costs the majority, as in a group of one or two, the pause is unavoidable and the move is allowed.
         var moving = voters.Where(node => IsMoved(node) && Responds(node, now) != false).ToHashSet();
         if (Quorum.Majority(voters.Count) > voters.Count - moving.Count)
             moving.Clear();
@@ -283,7 +298,10 @@ internal sealed class MembershipChange(
     private bool HasConfiguration(NodeId node) => node == replica.Self
         || peers.GetValueOrDefault(node)?.Match >= Math.Max(replica.Ledger.ConfigurationIndex, noOpIndex);
 
-    /// <summary>A request for one voter does not wait for members that another request added, and nobody ran.</summary>
+    /// <summary>
+    /// Lets the removal of a single voter proceed although an earlier change still waits for new members that have
+    /// never started. Returns its joint configuration, or null.
+    /// </summary>
     private ClusterConfiguration? NextForOneNode() => _callers
         .Select(caller => caller.Change.ChangedNode).OfType<NodeId>()
         .Select(node => Reconfiguration.Ahead(Configuration, node, HasStarted))
@@ -297,8 +315,8 @@ internal sealed class MembershipChange(
     }
 
     /// <summary>
-    /// Whether the members are not those that the caller expects. It may have read them on a node with entries that are
-    /// not in this log.
+    /// Whether the members differ from those on which the caller based its request. The caller may have read them from
+    /// a node with uncommitted entries that this leader does not have.
     /// </summary>
     private bool IsOutdated(ChangeMembership change)
     {
@@ -330,7 +348,10 @@ internal sealed class MembershipChange(
     /// <summary>A request that has no answer yet.</summary>
     private sealed record Caller(long Ticket, ChangeMembership Change, string? Evidence)
     {
-        /// <summary>The member that is added with its new disk when this change has removed it, or null.</summary>
+        /// <summary>
+        /// If this change is the first half of replacing a disk: the member to add again once it is removed. Otherwise
+        /// null.
+        /// </summary>
         public (Member Member, bool Votes)? Returning { get; init; }
 
         /// <summary>Whether the members that the request changes have their new roles.</summary>

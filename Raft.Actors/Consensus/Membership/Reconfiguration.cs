@@ -193,8 +193,9 @@ internal static class Reconfiguration
     }
 
     /// <summary>
-    /// The joint configuration that takes the vote from a node although future voters have not started. They stay
-    /// future voters. Returns null if the change does more than that, or if no other voter could be elected.
+    /// The joint configuration that removes one voter ahead of a pending change whose new voters have never started.
+    /// That change stays pending. Returns null if more than this one voter is leaving, if a new voter has started, or
+    /// if no remaining voter could be elected.
     /// </summary>
     /// <param name="current">The latest configuration in the log. It is committed and not joint.</param>
     /// <param name="leaving">The node.</param>

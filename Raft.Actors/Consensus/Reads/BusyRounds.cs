@@ -15,14 +15,20 @@ internal sealed class BusyRounds(Rounds rounds)
     private (int Reads, TimeSpan Until) _expected;
     private (long Round, TimeSpan Until)? _toMajority;
 
-    /// <summary>When to ask all followers, while the latest round waits for the fastest ones. Otherwise null.</summary>
+    /// <summary>
+    /// The time at which to repeat the round with all followers, if it went only to the fastest majority and is still
+    /// unconfirmed. Otherwise null.
+    /// </summary>
     public TimeSpan? RepeatAt =>
         _toMajority is var (round, until) && round == rounds.Latest && rounds.Confirmed < round ? until : null;
 
     /// <summary>The earliest time of a round for the waiting reads. Zero means at once.</summary>
     public TimeSpan BeginAt(int waiting) => waiting >= _expected.Reads ? TimeSpan.Zero : _expected.Until;
 
-    /// <summary>Reads are answered, and no other round is in progress.</summary>
+    /// <summary>
+    /// Called when a round has ended and no other is in progress. If it answered many reads, their clients will
+    /// probably send more at once, so the next round waits briefly for as many.
+    /// </summary>
     public void Answered(int answered, int waiting, TimeSpan now) =>
         _expected = answered < ManyReads ? default : (answered + waiting, now + MaxWait);
 

@@ -1,9 +1,12 @@
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// The staleness of this node's data. A heartbeat alone does not make the data recent: the node must also commit up to
-/// the commit index that the leader announced. The staleness does not include the time that the message took, and a
-/// leader that lost its majority can announce an old commit index until it steps down.
+/// Tracks how stale this node's data is, for reads with a maximum staleness. The data counts as current as of a
+/// leader's message once this node has committed up to the commit index in that message.
+/// <para>
+/// The result can be too optimistic in two ways. It leaves out the time that the message was in transit, and a leader
+/// that has lost its majority announces an outdated commit index until it steps down.
+/// </para>
 /// </summary>
 internal sealed class DataAge
 {

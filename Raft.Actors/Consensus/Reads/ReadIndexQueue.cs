@@ -11,7 +11,7 @@ namespace Raft.Actors.Consensus;
 /// <param name="noOpIndex">
 /// The first entry of this leader's term. Until it is committed, the leader's commit index may be too low.
 /// </param>
-/// <param name="distance">Gets the times of all rounds. If it is long, rounds overlap.</param>
+/// <param name="distance">Measures the round trip to a majority. If that is long, several rounds run at once.</param>
 internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIndex, Distance distance)
 {
     private readonly Queue<WaitingRead> _waiting = new();
@@ -121,7 +121,10 @@ internal sealed class ReadIndexQueue(Replica replica, Rounds rounds, long noOpIn
         _early.RemoveAll(early => EndsWait(early.Read, turn.Now, turn, canEnqueue: false));
     }
 
-    /// <summary>A read waits for its entry as long as on a follower.</summary>
+    /// <summary>
+    /// Checks a read whose minimum index was not in the log when it arrived. Queues it if the entry is there now, or
+    /// refuses it after an election timeout, as a follower would. Returns false if it keeps waiting.
+    /// </summary>
     private bool EndsWait(Read read, TimeSpan until, Turn turn, bool canEnqueue = true)
     {
         if (canEnqueue && read.MinIndex <= replica.Ledger.Log.LastIndex)

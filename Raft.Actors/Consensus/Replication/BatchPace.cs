@@ -1,15 +1,17 @@
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// The time at which the next batch of requests begins. Many clients send their next request as soon as they have an
-/// answer. The batch waits for these requests for a short time, so all clients share each batch. Without the wait, two
-/// groups of clients would take turns, with half as many requests in a batch.
+/// Decides how long the next batch waits for more requests. Many clients send their next request as soon as they get an
+/// answer, and a short wait lets all of them share one batch. Without it, they would split into two groups that take
+/// turns, and each batch would be half as large.
 /// </summary>
 internal sealed class BatchPace
 {
     private const int MostFailures = 8;
 
-    /// <summary>The longest wait. The answers and the next requests pass the network and the clients.</summary>
+    /// <summary>
+    /// The longest wait: enough for the answers to reach the clients, and for their next requests to come back.
+    /// </summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(5);
 
     private int _expected;
@@ -24,7 +26,8 @@ internal sealed class BatchPace
     /// <param name="now">The time.</param>
     public void Answered(int answered, int waiting, TimeSpan now)
     {
-        // If all clients shared the batch, no requests came during it. Others send at any time, so a wait is no use.
+        // The wait was useful if few requests arrived while the batch ran, because then all clients shared it. Many
+        // arrivals mean that clients send independently of their answers, and waiting only delays them.
         if (_hasWaited)
             Judge(isUseful: waiting <= answered / 4);
         _hasWaited = false;
@@ -47,8 +50,8 @@ internal sealed class BatchPace
     }
 
     /// <summary>
-    /// After a wait without use the next batches do not wait: 4 of them, then 16, and at most 256. Each useful wait
-    /// halves the number.
+    /// Backs off after a wait that gathered too few requests: the next 4 batches do not wait, then 16, and at most 256.
+    /// Each useful wait halves that penalty.
     /// </summary>
     private void Judge(bool isUseful)
     {

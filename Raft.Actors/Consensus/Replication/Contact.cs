@@ -1,22 +1,30 @@
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// What a leader knows of its link with a follower. On a slow link the answer to a heartbeat waits behind entries, so
-/// their progress is a sign of life too. It only delays a step down: it confirms no read and no lease.
+/// A leader's view of whether one follower is alive. On a slow link, heartbeats and their replies queue behind large
+/// messages, so progress in transferring those counts as a sign of life too. Such progress only keeps the leader from
+/// stepping down; it never confirms a read or a lease.
 /// </summary>
 internal sealed class Contact
 {
     /// <summary>
-    /// How long moving bytes replace messages. They may be of another group, while this one's node has stopped.
+    /// The longest time for which traffic on the link can stand in for a message. All groups share the link, so the
+    /// traffic may be another group's while this group's node has stopped.
     /// </summary>
     public static readonly TimeSpan LongestMessage = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a slow message may stand still: a full link drops packets, and TCP waits.</summary>
+    /// <summary>
+    /// How long a slow transfer may pause and still count as progress. A saturated link drops packets, and TCP waits
+    /// before it retransmits.
+    /// </summary>
     public static readonly TimeSpan LongestStall = TimeSpan.FromSeconds(3);
 
     private TimeSpan? _owedSince;
 
-    /// <summary>Until when entries, a chunk, or their bytes count as moving; null if they never have.</summary>
+    /// <summary>
+    /// The time of the last progress in sending entries or a snapshot, or null. It lies in the future if it includes
+    /// the allowance for a stall.
+    /// </summary>
     public TimeSpan? MovedAt { get; private set; }
 
     /// <summary>The time without a round trip after which a node is not ready.</summary>
@@ -28,7 +36,7 @@ internal sealed class Contact
     /// <summary>An answer arrives.</summary>
     public void Answered() => _owedSince = null;
 
-    /// <summary>The follower takes entries, a chunk, or bytes of them.</summary>
+    /// <summary>Records that the follower has received entries, a snapshot chunk, or some bytes of either.</summary>
     public void Moved(TimeSpan now, TimeSpan stall = default)
     {
         if (now - (_owedSince ?? now) < LongestMessage)
@@ -36,7 +44,8 @@ internal sealed class Contact
     }
 
     /// <summary>
-    /// Whether the follower responds; null if an answer is late, but not yet for an election timeout.
+    /// Whether the follower responds. Null means that it is too early to say: a reply is overdue by more than two
+    /// heartbeat intervals, but by less than an election timeout.
     /// </summary>
     public bool? Responds(TimeSpan now, ConsensusSettings settings) =>
         now - (_owedSince ?? now) <= settings.HeartbeatInterval * 2 || MovedAt > now ? true

@@ -1,12 +1,15 @@
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// How far a majority is from the leader: the shortest time in which it has recently answered a round. Disks and
-/// processors delay only some rounds, so the shortest one shows the network.
+/// Estimates the network round trip to a majority, as the shortest time in which a recent heartbeat round was
+/// confirmed. Disks and CPUs delay only some rounds, so the minimum reflects the network alone.
 /// </summary>
 internal sealed class Distance
 {
-    /// <summary>The distance grows when a near voter fails. It is noticed after at most twice this time.</summary>
+    /// <summary>
+    /// The window for the minimum. Old samples must expire, because the round trip grows when a nearby voter fails.
+    /// That shows after at most two windows.
+    /// </summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private TimeSpan? _latest;

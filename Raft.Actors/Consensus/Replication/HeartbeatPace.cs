@@ -20,8 +20,8 @@ internal sealed class HeartbeatPace(ConsensusSettings settings, TimeSpan elected
     public TimeSpan Pause { get; private set; }
 
     /// <summary>
-    /// The time since which followers must answer. A leader does not expect answers while it sends no heartbeats, but
-    /// only until the next one is due: a machine can sleep longer.
+    /// The time from which followers' silence counts against them. It does not count during an idle pause. But the
+    /// pause ends when the next heartbeat is due, even if the leader's machine was suspended for longer.
     /// </summary>
     public TimeSpan ExpectsAnswersSince(TimeSpan now)
     {
@@ -55,7 +55,8 @@ internal sealed class HeartbeatPace(ConsensusSettings settings, TimeSpan elected
             : settings.IdlePause;
         var interval = settings.HeartbeatInterval + Pause;
         NextAt = now + interval;
-        // All idle groups of a process send at the same time. This needs less processor time than many single messages.
+        // Align the heartbeat to a multiple of the interval, so that all idle groups of a process wake together. That
+        // costs less CPU than waking for each one.
         if (Pause > TimeSpan.Zero)
             NextAt -= TimeSpan.FromTicks(NextAt.Ticks % interval.Ticks);
     }

@@ -1,17 +1,24 @@
 namespace Raft.Actors.Consensus;
 
 /// <summary>
-/// Decides when a batch or a round may begin while earlier ones are on their way. The network carries many at once, but
-/// a disk or a processor handles one at a time, in the time that they need beyond the round trip. As many as fit into a
-/// round trip by that time are only spread over it, and further ones follow each other by that time. If they queue up
-/// somewhere, it grows, and they become fewer and larger.
+/// Paces the pipelining of batches, or of read rounds, when the majority is far away. Waiting for each answer would
+/// leave the nodes idle for a whole round trip, so the next batch may start while earlier ones are in flight.
+/// <para>
+/// The network carries many batches at once, but a disk or a CPU handles one at a time. That <em>work time</em> is
+/// estimated as a batch's latency minus the round trip. While the work of the batches in flight fits into one round
+/// trip, new ones are only spaced out a little. Beyond that, they start one work time apart. If batches queue up
+/// somewhere, the estimate grows, so the leader sends fewer and larger ones.
+/// </para>
 /// </summary>
 /// <param name="distance">The distance of a majority.</param>
 internal sealed class Overlap(Distance distance)
 {
     private const int MostInFlight = 16;
 
-    /// <summary>Under load so many are evenly spread over a round trip. Fewer follow each other more closely.</summary>
+    /// <summary>
+    /// Under load, about this many batches are spread evenly over one round trip. With fewer in flight, the gaps are
+    /// shorter, so that light traffic is hardly delayed.
+    /// </summary>
     private const double PerRoundTrip = 14;
 
     /// <summary>Below this round trip a second batch would cost more time than it saves.</summary>
@@ -23,12 +30,19 @@ internal sealed class Overlap(Distance distance)
     /// <summary>Whether a majority is in another zone or region.</summary>
     public bool IsFar => distance.RoundTrip >= Near;
 
-    /// <summary>Whether the network takes at least a third of the time.</summary>
+    /// <summary>
+    /// Whether pipelining pays: the majority is far away, and the network causes at least a third of the latency.
+    /// </summary>
     public bool IsUseful => IsFar && FitsAfter(1);
 
-    /// <summary>The time of the next one, or <see cref="TimeSpan.MaxValue"/> if it waits for an answer.</summary>
-    /// <param name="inFlight">How many are on their way.</param>
-    /// <param name="isFull">Whether it cannot grow by waiting. Then the leader works while the followers do.</param>
+    /// <summary>
+    /// When the next batch or round may start, or <see cref="TimeSpan.MaxValue"/> if it must wait for an answer.
+    /// </summary>
+    /// <param name="inFlight">How many have started and are not confirmed yet.</param>
+    /// <param name="isFull">
+    /// Whether the batch has its maximum size, so that waiting gains nothing. It then starts without regard to the work
+    /// time, and the leader writes it while the followers write the previous one.
+    /// </param>
     public TimeSpan NextAt(int inFlight, bool isFull = false)
     {
         if (inFlight >= MostInFlight || !(isFull ? IsFar : IsUseful))
@@ -38,10 +52,12 @@ internal sealed class Overlap(Distance distance)
         return _beganAt + (isFull || FitsAfter(inFlight) || share > _work ? share : _work);
     }
 
-    /// <summary>One begins.</summary>
+    /// <summary>Records that a batch or round has started.</summary>
     public void Began(TimeSpan now) => _beganAt = now;
 
-    /// <summary>A majority has answered one.</summary>
+    /// <summary>
+    /// Records how long a majority took to confirm a batch or round, and updates the average work time.
+    /// </summary>
     public void Ended(TimeSpan took) => _work += (took - distance.RoundTrip - _work) / 4;
 
     private bool FitsAfter(int inFlight) => distance.RoundTrip >= _work * (inFlight - 0.5);

@@ -7,7 +7,7 @@ namespace Raft.Actors.Consensus;
 /// then become one batch: one journal event, and one AppendEntries per follower. This is what makes writes fast.
 /// </summary>
 /// <param name="settings">The bounds.</param>
-/// <param name="distance">The distance of a majority. If it is long, batches overlap.</param>
+/// <param name="distance">The round trip to a majority. If it is long, several batches are in flight at once.</param>
 internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distance = null)
 {
     private readonly Queue<Propose> _pending = new();
@@ -94,10 +94,10 @@ internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distan
         return batch;
     }
 
-    /// <summary>Turns the end of a batch, which the log has not got, into proposals again.</summary>
-    /// <param name="batch">The last batch.</param>
-    /// <param name="from">The number of its entries that the log has.</param>
-    /// <param name="needed">The feature level that the next one needs.</param>
+    /// <summary>Turns the entries at the end of a batch back into proposals, because they were not appended.</summary>
+    /// <param name="batch">The batch that was taken last.</param>
+    /// <param name="from">How many of its entries were appended.</param>
+    /// <param name="needed">The feature level that the first of the others needs.</param>
     public Propose[] TakeBack(IReadOnlyList<LogEntry> batch, int from, FeatureLevel needed)
     {
         var rest = from == batch.Count ? [] : new Propose[batch.Count - from];

@@ -96,7 +96,7 @@ internal sealed class Replication
         }
     }
 
-    /// <summary>Whether a majority has taken entries, or bytes of them, since a time.</summary>
+    /// <summary>Whether transfers to a majority have made progress since a time: see <see cref="Contact"/>.</summary>
     public bool HasMovedSince(TimeSpan time) => VoteResult.Won == Quorum.Count(
         Configuration, node => node == _replica.Self || _peers.GetValueOrDefault(node)?.Contact.MovedAt > time);
 
@@ -181,8 +181,9 @@ internal sealed class Replication
     private void ResetProgress(NodeId peer, long next) => _peers[peer] = new Progress(next, _rounds.Latest + 1);
 
     /// <summary>
-    /// Whether the log no longer has the entry before the follower's next one, and the leader does not send a snapshot
-    /// yet. No follower gets entries of an earlier epoch: with the members of that epoch it would ignore this leader.
+    /// Whether a snapshot transfer to a follower should begin, because the entries that it needs cannot be sent. They
+    /// may have been compacted, or precede this leader's divergence. Or they are from before a restore: a follower that
+    /// adopted the configurations in them would ignore this leader.
     /// </summary>
     private bool NeedsSnapshot(NodeId peer, Progress progress) =>
         progress.State != ProgressState.Snapshot && _replica.Levels.CanRead(peer)
@@ -252,8 +253,8 @@ internal sealed class Replication
     }
 
     /// <summary>
-    /// The entries in memory that have a follower's next one. Otherwise this requests them from the archive, and
-    /// returns null. So each follower needs the memory of one part.
+    /// Returns the log, or the loaded part of the archive, that contains a follower's next entry. If that part is not
+    /// loaded, this requests it and returns null. Each follower thus keeps at most one part in memory.
     /// </summary>
     private EntryLog? SourceFor(Progress progress, Turn turn)
     {

@@ -49,7 +49,7 @@ internal sealed class SnapshotReceiver(Replica replica, SnapshotAssembly? resume
     /// <param name="turn">The turn.</param>
     public void Stored(PartStored stored, bool mayInstall, Turn turn)
     {
-        // This can happen twice at the end of an image, because the leader may repeat an empty chunk.
+        // The end of an image can be reported twice, because the leader's probe is an empty chunk at that offset.
         if (IsInstalling || _assembly is not { } assembly || assembly.Header != stored.Header)
             return;
         if (stored.NextOffset == PartStored.Failed)

@@ -34,7 +34,8 @@ internal sealed class SnapshotTransfer(SnapshotHeader snapshot, TimeSpan now)
     public (long Offset, int Length)? NextChunk(ConsensusSettings settings)
     {
         var chunk = settings.SnapshotChunkBytes;
-        // After a loss one chunk must arrive first: a follower that installs another snapshot refuses them all.
+        // After a loss, send a single chunk until it is acknowledged. The follower may be installing another snapshot,
+        // and would then refuse a whole window.
         var window = _isResending ? chunk : Math.Min(settings.WindowBytes, (long)chunk * settings.WindowMessages);
         if (Next >= snapshot.SizeBytes || (Next > Acknowledged && Next - Acknowledged + chunk > window))
             return null;
