@@ -9,13 +9,15 @@ namespace Raft.Actors.Driver;
 /// sessions and the state machine are one state: they are captured and restored together, so they always match.
 /// </summary>
 /// <param name="machine">The state machine.</param>
-/// <param name="abilities">Its abilities.</param>
+/// <param name="abilities">The optional features that only the library's own state machines have.</param>
 /// <param name="hashesState">Whether the state machine should compute the hash of its state.</param>
 internal sealed class Applier(IStateMachine machine, MachineAbilities abilities, bool hashesState = false)
 {
     private const byte ImageVersion = 1;
 
-    /// <summary>The version of an image that has only the changes of a state on the disk.</summary>
+    /// <summary>
+    /// The format version of an incremental image, which has only the changes to a state that is kept on disk.
+    /// </summary>
     private const byte ChangesVersion = 2;
 
     private Sessions _sessions = new();
@@ -54,7 +56,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     /// <summary>The memory of the sessions and their answers, in bytes.</summary>
     public long SessionBytes => _sessions.Bytes;
 
-    /// <summary>The disk of a state machine whose state can rest there.</summary>
+    /// <summary>Manages the state machine's own files, if it can keep its state on disk.</summary>
     public StateOnDisk Disk { get; } = new(machine, abilities);
 
     /// <summary>The hashes of the entries, of their results and of the state.</summary>
@@ -94,10 +96,16 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     /// <summary>Whether the leader runs each command before it appends it.</summary>
     public bool IsRehearsed => abilities.Rehearsal is not null;
 
-    /// <summary>For a fork: whether the next command runs as if the log had the feature level that it needs.</summary>
+    /// <summary>
+    /// For a <see cref="Fork"/>: whether the next command runs as if the log already had the feature level that it
+    /// needs. The leader uses this to learn whether the command succeeds before it raises the level.
+    /// </summary>
     public bool GrantsLevel { get; set; }
 
-    /// <summary>A copy that gives its commands to a function, and leaves the state machine as it is.</summary>
+    /// <summary>
+    /// Creates a copy for running commands before they are appended. It has its own sessions, and passes each command
+    /// to <paramref name="rehearse"/>, so the real state machine is untouched.
+    /// </summary>
     public Applier Fork(Func<CommandContext, ReadOnlyMemory<byte>, CommandAnswer> rehearse)
     {
         using var head = new BinaryReader(new MemoryStream(Head(ImageVersion)));
@@ -199,11 +207,14 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
         return changes is null ? Capture() : new Image(Head(ChangesVersion), changes);
     }
 
-    /// <summary>Begins an image of a state that no log has made. The image of the state machine follows.</summary>
+    /// <summary>
+    /// Writes the header (index, clock, hash and sessions) of an image whose state was imported and not built from a
+    /// log. The caller appends the state machine's own image.
+    /// </summary>
     public static void WriteFirstHead(Stream target, long index) =>
         target.Write(Head(ImageVersion, index, 0, 0, new Sessions()));
 
-    /// <summary>Reads a whole image up to the image of the state machine.</summary>
+    /// <summary>Skips the header of a whole image, and leaves the stream at the state machine's own part.</summary>
     public static void SkipHead(Stream image)
     {
         using var reader = new BinaryReader(image, System.Text.Encoding.UTF8, leaveOpen: true);
@@ -296,7 +307,8 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     {
         var needed = machine.LevelOf(entry.Payload);
         var level = GrantsLevel ? Math.Max(needed, _members.Level) : _members.Level;
-        // A leader of an older version did not check this. Nodes of such a version cannot apply the command either.
+        // A leader of an older version may have appended the command without raising the level. Nodes of that version
+        // cannot apply it, so this node refuses it too, and the states stay equal.
         if (needed >= FeatureLevels.FirstWritten && needed > level && needed <= machine.Level)
             return new CommandAnswer.NeedsUpgrade($"the command needs the feature level {needed} in the log", []);
         var position = PositionOf(_executed = entry.Index);
@@ -332,7 +344,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
 
     private sealed class Image(byte[] head, IMachineImage machine) : IMachineView
     {
-        // Only a view is the node's to dispose. Another image can be the state machine itself.
+        // Disposes only an IMachineView. Any other image may be the state machine itself, which must stay open.
         public void Dispose() => (machine as IMachineView)?.Dispose();
 
         public void WriteTo(Stream target)

@@ -4,8 +4,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Tells an operator what to do when the state machine has thrown an exception. A skipped entry is a lost write, so
-/// this is no advice for a fault of one node: the others have applied the entry.
+/// Tells an operator what to do when the state machine has thrown an exception. It suggests skipping the entry only as
+/// a last resort: if the fault is local, the other nodes have applied the entry, and this one would diverge.
 /// </summary>
 internal static class ApplyFailure
 {
@@ -28,7 +28,8 @@ internal static class ApplyFailure
         };
     }
 
-    // A reader reaches the end of a stream also in a command that is too short.
+    // Whether an exception points to the disk. EndOfStreamException does not, because a truncated command causes it
+    // too.
     private static bool IsOfTheDisk(Exception cause) =>
         cause is (IOException and not EndOfStreamException) or UnauthorizedAccessException;
 

@@ -3,24 +3,25 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Decides whether a node that finds nothing under its own name really has an empty disk. Data is filed under the names
-/// of the group and the node, so after a renaming, or a restore under another name, it is there and not found. The
-/// members would then found an empty cluster beside it, and report ready.
+/// Decides whether a node that finds no data under its own name really is new. Data is filed under the names of the
+/// group and the node, so it is overlooked after a rename, or after a restore under another name. Without this check,
+/// the members would found an empty cluster beside their real data, and report ready.
 /// </summary>
 internal static class FolderDoubt
 {
     private const int MostNamed = 3;
 
     /// <summary>
-    /// What speaks against an empty disk and what the operator should do, as sentences without the last full stop; or
-    /// null. Probes show the text, so it has no full path.
+    /// Describes the other data and what the operator should do, without a final full stop; or null if the node really
+    /// is new. Health probes show this text, so it contains no full path.
     /// </summary>
     /// <param name="group">The group of the empty node.</param>
     /// <param name="node">Its name.</param>
     /// <param name="found">What its folder has, and for the store also the folders of stopped nodes beside it.</param>
     public static string? Of(string group, NodeId node, IEnumerable<StoredNode> found)
     {
-        // A sibling with this node's own name is a folder that the operator has moved aside on purpose.
+        // Data under this node's own name in a neighbouring folder raises no doubt: the operator has moved it aside on
+        // purpose.
         var own = StoredNode.IdOf(group, node);
         var doubts = found
             .Where(one => one.IsOf(group)

@@ -15,13 +15,19 @@ internal interface INodeEffects
     /// <summary>The time of day. It can be wrong and can jump, so only <see cref="WallClock"/> reads it.</summary>
     DateTimeOffset UtcNow { get; }
 
-    /// <summary>Null unless other nodes use the same snapshot store, and it can save their marks together.</summary>
+    /// <summary>
+    /// Saves the high-water marks of all nodes that share a snapshot store in one write. Null if no other node shares
+    /// the store, or if it cannot do that.
+    /// </summary>
     IMarkSharing? MarkSharing => null;
 
     /// <summary>What the node's process has observed outside of its turns, for its status.</summary>
     IEnumerable<Symptom> Symptoms => [];
 
-    /// <summary>How long the application's thread pool has kept a trivial task waiting. A call starts one.</summary>
+    /// <summary>
+    /// How long the application's thread pool has kept a trivial probe task waiting. Each call queues a new probe
+    /// unless one is waiting.
+    /// </summary>
     TimeSpan PoolDelay() => TimeSpan.Zero;
 
     /// <summary>Sends a message to a peer. The message may be lost, because Raft sends it again.</summary>
@@ -30,7 +36,10 @@ internal interface INodeEffects
     /// <summary>Sends a message back to where another one came from, which may be no member's address.</summary>
     void Reply(Received to, PeerMessage message) => Send(to.From, message);
 
-    /// <summary>A node of this history has sent a message, so it can be reached where that came from.</summary>
+    /// <summary>
+    /// Remembers the connection of a peer whose message has passed <see cref="PeerGate"/>, so that replies reach it
+    /// even if the configuration does not have its address.
+    /// </summary>
     void RecordSender(Received received)
     {
     }

@@ -41,12 +41,14 @@ internal interface INodeState
     /// <summary>What the state machine can do beyond its interfaces.</summary>
     Machines.MachineAbilities Abilities { get; }
 
-    /// <summary>Whether the state machine may be read: it is neither being restored nor outvoted.</summary>
+    /// <summary>
+    /// Whether the state machine may be read: it is not being restored, and has not been stopped for diverging.
+    /// </summary>
     bool HasState => !Applier.IsRestoring && Comparison.Divergence is not { StopsServing: true };
 
     /// <summary>
-    /// The leader, once it has applied an entry of its term. Before that its state can have timers and effects that
-    /// are done.
+    /// This node's role if it leads and has applied an entry of its own term; otherwise null. Until then its state may
+    /// still list timers and effects that an earlier leader has finished.
     /// </summary>
     Leader? ActingLeader =>
         Role is Leader leader && HasState && Ledger.Log.TermAt(Applier.AppliedIndex) == Ledger.Term ? leader : null;

@@ -3,7 +3,10 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
 
-/// <summary>What the parts of a <see cref="NodeDriver"/> ask of it. Their results come between two turns.</summary>
+/// <summary>
+/// The services that a <see cref="NodeDriver"/> offers to its helper classes. All callbacks run on the node's thread,
+/// between two turns.
+/// </summary>
 internal interface INodeThread
 {
     /// <summary>Runs long work on another thread. Its result waits in the queue like all other input.</summary>
@@ -11,7 +14,10 @@ internal interface INodeThread
     /// <param name="next">Gets the exception or null. Returns a signal for the role, or null.</param>
     void Background(Action work, Func<Exception?, Signal?> next);
 
-    /// <summary>Creates the callback of an effect, whose result waits in the same way.</summary>
+    /// <summary>
+    /// Wraps a continuation as the completion callback of an effect. The continuation waits in the input queue, like
+    /// all other input.
+    /// </summary>
     Action<Exception?> Then(Func<Exception?, Signal?> next);
 
     /// <summary>Sets the node's only timer to the next time at which something is due.</summary>
@@ -32,7 +38,7 @@ internal interface INodeThread
     /// <param name="reason">The reason, as a clause for the log.</param>
     void DiscardState(string reason);
 
-    /// <summary>Begins a repair if a damaged file has caused a failure of a running node. Returns whether.</summary>
+    /// <summary>Begins a repair if a damaged file caused the failure. Returns false if it had another cause.</summary>
     bool Repairs(Exception failure);
 
     /// <summary>Stops the node. See <see cref="INodeEffects.Stop"/>.</summary>

@@ -39,7 +39,10 @@ internal sealed class InputQueue
             : null;
     }
 
-    /// <summary>Adds an input at the end. The results of effects have no limit: each belongs to one effect.</summary>
+    /// <summary>
+    /// Adds an input at the end. Completions of effects are never refused: each effect has only one, so their number is
+    /// bounded already.
+    /// </summary>
     public void Add(NodeInput input)
     {
         var bytes = input.Call?.PayloadBytes() ?? BytesOf(input.Signal);

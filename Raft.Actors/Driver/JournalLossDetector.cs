@@ -4,10 +4,10 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Detects that the journal lost its last events, for example because its database takes a damaged record for the end
-/// of its log. A high-water mark in the snapshot store has the journal's last event. No write waits for the mark, so it
-/// does not detect the loss of events that were written just before a crash. The mark also keeps the node's
-/// <see cref="Standing"/> over a restart.
+/// Detects that the journal has silently lost its last events, as when SQLite mistakes a damaged record for the end of
+/// its write-ahead log. The node regularly saves a <em>high-water mark</em>, the number of the last event, in the
+/// snapshot store, and compares the two at startup. No write waits for the mark, so the loss of events from just before
+/// a crash goes unnoticed. The mark also stores the node's <see cref="Standing"/>.
 /// </summary>
 internal sealed class JournalLossDetector(INodeState node, INodeThread thread, INodeEffects effects, IImageStore images)
 {
@@ -79,22 +79,25 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             Save(now);
     }
 
-    // A method of its own: in SaveIfDue each turn would allocate the closure.
+    // This is separate from SaveIfDue, which runs in every turn and would otherwise allocate the closure each time.
     private void Save(TimeSpan now)
     {
         var (ledger, standing) = (node.Ledger, node.Comparison.Standing);
-        // While the log lacks lost entries, only the standing may change.
+        // Until the lost entries are back, the mark must keep describing the log before the loss. Only its standing is
+        // updated.
         var mark = node.Role.Replica.LacksEntries
             ? _found! with { Position = long.MaxValue }
             : new HighWaterMark(
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
                 ledger.Log.LastTerm, ledger.Log.LastIndex);
         mark = mark with { DivergedAt = standing.OutvotedAt, IsCopy = standing.IsCopy };
-        // A shared mark waits for half of the interval here, and at most for the other half in the store.
+        // A shared store delays the mark to batch it with other groups' marks. So the interval is split: half passes
+        // here, and at most half in the store.
         var sharing = effects.MarkSharing;
         var pause = node.Settings.MarkInterval / (sharing is null ? 1 : 2);
         (_isSaving, _next) = (true, now + pause);
-        // A new standing must not wait, and has a second copy.
+        // The first mark, and one with a changed standing, is saved on its own. It must not wait, and that path also
+        // writes the spare copy.
         if (sharing is not null && _latest is not null && Standing.Of(_latest) == standing)
             sharing.Share(mark, pause, thread.Then(Saved));
         else
@@ -107,7 +110,8 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
                 _latest = mark;
             else
             {
-                // Not at once: a plug-in with a circuit breaker would then refuse everything, also snapshots.
+                // Wait before retrying. Rapid failures would trip a plug-in's circuit breaker, which then refuses
+                // snapshots too.
                 _next = _retryAt = node.Now + RetryDelay;
                 thread.Warn(
                     "The journal's high-water mark was not saved. The node tries again",

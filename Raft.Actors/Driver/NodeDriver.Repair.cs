@@ -3,7 +3,9 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
 
-/// <summary>The end of a node whose state is damaged. <see cref="StateRepair"/> continues after its restart.</summary>
+/// <summary>
+/// Discards a damaged state and restarts the node. <see cref="StateRepair"/> takes over after that restart.
+/// </summary>
 internal sealed partial class NodeDriver
 {
     private const string Replacing = "this node is replacing its state";
@@ -27,7 +29,10 @@ internal sealed partial class NodeDriver
         return true;
     }
 
-    /// <summary>The state machine may read its disk to find the feature level of a command.</summary>
+    /// <summary>
+    /// Serves a request, and begins a repair if that runs into a damaged file. This can happen before any entry is
+    /// applied, because the state machine may read its files to find a command's feature level.
+    /// </summary>
     private Signal? ServeUnlessDamaged(ClientCall call, ICaller caller)
     {
         var admitted = _requests.WaitingCount;

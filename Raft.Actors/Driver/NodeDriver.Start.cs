@@ -31,7 +31,7 @@ internal sealed partial class NodeDriver
     /// Ends recovery and starts the node. A new disk gets its identity first; a used disk must belong to this cluster.
     /// </summary>
     /// <param name="incarnation">A random number, for a new disk.</param>
-    /// <param name="repairs">Those of this node since its process began, or null.</param>
+    /// <param name="repairs">The repairs that this node has begun since its process started, or null.</param>
     /// <param name="findDoubt">Looks for other data in the folder: see <see cref="FolderDoubt"/>. It may block.</param>
     public void Start(long incarnation, Repairs? repairs = null, Func<string?>? findDoubt = null)
     {
@@ -52,7 +52,8 @@ internal sealed partial class NodeDriver
     }
 
     /// <summary>
-    /// A restore by version 0.4.0 has its jump only in the record of the disk, which no peer receives.
+    /// Moves the jump of the positions after a restore into the snapshot's configuration, where followers receive it.
+    /// Version 0.4.0 stored it only in the restored disk's own identity record.
     /// </summary>
     private static LedgerSnapshot WithJump(LedgerSnapshot record)
     {
@@ -78,7 +79,7 @@ internal sealed partial class NodeDriver
         }
 
         _start = start;
-        // A node that has given up its log for a repair has only earlier members.
+        // Skip the check during a repair: the node is about to drop its log, so its stored members may be outdated.
         if (!_repair.IsPending && MemberListCheck.Warning(Settings, Ledger.Configuration) is { } difference)
             Warn(difference, null);
         if (start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)

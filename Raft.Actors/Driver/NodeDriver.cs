@@ -207,11 +207,15 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         Work();
     }
 
-    // The turn that ends the replay has not applied its entries during its write.
+    // Whether reads may overtake the journal write in progress. They may not during the first replay after a start,
+    // because the turn that commits the old entries applies them only after its write.
     private bool LetsReadsPass => _writing is { } turn && _writingSince is { } since && !_isWorking && !_isSuspended
         && !_serving.Latest.Has(Hindrances.NotReplayed) && Role.LetsReadsPass(turn, Now - since);
 
-    /// <summary>Handles what an input means for reads at once. Returns whether that is all of it.</summary>
+    /// <summary>
+    /// Handles the part of an input that serves reads, without waiting for the journal write. Returns true if nothing
+    /// is left to do, and false if the input must also be queued for a normal turn.
+    /// </summary>
     private bool PassWrite(NodeInput input)
     {
         var isRead = input.Call?.Request is ClientRead read && Role.ServesDuringWrite(read);
@@ -231,7 +235,10 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         return signal is Read or Received { Message: ReadIndexRequest };
     }
 
-    /// <summary>No snapshot can begin during a write, so the entries that make one due wait for its end.</summary>
+    /// <summary>
+    /// Commits and applies earlier batches while the journal writes a later one. It does nothing if one of their
+    /// entries may trigger a snapshot, because no snapshot can begin during a write.
+    /// </summary>
     private void CommitDuringWrite(Received reply)
     {
         if (_snapshots.IsDueSoon || !Gate.Admits(reply) || Role.CommitDuringWrite(reply, Now) is not { } turn)

@@ -34,8 +34,8 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
         Math.Min(node.Settings.Consensus.MaxPendingBytes, Account.Allowance(MemoryShare.Pending));
 
     /// <summary>
-    /// The size above which the state moves to the disk. A size that the operator has set holds as long as the other
-    /// state leaves room for it.
+    /// The size above which the state moves to disk. If the operator has configured one, it may exceed the usual share,
+    /// as long as the process's other state leaves room for it.
     /// </summary>
     public long MovableBytes
     {
@@ -53,14 +53,15 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     public long Room => Account.Room(MemoryShare.State, Lasting);
 
     /// <summary>
-    /// Whether the state must not grow. A state machine that reports no size does not tell which commands shrink it
-    /// either, so a refusal could never end.
+    /// Whether commands that grow the state must be refused. This is never true for a state machine that reports no
+    /// size: the node could not tell which commands shrink it, and would refuse all of them for ever.
     /// </summary>
     public bool IsFull => Room <= 0 && node.Applier.StateBytes > 0;
 
     /// <summary>
-    /// What this node tells its leader, whose process may have more memory or fewer groups. It waits until a share is
-    /// clearly exceeded, so that among equal nodes the leader's own count decides, which is never out of date.
+    /// The memory shares that this node reports as exhausted to its leader, whose process may have more room. A share
+    /// is reported only when it is exceeded by a sixteenth. Among equal nodes the leader's own count then triggers
+    /// first, and that count is never stale.
     /// </summary>
     public Shortage Shortage =>
         (IsExceeded(MemoryShare.State) && IsFull ? Shortage.State : 0)
@@ -69,7 +70,10 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
 
     public long RoomForLeases => Account.Room(MemoryShare.Leases, Account[MemoryShare.Leases]);
 
-    /// <summary>Whether there are leases, and hardly room for another. One takes about half of this size.</summary>
+    /// <summary>
+    /// Whether the memory for the store's leases (TTLs) is full. It counts as full below 1 KiB, which is room for about
+    /// two.
+    /// </summary>
     public bool AreLeasesFull => Account[MemoryShare.Leases] > 0 && RoomForLeases < 1024;
 
     public bool HasTooMuchHistory => Account[MemoryShare.History] > Account.Allowance(MemoryShare.History);
@@ -90,7 +94,10 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
             _peers[peer] = (shortage, node.Now);
     }
 
-    /// <summary>A member that lacks memory, or null. One that has fallen silent holds nobody back.</summary>
+    /// <summary>
+    /// A member that has recently reported this shortage, or null. Old reports expire, so that a member that is down
+    /// does not block writes.
+    /// </summary>
     public NodeId? MemberShortOf(Shortage shortage)
     {
         if (_peers.Count == 0)

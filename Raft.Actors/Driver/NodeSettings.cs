@@ -69,7 +69,9 @@ public record NodeSettings
         init => FixedStateMemoryBytes = value;
     }
 
-    /// <summary>The same, or null if the memory plan decides.</summary>
+    /// <summary>
+    /// The value that was set for <see cref="StateMemoryBytes"/>, or null if the memory plan decides.
+    /// </summary>
     internal long? FixedStateMemoryBytes { get; init; }
 
     /// <summary>The memory plan of the process, or null for no limit.</summary>
@@ -110,7 +112,10 @@ public record NodeSettings
     /// <summary>The time between two passes that verify the snapshot and the state on the disk, or zero.</summary>
     internal TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>This much may wait for a state on the disk, also if snapshots are very frequent.</summary>
+    /// <summary>
+    /// The lowest threshold for back-pressure on a state that is kept on disk. Up to this many bytes of changes may
+    /// wait in memory for a snapshot, however small the snapshot interval is.
+    /// </summary>
     internal long LeastWaitingBytes { get; init; } = 128 << 20;
 
     /// <summary>The path of the settings of the journal plug-in.</summary>

@@ -4,14 +4,16 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Keeps other histories out. Each message of a peer and each forwarded request passes here before any other part of
-/// the node sees it.
+/// Keeps out nodes of another history, called <em>strangers</em> here: members of a cluster that was founded or
+/// restored separately from the same settings. Every peer message and forwarded request passes this gate before the
+/// rest of the node sees it.
 /// </summary>
 internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserver observer, StarvedLeader pool)
 {
     private static readonly TimeSpan AnswerInterval = TimeSpan.FromSeconds(1);
 
-    // Each with the disk that the member of that name had at the time.
+    // The strangers that were heard recently. Disk is the incarnation that the configuration had for that name at the
+    // time, so a change shows that the member has been re-added.
     private readonly SortedDictionary<NodeId, (TimeSpan HeardAt, TimeSpan AnswerAt, long Disk)> _strangers = [];
 
     private enum Sender
@@ -19,7 +21,10 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         Ours,
         Stranger,
 
-        /// <summary>It proposes another identity. Mostly it is a first leader that was replaced.</summary>
+        /// <summary>
+        /// The sender's history differs but may not be committed, so it is ignored without an alarm. Usually it is a
+        /// founder whose first entry lost against another's.
+        /// </summary>
         Unsettled,
     }
 
@@ -30,7 +35,9 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
 
     private Replica Replica => node.Role.Replica;
 
-    /// <summary>Long enough for a broken connection to be opened again.</summary>
+    /// <summary>
+    /// How long a silent stranger keeps the alarm on: long enough for it to reconnect after a broken connection.
+    /// </summary>
     private TimeSpan Memory => TimeSpan.FromSeconds(10)
         + (2 * (node.Settings.Consensus.IdlePause + node.Settings.Consensus.ElectionTimeoutMax));
 
@@ -53,7 +60,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         && envelope.To == node.Settings.Node && envelope.From != node.Settings.Node
         && node.Settings.Shard?.Differs(envelope.Shards) != true;
 
-    /// <summary>Whether the role may handle a signal. Autopilot's news of strangers ends here.</summary>
+    /// <summary>Whether the role may handle a signal. Autopilot's report of strangers is consumed here.</summary>
     public bool Admits(Signal signal)
     {
         if (signal is not StrangersSeen seen)
@@ -64,7 +71,10 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         return false;
     }
 
-    /// <summary>Whether the node may handle a message. A stranger is reported, and is told so.</summary>
+    /// <summary>
+    /// Whether the node may handle a message. If it is from a stranger, this raises the alarm, and replies so that the
+    /// stranger raises it too.
+    /// </summary>
     public bool Admits(Received received)
     {
         var sender = Judge(received);
@@ -108,10 +118,12 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         var own = Replica.History.Id;
         if (Ledger.IsOtherEpoch(received.Epoch))
             return Sender.Stranger;
-        // One of our members has answered a stranger that claims this node's address.
+        // An OtherHistory reply from our own history was meant for a stranger that uses this node's address. It is no
+        // reason for an alarm here.
         if (received.Message is OtherHistory)
             return own != 0 && received.History?.Id == own ? Sender.Unsettled : Sender.Stranger;
-        // Two recovered nodes have one identity, and can have one term. An empty disk follows the first that it hears.
+        // Two nodes that were force-recovered separately share an identity, and can both lead the same term. An empty
+        // node follows the first of them that it hears, and ignores the other.
         if (Ledger.DataEpoch is null && IsSecondLeader(received))
             return Sender.Unsettled;
         if (received.History is not { } claim || (claim.Id == own && own != 0))
@@ -129,8 +141,9 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     }
 
     /// <summary>
-    /// Two restores of one backup have the same epoch. If the sender's history knows this member with another disk, it
-    /// comes from an earlier restore, and has all the writes that the operator wanted to take back.
+    /// Whether this node was restored from the same backup as the sender's cluster, but later. Both have the same
+    /// epoch, so the only sign is that the sender knows this member with another disk. Joining it would bring back the
+    /// writes that the operator wanted to undo by restoring again.
     /// </summary>
     private bool WasRestoredAgain(HistoryClaim claim) =>
         Replica.History.IsRestored && claim.ReceiverDisk != 0 && claim.ReceiverDisk != Ledger.Bootstrap!.Incarnation;
@@ -139,8 +152,9 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         && received.Message.Term == Ledger.Term && Replica.Leader is { } leader && leader != received.From;
 
     /// <summary>
-    /// Data of an earlier version has no identity, but it lists the disks of its members. Once this node's disk is in a
-    /// committed configuration, each leader of its history knows that disk, unless it was removed.
+    /// Recognises a stranger by its disks, for data of older versions, which has no history identity. The sender is
+    /// foreign if neither side's configuration has the other's present disk. Once a disk is in a committed
+    /// configuration, every leader of that history knows it, unless the member was removed.
     /// </summary>
     private bool HasNoCommonDisk(Received received, HistoryClaim claim)
     {
@@ -157,10 +171,11 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         if (!HasRoomFor(received.From))
             return;
         var known = _strangers.GetValueOrDefault(received.From);
-        // An earlier version cannot read the answer.
+        // Reply at most once a second, and not to older versions, which cannot read OtherHistory.
         var answers = received is { History: not null, Message: not OtherHistory } && now >= known.AnswerAt;
         _strangers[received.From] = (now, answers ? now + AnswerInterval : known.AnswerAt, DiskOf(received.From));
-        // Only an answer proves that the stranger is at the member's address.
+        // Blame the member only if this is a reply to our own message. An unsolicited one may come from a foreign node
+        // that merely has the same name.
         if (received.Message is OtherHistory)
             (node.Role as Leader)?.Peers.GetValueOrDefault(received.From)?.HasOtherHistory = true;
         if (answers)

@@ -20,7 +20,8 @@ internal sealed class ServingCheck(INodeState node)
         _leaderlessSince = replica.Leader is null ? _leaderlessSince ?? now : null;
         var leaderless = now - _leaderlessSince;
         var isLong = leaderless >= LeastPatience && leaderless >= Contact.CutOffAfter(settings);
-        // A count of entries would not do: under load a healthy follower lacks thousands.
+        // Lag is measured in time, not in entries, because under load a healthy follower is thousands of entries
+        // behind.
         var isBehind = replica.Installing || (replica.AnnouncedCommit > replica.CommitIndex && node.Role is not Leader
             && !replica.Data.IsWithin(settings.ElectionTimeoutMax, now));
         Latest = new Serving(
@@ -47,7 +48,8 @@ internal sealed class ServingCheck(INodeState node)
 
     private static Hindrances If(bool holds, Hindrances hindrance) => holds ? hindrance : Hindrances.None;
 
-    // Autopilot adds a node by itself, and says what it waits for.
+    // Whether this empty node waits for an operator to add it. With autopilot it never does, and autopilot reports its
+    // own progress.
     private bool MustBeAdded() => !node.Settings.HasAutopilot && node.Ledger is { Log.LastIndex: 0 } ledger
         && (ledger.Configuration.Members.IsEmpty || ledger.History is not null);
 
@@ -56,8 +58,9 @@ internal sealed class ServingCheck(INodeState node)
         && node.Ledger.Configuration.Members.TryGetValue(listed.Node, out var known) && known.Place != listed.Place;
 
     /// <summary>
-    /// Whether this side lacks a majority of the voters of both sides. It has at least a majority of its own, or it
-    /// has no leader anyway. A stranger with this node's name is one more voter.
+    /// Given two histories, whether this one lacks a majority of their combined voters. It is assumed to have at least
+    /// a majority of its own voters, since it would have no leader otherwise. A stranger that uses this node's own name
+    /// counts as an additional voter.
     /// </summary>
     private bool IsOutnumbered(IReadOnlyList<NodeId> strangers)
     {

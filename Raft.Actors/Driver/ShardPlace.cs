@@ -11,7 +11,10 @@ internal enum ReplicaData
     Deleted,
 }
 
-/// <summary>The place of a group among the shards of a name. Their number decides which of them has a key.</summary>
+/// <summary>
+/// Which shard a group is, and how many there are. The count determines which shard holds a key, so all nodes and
+/// clients must agree on it.
+/// </summary>
 /// <param name="Name">The name of the shards.</param>
 /// <param name="Index">The group's position, from 0.</param>
 /// <param name="Count">The number of shards.</param>
@@ -20,7 +23,9 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
     /// <summary>The group's name.</summary>
     public string Group => FormattableString.Invariant($"{Name}-{Index + 1}");
 
-    /// <summary>Whether a peer or a client has another number. Earlier versions tell none, which is 0.</summary>
+    /// <summary>
+    /// Whether a peer or client reports another number of shards. Older versions report 0, which is accepted.
+    /// </summary>
     public bool Differs(int told) => told != 0 && told != Count;
 
     /// <summary>Why a client with another number of shards is refused, or null.</summary>
@@ -37,12 +42,16 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
         ? $"it takes {Group} for number {number}. Clients with another order do not find its keys"
         : null;
 
-    /// <summary>The number of shards that a disk demands. It is <see cref="Count"/> if that fits.</summary>
+    /// <summary>
+    /// The number of shards that the existing data on a disk requires. The caller compares it with <see cref="Count"/>,
+    /// which is returned if the data allows it.
+    /// </summary>
     /// <param name="stored">The number that the disk has stored; null for data of 0.2.0, or from backups.</param>
     /// <param name="replicas">What the disk has of the first shards.</param>
     public int CountOn(int? stored, List<ReplicaData> replicas)
     {
-        // The peers of a new host ignore it if its number is wrong. The operator must be able to correct that.
+        // A disk without data accepts any count. A new host that was started with the wrong one is ignored by its
+        // peers, and the operator must be able to correct that.
         if (replicas.TrueForAll(data => data is ReplicaData.None or ReplicaData.Unused))
             return Count;
         var least = replicas.FindLastIndex(data => data is ReplicaData.Unused or ReplicaData.Used) + 1;

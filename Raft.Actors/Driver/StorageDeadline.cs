@@ -1,9 +1,9 @@
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// The time limit for a response of the storage. A process that was paused, as in the migration of a virtual machine,
-/// finds its timer due before its storage could respond. So the second half of the limit begins only when the node has
-/// seen the end of the first.
+/// A timeout for the storage that tolerates a paused process. After a pause, as in a VM migration, a plain timer would
+/// fire before the storage had any chance to respond. So the limit runs in two halves, and the second begins only when
+/// the node has noticed the end of the first.
 /// </summary>
 /// <param name="limit">The whole limit.</param>
 /// <param name="start">The time of the request.</param>

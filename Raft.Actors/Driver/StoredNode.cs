@@ -45,8 +45,8 @@ internal sealed record StoredNode(string Id, string? Node, StoredKind Kind = Sto
     public static string IdOf(string group, NodeId node) => $"{Prefix}{group}-{node}";
 
     /// <summary>
-    /// Reads records until one shows a history. Returns null for a node that has only started, voted or proposed a
-    /// first entry: that binds nobody.
+    /// Reads a node's records until one shows real data. Returns null if the node has only started, voted or proposed a
+    /// first entry, since nothing of that is lost by founding a cluster.
     /// </summary>
     /// <param name="id">The persistence id.</param>
     /// <param name="records">The latest snapshot, and then the events.</param>

@@ -5,21 +5,26 @@ using Raft.Actors.Timing;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// The time of day that a leader gives to commands. That time does not go back by itself, so one clock that is a year
-/// ahead would spoil it for a year. Followers therefore put their time into their replies, and the leader trusts its
-/// own only while a majority agrees. The safety of the consensus does not depend on it.
+/// Provides the time of day that a leader gives to commands as <c>Context.UtcNow</c>. That time never goes back by
+/// itself, so one leader whose clock is a year ahead would freeze it for a year. Followers therefore report their time
+/// in their replies, and the leader uses its own only while a majority agrees with it. Raft's safety does not depend on
+/// this.
 /// </summary>
 internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObserver observer)
 {
     /// <summary>The largest difference between two clocks that agree. It includes the delay of a reply.</summary>
     public const long ToleranceMs = 5000;
 
-    /// <summary>A reply that has waited looks like a clock that went back, but later replies refute it.</summary>
+    /// <summary>
+    /// How long a peer's time must stay behind before it is believed. A delayed reply looks like a clock that went
+    /// back, but the next replies correct that.
+    /// </summary>
     private const long DoubtMs = 1000;
 
     private const long ReportEveryMs = 500, ReportedForMs = 60_000;
 
-    // A peer's time of day minus this node's monotonic time. So a jump of this node's time of day shows at once.
+    // Each peer's time of day, as an offset from this node's monotonic clock. The offsets are unaffected if this node's
+    // own time of day jumps, so such a jump shows as a disagreement at once.
     private readonly SortedDictionary<NodeId, (long OffsetMs, long? BehindSinceMs, long HeardAtMs)> _peers = [];
     private readonly LogThrottle _warnings = new(() => node.Now);
     private long? _doubtedAtMs;
@@ -64,7 +69,10 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
     }
 
     /// <summary>This node's time in Unix milliseconds; or null and a warning, if no majority agrees.</summary>
-    /// <param name="isForCommand">If not, a short doubt harms nobody and gets no warning.</param>
+    /// <param name="isForCommand">
+    /// Whether a command needs the time. If not, the warning comes only when the disagreement has lasted for some
+    /// seconds.
+    /// </param>
     public long? Agreed(bool isForCommand)
     {
         var (own, now) = (effects.UtcNow.ToUnixTimeMilliseconds(), NowMs);
@@ -117,7 +125,8 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
         var peers = _peers.Where(peer => Members.IsMember(peer.Key) && now - peer.Value.HeardAtMs < ReportedForMs)
             .Select(peer => new PeerClock(
                 peer.Key, peer.Value.OffsetMs - own, isConfirmed && !IsConfirmed(peer.Value.OffsetMs, own)));
-        // Two leaders can each be confirmed, and differ from each other by twice the tolerance.
+        // Report only more than twice the tolerance: two successive leaders can differ by that much, although a
+        // majority confirmed each.
         return new(isKnown ? isConfirmed : null, isConfirmed && aheadMs > 2 * ToleranceMs ? aheadMs : 0, [.. peers]);
     }
 }

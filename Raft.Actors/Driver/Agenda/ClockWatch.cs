@@ -5,8 +5,9 @@ using Raft.Actors.Timing;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// A leader whose clock no majority confirms has no time of day for commands and timers, so it hands over to a voter
-/// that would have one. It also warns while the stored time is ahead, which only an operator can cure.
+/// Transfers leadership away from a leader whose time of day disagrees with the majority's. Such a leader cannot run
+/// commands that read <c>Context.UtcNow</c>, or timers for a UTC time. This class also warns while the time in the
+/// replicated state is ahead of the clocks, which only an operator can reset.
 /// </summary>
 internal sealed class ClockWatch(INodeState node, TurnObserver observer)
 {
@@ -19,7 +20,7 @@ internal sealed class ClockWatch(INodeState node, TurnObserver observer)
     private ClockReport? _seen;
     private TimeSpan? _actsAt;
 
-    /// <summary>The transfer that is due after a turn, or null.</summary>
+    /// <summary>Called after each turn. Returns a leadership transfer if one is due, or null.</summary>
     public StartTransfer? HandOver()
     {
         var report = node.WallClock.Report;
@@ -39,7 +40,10 @@ internal sealed class ClockWatch(INodeState node, TurnObserver observer)
         return new StartTransfer(0, next, "no majority confirms its clock");
     }
 
-    /// <summary>A voter that has answered since the patience ended, so that its time is fresh and it runs.</summary>
+    /// <summary>
+    /// Chooses the next leader among the voters whose clocks a majority confirms. Only a voter that has reported its
+    /// time since the given moment qualifies, which also proves that it is running.
+    /// </summary>
     private NodeId? Successor(TimeSpan since)
     {
         var (members, replica) = (node.Ledger.Configuration, node.Role.Replica);

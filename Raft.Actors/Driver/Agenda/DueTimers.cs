@@ -3,14 +3,18 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Fires the timers of a state machine on the leader's own thread, so that they wait for nothing of the application. It
-/// only proposes ticks, and the state machine ignores one that comes early or twice.
+/// Fires a state machine's timers by proposing a <em>tick</em>, a command that runs the next due timer. This happens on
+/// the leader's own thread, so a busy application cannot delay it. The state machine ignores a tick that comes early or
+/// twice.
 /// </summary>
 internal sealed class DueTimers(INodeState node) : ICaller
 {
     private const int MostTicks = 256;
 
-    /// <summary>If all nodes stop, the clock continues from the last entry. So a long timer needs a few.</summary>
+    /// <summary>
+    /// While a timer is pending, a tick is logged at least this often. After all nodes have stopped, the cluster's
+    /// clock resumes from the last entry, so this bounds the time that a long timer can lose.
+    /// </summary>
     private const long KeepClockMs = 600_000;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1), RetryPause = TimeSpan.FromMilliseconds(500);
@@ -21,7 +25,7 @@ internal sealed class DueTimers(INodeState node) : ICaller
     /// <summary>The time to call <see cref="Fire"/>.</summary>
     public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
 
-    /// <summary>Looks at the timers again.</summary>
+    /// <summary>Recomputes <see cref="DueAt"/> from the state machine's timers.</summary>
     public void Update()
     {
         DueAt = TimeSpan.MaxValue;

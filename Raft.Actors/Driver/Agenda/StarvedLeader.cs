@@ -4,27 +4,31 @@ using Raft.Actors.Memory;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Effects run on the leader's thread pool. If its application blocks that pool, the node still leads from its own
-/// threads, and the effects of the whole group wait. Such a leader hands over. Only the pool counts: an effect that
-/// fails or hangs would do the same on the next leader.
+/// Transfers leadership away from a node whose thread pool is starved. Effects run on the leader's pool, but heartbeats
+/// do not, so a blocked pool would stall the group's effects without causing an election. An effect that fails or hangs
+/// is no reason for a transfer, because it would do the same on the next leader.
 /// </summary>
 internal sealed class StarvedLeader(INodeState node, INodeEffects effects, TurnObserver observer)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    // All nodes may have the same trouble, and must not pass the leadership around.
+    // The back-off between transfers. If all pools are starved, leadership must not circulate constantly.
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10), LongestPause = TimeSpan.FromMinutes(10);
 
     private TimeSpan _pause = FirstPause;
     private TimeSpan _restsUntil = TimeSpan.MinValue;
     private TimeSpan _blockedUntil = TimeSpan.MinValue;
 
-    /// <summary>What this node tells its peers, so that its priority does not bring the leadership back.</summary>
+    /// <summary>
+    /// Tells the peers that this node's pool is starved, so that they do not hand leadership back to it because of its
+    /// priority.
+    /// </summary>
     public Shortage Shortage
     {
         get
         {
-            // A pool with a long queue runs a probe now and then, so one short delay proves nothing.
+            // An overloaded pool still runs a probe now and then, so the flag stays set until the delay has been short
+            // for a while.
             if (node.Now < _blockedUntil && effects.PoolDelay() >= Patience)
                 _blockedUntil = node.Now + FirstPause;
             return node.Now < _blockedUntil ? Shortage.Threads : 0;
@@ -41,7 +45,7 @@ internal sealed class StarvedLeader(INodeState node, INodeEffects effects, TurnO
             starved.Remove(received.From);
     }
 
-    /// <summary>The transfer that is due after a turn, or null.</summary>
+    /// <summary>Called after each turn. Returns a leadership transfer if one is due, or null.</summary>
     public StartTransfer? HandOver()
     {
         if (node.Abilities.Agenda is not { } agenda || node.ActingLeader is null || !agenda.HasEffects

@@ -3,16 +3,18 @@ using Raft.Actors.Memory;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Counts the memory of large answers on their way between machines. All groups of an actor system share one for the
-/// answers that they send, and one for those that they fetch: with one for both, two full processes would wait for each
-/// other. It is thread-safe.
+/// A thread-safe memory budget for large answers in transit between machines. The groups of an actor system share one
+/// budget for the answers that they send, and another for those that they fetch. With a single one, two processes that
+/// had filled it with outgoing answers could never fetch each other's, and would deadlock.
 /// </summary>
-/// <param name="budget">The bytes that are usually in use at most.</param>
+/// <param name="budget">
+/// The nominal limit in bytes. Callers of <see cref="TryTake"/> may allow a multiple of it.
+/// </param>
 internal sealed class AnswerMemory(long budget)
 {
     private long _used;
 
-    /// <summary>The bytes that are usually in use at most.</summary>
+    /// <summary>The nominal limit in bytes.</summary>
     public long Budget => budget;
 
     /// <summary>The bytes in use.</summary>
@@ -22,8 +24,8 @@ internal sealed class AnswerMemory(long budget)
     public static long BudgetOf(long processBytes) => Math.Min(256L << 20, MemoryShare.Clients.Of(processBytes) / 4);
 
     /// <summary>
-    /// Takes memory if the sum stays within a limit. An answer of any size gets it if there is no other, because a
-    /// state machine's results have no limit.
+    /// Reserves memory if the total stays within a limit. If nothing is reserved, any size succeeds, because a state
+    /// machine's result can be larger than the whole budget.
     /// </summary>
     public bool TryTake(long bytes, long limit)
     {

@@ -24,9 +24,9 @@ internal sealed record ClientCallSettings
     /// <summary>The largest message that the transport receives, in bytes; 0 if it is not known.</summary>
     public int FrameBytes { get; init; }
 
-    /// <summary>The number before a session's first command.</summary>
+    /// <summary>The commands of a session are numbered from this value plus one.</summary>
     public long SequenceBase { get; init; }
 
-    /// <summary>The number before the first request's.</summary>
+    /// <summary>Requests are numbered from this value plus one.</summary>
     public long LastCall { get; init; }
 }

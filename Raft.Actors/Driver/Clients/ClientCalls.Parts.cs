@@ -3,9 +3,10 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Calls whose answer comes in parts. A session stores only small results, so the cluster may answer another try with
-/// <see cref="CommandAnswer.Forgotten"/>. Therefore a transfer wins over all answers without the result, and the call
-/// is sent again only if the node of the transfer is silent.
+/// Handles large answers, which the client fetches from the node in parts. Sessions keep only small results, so a retry
+/// of the same command may get <see cref="CommandAnswer.Forgotten"/> while the real result is still arriving. During a
+/// transfer, answers without a result are therefore ignored, and the call is resent only if the transferring node goes
+/// silent.
 /// </summary>
 internal sealed partial class ClientCalls
 {

@@ -16,13 +16,14 @@ internal sealed partial class ClientCalls(
     /// <summary>The most open requests. Above this limit the answer is Busy.</summary>
     public const int MaxCalls = 16_384;
 
-    // While the nodes may forward requests to a leader that is gone, an answer is overdue this many times sooner.
+    // The factor by which retries speed up after a broken connection: see <see cref="SuspectLeader"/>.
     private const int Hurry = 8;
 
-    // From this size on, a second copy of the open commands is a burden for a slow link.
+    // If the unanswered commands together exceed this size, they are not resent over a slow link.
     private const int LargeBytes = 16 << 10;
 
-    // A node refuses a request when its time is over, and the answer arrives a little later.
+    // How long a call waits beyond its timeout. A node refuses the request at the timeout, and waiting for that refusal
+    // gives the caller a definite outcome in place of Unknown.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
 
     // The pause before a refused request is sent again. It doubles after each refusal, up to eight times this value.
@@ -44,7 +45,8 @@ internal sealed partial class ClientCalls(
     private int _node;
     private int _nodes = settings.Nodes;
 
-    // The number of leaders that the local node has had. If it has none, it keeps a request for the next one.
+    // Counts the leaders that the local node has had, so that a call is resent once for each new leader. A call that is
+    // sent while there is none counts for the next one, because the node holds it until then.
     private long _leaders;
     private bool _hasLeader = !settings.ReportsLeaderChanges;
 
@@ -165,14 +167,19 @@ internal sealed partial class ClientCalls(
         SendAgain(call => call.Leader < _leaders || call.Unanswered == 0, now);
     }
 
-    /// <summary>The only node is another one now, or has another leader: sends all requests again.</summary>
+    /// <summary>
+    /// Resends all requests, because the client has failed over to another node, or that node has a new leader.
+    /// </summary>
     public void NodeChanged(TimeSpan now)
     {
         (_hasLeader, _leaders) = (true, _leaders + 1);
         SendAgain(_ => true, now);
     }
 
-    /// <summary>A node will never open a session. The commands that wait for it take over its refusal.</summary>
+    /// <summary>
+    /// A removed node has refused to open a session. The commands that wait for that session record the same refusal,
+    /// so that their callers learn the real reason if they time out.
+    /// </summary>
     public void NodeIsOut(PendingCall refused, ClientAnswer refusal)
     {
         foreach (var waiting in refused.Waiter is null ? _inOrder.Where(other => other.NeedsNumber) : [])
@@ -202,8 +209,8 @@ internal sealed partial class ClientCalls(
     }
 
     /// <summary>
-    /// A large message is on a slow link. Meanwhile commands that are large together are not overdue: their copies
-    /// would wait behind them, and the leader would replicate both.
+    /// A large message is crossing a slow link. For a moment, large commands are not resent: the copies would only
+    /// queue behind the originals, and the leader would replicate both.
     /// </summary>
     public void LinkIsSlow(TimeSpan now) => _slowUntil = now + Consensus.Contact.LongestStall;
 
@@ -293,7 +300,8 @@ internal sealed partial class ClientCalls(
         call.Sent(_node, _hasLeader ? _leaders : _leaders + 1);
         AwaitAnswer(call, now);
 
-        // A node without a leader refuses the request before the next try, so it never has several copies of it.
+        // A node without a leader holds the request for this long. That is half the retry interval, so it has refused
+        // one try before the next arrives.
         var waitMs = Math.Min((call.Until - now).TotalMilliseconds, OverdueAt(now).TotalMilliseconds / 2);
         effects.Send(
             _node,
@@ -357,8 +365,9 @@ internal sealed partial class ClientCalls(
     }
 
     /// <summary>
-    /// Sends a command that no try has applied with a new number. Later commands may have passed it, and a session that
-    /// drops their results takes all lower numbers for answered: it would never apply this one.
+    /// Resends a command, which no earlier try has applied, under a new sequence number. Later commands may have
+    /// overtaken it. If the session has dropped their results, it treats all lower numbers as already applied, and
+    /// would never apply this command under its old one.
     /// </summary>
     private void NumberAgain(PendingCall call, ClientCommand command, TimeSpan now)
     {

@@ -20,7 +20,10 @@ internal interface IClientEffects
 /// <summary>Waits for the answer to one request.</summary>
 internal interface IWaiter
 {
-    /// <summary>The shard that the caller takes the group for, from 1; or zeros.</summary>
+    /// <summary>
+    /// The shard that the caller believes this group to be (counted from 1), and how many shards it expects. Both are 0
+    /// for a group without shards.
+    /// </summary>
     (int Number, int Count) Shard => default;
 
     /// <inheritdoc cref="ClientCall.Rights"/>

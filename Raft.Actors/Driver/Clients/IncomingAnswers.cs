@@ -4,9 +4,10 @@ using Raft.Actors.Protocol.Serialization;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Fetches the large answers that nodes have offered to one client, from each node in the order of its offers. Only a
-/// window of parts is on its way from a node, so a heartbeat on the same connection never waits for more. An answer
-/// that waits for its turn or for memory stays on the node. This class uses no actor and no clock.
+/// Fetches large answers in parts, for one client. A node only offers such an answer, and keeps it until the client has
+/// memory for it and asks. The answers of one node are fetched in the order of its offers. Only a small window of parts
+/// is in flight at a time, which bounds the delay for heartbeats on the same connection. This class uses no actor and
+/// no clock.
 /// </summary>
 /// <param name="memory">The memory of the process for incomplete answers.</param>
 /// <param name="send">Sends a message to the node that an offer came from.</param>
@@ -18,10 +19,11 @@ internal sealed class IncomingAnswers(AnswerMemory memory, Action<object, IClien
     // The wait for a part before it is requested again. It doubles, so that copies do not fill a slow connection.
     private static readonly TimeSpan FirstPatience = TimeSpan.FromMilliseconds(500);
 
-    // How often a node hears that the answers in the line are still needed.
+    // How often the client sends a keep-alive for each queued answer, so that the node does not drop it.
     private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(1);
 
-    // The memory belongs to other clients too, and they do not tell when they return it.
+    // How often waiting transfers check for free memory. Other clients share the budget, and do not signal when they
+    // release some.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Dictionary<object, Source> _sources = [];
@@ -142,7 +144,10 @@ internal sealed class IncomingAnswers(AnswerMemory memory, Action<object, IClien
         offer is { Length: > 0, PartBytes: >= AnswerParts.MinPartBytes and <= AnswerParts.MaxPartBytes }
         && offer.Length <= Array.MaxLength - offer.Start.Length;
 
-    /// <summary>Parts arrive in the order of their requests. If the first is late, all are asked again.</summary>
+    /// <summary>
+    /// Requests all outstanding parts again if the oldest one is overdue. Parts arrive in order, so the later ones
+    /// cannot be used without it.
+    /// </summary>
     private static void RewindIfLost(Source source, TimeSpan now)
     {
         if (source.Awaited == 0 || now - source.AwaitedSince < source.Patience)

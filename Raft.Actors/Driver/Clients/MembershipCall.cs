@@ -47,7 +47,10 @@ internal sealed class MembershipCall(Func<ClusterConfiguration, ChangeMembership
         };
     }
 
-    /// <summary>Only the leader knows whether a listed member still has its disk.</summary>
+    /// <summary>
+    /// Whether the request adds or changes a member. It goes to the leader even if the configuration already matches,
+    /// because only the leader knows whether that member still has its disk.
+    /// </summary>
     private static bool AddsMember(ChangeMembership order) => order.Members.Any(one => one.Node == order.ChangedNode);
 
     /// <summary>Whether another try makes sense after this answer.</summary>

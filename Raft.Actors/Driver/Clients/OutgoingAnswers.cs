@@ -8,17 +8,23 @@ namespace Raft.Actors.Driver;
 /// sends a part only on request, so parts never pile up before a connection. It uses no actor and no clock.
 /// </summary>
 /// <remarks>
-/// Nobody knows the size of a result before its command is applied. So each request in progress counts with the size of
-/// the recent results, and a request for which there is no room is refused before it is appended. Its client tries
-/// again. The limits are multiples of the budget: 1 for requests of a caller that still has answers to fetch, 2 for
-/// those of other callers and for results of reads, and 4 for results of commands, which cannot be made again.
+/// <para>
+/// The size of a result is unknown until its command is applied, and then it is too late to refuse it. So each request
+/// in progress is charged the size of recent results. If that does not fit, the request is refused before it is
+/// appended, and its client retries.
+/// </para>
+/// <para>
+/// The limit depends on what a refusal would cost. A new request may fill the budget once if its caller still has
+/// answers to fetch, and twice otherwise. A finished read may fill it twice. A finished command may fill it four times,
+/// because its result cannot be computed again.
+/// </para>
 /// </remarks>
 /// <param name="memory">The memory of the process for such answers.</param>
 /// <param name="frameBytes">The largest message of this node's transport.</param>
 /// <param name="random">The source of the transfers' numbers.</param>
 internal sealed class OutgoingAnswers(AnswerMemory memory, int frameBytes, Random random)
 {
-    // Each answer lowers the expected size by this share, unless it is larger itself.
+    // The expected result size decays by one part in this many with each answer. A larger answer raises it at once.
     private const int Decay = 16;
 
     private readonly Dictionary<long, Kept> _byTransfer = [];
@@ -50,7 +56,9 @@ internal sealed class OutgoingAnswers(AnswerMemory memory, int frameBytes, Rando
         return null;
     }
 
-    /// <summary>The leader answers an admitted request.</summary>
+    /// <summary>
+    /// Releases the charge of an admitted request that was forwarded, since the leader answers its caller directly.
+    /// </summary>
     public void Forwarded(ClientCall call) => _inProgress -= Counts(call) ? 1 : 0;
 
     /// <summary>Returns what to send for the answer to an admitted request. It fits into a frame.</summary>
@@ -156,10 +164,14 @@ internal sealed class OutgoingAnswers(AnswerMemory memory, int frameBytes, Rando
         : Shorten(call, answer, room, $"a message to this caller has at most {room} bytes; a RaftClient of version "
             + "0.2.0 or later gets results of any size");
 
-    /// <summary>An answer of at most <paramref name="room"/> bytes that is true, and says what it lacks.</summary>
+    /// <summary>
+    /// Replaces an answer that cannot be sent by one of at most <paramref name="room"/> bytes. The replacement never
+    /// misstates the outcome, and says what was left out.
+    /// </summary>
     private static ClientAnswer Shorten(ClientCall call, ClientAnswer answer, int room, string why)
     {
-        // Version 0.0.1 tries again after these answers, but knows no others that are true.
+        // Version 0.0.1 gets Unknown or Unavailable. It retries these in vain, but it knows no other answer that would
+        // be true.
         var isFirst = call.Call == 0 || CallerVersion.Of(call) == CallerVersion.First;
         switch (answer)
         {

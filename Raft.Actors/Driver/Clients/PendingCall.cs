@@ -58,7 +58,9 @@ internal sealed class PendingCall
     /// <summary>Whether it is a command without a session.</summary>
     public bool NeedsNumber => Request is ClientCommand { Session: 0 };
 
-    /// <summary>About what a second copy of an unanswered command would add to the log. 0 for other calls.</summary>
+    /// <summary>
+    /// Roughly how many bytes a retry of this unanswered command would add to the log. 0 for other calls.
+    /// </summary>
     public int BytesInDoubt => Unanswered > 0 && Request is ClientCommand command ? command.Command.Length + 64 : 0;
 
     /// <summary>Whether an earlier try may be applied, now or later: it was sent and not refused.</summary>

@@ -6,7 +6,7 @@ namespace Raft.Actors.Driver;
 /// The session for new commands, and its answered numbers. The cluster applies each number of a session once, so a
 /// command can be sent again with the same number.
 /// </summary>
-/// <param name="sequenceBase">The number before the first one of each session.</param>
+/// <param name="sequenceBase">The commands of each session are numbered from this value plus one.</param>
 internal sealed class SessionNumbers(long sequenceBase = 0)
 {
     /// <summary>

@@ -15,7 +15,10 @@ internal sealed class AppliedHashes(IHashedState? machine)
     private const int EntriesKept = 10_000;
     private const long CheckpointMs = 1000;
 
-    /// <summary>From this size on, deriving a command's second checksum costs less than reading it again.</summary>
+    /// <summary>
+    /// The chain needs two CRCs of each command. From this size on, computing the second from the first is cheaper than
+    /// another pass over the bytes.
+    /// </summary>
     private const int LargeBytes = 4096;
 
     private readonly Queue<(ulong Chain, ulong State)> _entries = new();    // those before the last one
@@ -24,8 +27,9 @@ internal sealed class AppliedHashes(IHashedState? machine)
     private long _second;
 
     /// <summary>
-    /// The hash of all entries and their answers. Images have it, and all versions compute the same. So it also keeps
-    /// a difference that came from an earlier version of the state machine, and the nodes do not compare it themselves.
+    /// A running hash of all entries and their answers, which images store and operators can query. The nodes do not
+    /// compare it automatically: it never forgets a difference, even one that an old version of the state machine
+    /// caused.
     /// </summary>
     public ulong Chain { get; private set; }
 
@@ -85,8 +89,8 @@ internal sealed class AppliedHashes(IHashedState? machine)
     }
 
     /// <summary>
-    /// The latest checkpoints and the last entry, at which idle nodes meet. This reads the hash of the state again,
-    /// because a fault can change a state without a command.
+    /// The recent checkpoints, followed by one for the last applied entry, which lets idle nodes compare. The state's
+    /// hash is read afresh for it, because a bug can change the state without any command.
     /// </summary>
     public Checkpoint[] Latest() =>
         _last.Index == 0 ? [] : [.. _checkpoints, _last = _last with { State = machine?.StateHash }];

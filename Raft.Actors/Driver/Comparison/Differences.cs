@@ -4,14 +4,18 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Which members differ, by the hashes that they have reported. Two members differ in their states until these are
-/// equal at a later index. Equal results later prove nothing, so a difference in results stays. Both end when one of
-/// the two members starts again or gets a snapshot: then its hashes count from the beginning. A verdict does not
-/// end in this way: the member stores it, and reports it as its <see cref="Standing"/>.
+/// Works out which members have diverged, from the hashes that they report. A member is <em>outvoted</em> if a majority
+/// of the voters agree with each other and differ from it.
+/// <para>
+/// A difference between two members' states ends when their states are equal at a later index. A difference in command
+/// results stays, because equal results later do not show that the cause is gone. Both kinds are forgotten when either
+/// member restarts or installs a snapshot. Being outvoted and stopped outlasts that: the member stores it, and reports
+/// it in its <see cref="Standing"/>.
+/// </para>
 /// </summary>
 internal sealed class Differences
 {
-    // A member that is further behind the others is not compared until it has caught up.
+    // How many checkpoints are kept for each member. One that lags further cannot be compared until it catches up.
     private const int CheckpointsKept = 32;
 
     private readonly SortedList<NodeId, Reporter> _members = [];
@@ -77,10 +81,16 @@ internal sealed class Differences
             [.. Outvoted.Union(undecided).Order()], undecided.Count == 0, Stopped.Contains(self));
     }
 
-    /// <summary>The standing that follows for a member from the one that it has reported, and all hashes.</summary>
+    /// <summary>
+    /// Computes a member's new standing from the one that it has reported and from all known hashes. It may become
+    /// outvoted, or be trusted again.
+    /// </summary>
     /// <param name="node">The member.</param>
     /// <param name="configuration">The members.</param>
-    /// <param name="byStates">Whether it has hashes of its state at some checkpoints. Only these then clear it.</param>
+    /// <param name="byStates">
+    /// Whether only some of its checkpoints have a hash of the state. If so, only those can make it trusted again, and
+    /// equal results alone cannot.
+    /// </param>
     public Standing Judge(NodeId node, ClusterConfiguration configuration, bool byStates = false)
     {
         var standing = StandingOf(node);
@@ -96,7 +106,10 @@ internal sealed class Differences
     private long OutvotedAt(NodeId node) =>
         StandingOf(node).OutvotedAt is > 0 and var stored ? stored : _outvoted.GetValueOrDefault(node);
 
-    /// <summary>Whether an outvoted member is a majority together with witnesses. Alone it never is.</summary>
+    /// <summary>
+    /// Whether an outvoted member can be trusted again, because it now forms a majority with trusted voters that have
+    /// the same hash. At least one such voter is needed, so it can never clear itself.
+    /// </summary>
     private bool IsAcquitted(NodeId node, ClusterConfiguration configuration, bool byStates) =>
         Agreements(node, byStates).Any(equal =>
             equal.Exists(other => configuration.IsVoter(other) && StandingOf(other).IsWitness)
@@ -104,7 +117,10 @@ internal sealed class Differences
                 equal.FindAll(one => one == node ? !StandingOf(one).IsCopy : StandingOf(one).IsWitness),
                 configuration));
 
-    /// <summary>Whether a majority of witnesses agrees with a copy, or no voter is left that could object.</summary>
+    /// <summary>
+    /// Whether a state that was copied from another node can be trusted now: a majority of trusted voters has the same
+    /// hash, or all voters have it and none is outvoted.
+    /// </summary>
     private bool IsConfirmed(NodeId node, ClusterConfiguration configuration, bool byStates) =>
         Agreements(node, byStates).Any(equal =>
             IsMajority(equal.FindAll(one => StandingOf(one).IsWitness), configuration)
@@ -114,7 +130,10 @@ internal sealed class Differences
     private static bool IsMajority(List<NodeId> nodes, ClusterConfiguration configuration) =>
         Quorum.Count(configuration, voter => nodes.Contains(voter)) == VoteResult.Won;
 
-    /// <summary>For each checkpoint of a member, from its verdict on: the members that have its hash.</summary>
+    /// <summary>
+    /// For each checkpoint of a member since it was outvoted (or all, if it was not), lists the members that have the
+    /// same hash there.
+    /// </summary>
     private IEnumerable<List<NodeId>> Agreements(NodeId node, bool byStates) => _members[node].Checkpoints.Values
         .Where(own => own.Index >= OutvotedAt(node) && (own.State is not null || !byStates))
         .Select(own => HashesAt(own.Index, _members[node].Report.Level, inState: own.State is not null)
@@ -134,7 +153,8 @@ internal sealed class Differences
 
         foreach (var equal in hashes.GroupBy(one => one.Hash, one => one.Node))
         {
-            // Voters that have differed from each other are no majority. So a majority always keeps serving.
+            // Voters that are known to differ from each other cannot outvote a third one together. This guarantees that
+            // the comparison never stops a majority.
             var agreeing = equal.Where(node => StandingOf(node).IsWitness
                 && (!_outvoted.ContainsKey(node) || !equal.Any(other => Differ(node, other)))).ToList();
             var others = hashes.Where(one => one.Hash != equal.Key).Select(one => one.Node).ToList();
@@ -148,7 +168,10 @@ internal sealed class Differences
         ReleaseAgreeing();
     }
 
-    /// <summary>The hashes in the order of the members. Another version may have other results and hashes.</summary>
+    /// <summary>
+    /// The members' hashes at an index, sorted by name. Only members with the given feature level are included, because
+    /// another version may legitimately compute other results and hashes.
+    /// </summary>
     private List<(NodeId Node, ulong Hash)> HashesAt(long index, int level, bool inState)
     {
         var hashes = new List<(NodeId Node, ulong Hash)>(_members.Count);
@@ -198,7 +221,10 @@ internal sealed class Differences
 
         public SortedList<long, Checkpoint> Checkpoints { get; } = [];
 
-        /// <summary>Keeps the latest hash of the state, which is rare and late if the state is large.</summary>
+        /// <summary>
+        /// Drops the oldest checkpoint, but never the only one with a state hash. For a large state such hashes are
+        /// rare and arrive late.
+        /// </summary>
         public void ForgetOldest() => Checkpoints.RemoveAt(Checkpoints.Values[0].State is not null
             && Checkpoints.Values.Skip(1).All(one => one.State is null) ? 1 : 0);
     }

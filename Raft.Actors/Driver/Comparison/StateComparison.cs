@@ -53,8 +53,8 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         && reports.Any(report => report.Node == received.From && report.DivergedAt > 0);
 
     /// <summary>
-    /// The node starts with the standing that it has stored. An operator overrules a verdict with settings under which
-    /// the node would not have stopped.
+    /// Adopts the stored standing at startup. An outvoted node stays stopped, unless the operator has since turned off
+    /// the comparison or set <c>raft.on-divergence</c> so that it only reports.
     /// </summary>
     public void Remember(Standing stored)
     {
@@ -125,7 +125,8 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             return null;
         if (_restores != node.Applier.Hashes.Restores)
         {
-            // An earlier snapshot leaves the entries in the log that may have caused the difference.
+            // The state was just replaced by a snapshot. If that is from before the divergence, the node stays
+            // outvoted, because it will replay the local entries that may have caused the difference.
             _restores = node.Applier.Hashes.Restores;
             Adopt(node.Applier.AppliedIndex >= Standing.OutvotedAt ? Standing.Copy : Standing with { IsCopy = true });
         }
@@ -144,10 +145,13 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             : new StatesCompared(Announce(found));
     }
 
-    /// <summary>Needs no other node, because all of them can differ from the leader that emitted the effects.</summary>
+    /// <summary>
+    /// Reports a divergence if replaying the log did not produce the effects that the log has recorded. Comparing
+    /// members would miss this, because after an upgrade all of them can be wrong in the same way.
+    /// </summary>
     private void CompareWithLog()
     {
-        // In a replay, later entries end most of these effects.
+        // Wait for the end of the replay, because later entries complete most of those effects.
         var differs = node.Abilities.Agenda is { HasUnknownEffects: true } && node.Role.Replica.HasReplayed;
         if (differs == (_fromLog is not null))
             return;
@@ -184,8 +188,8 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     }
 
     /// <summary>
-    /// The recent reports of the other followers: an old one could be from before a restart. If they are too many for a
-    /// message, the learners take turns.
+    /// The other followers' reports, which the leader passes on. Old ones are dropped, because their member may have
+    /// restarted since. If not all fit into a message, the voters' come first, and the learners' are sampled.
     /// </summary>
     private IEnumerable<HashReport> Relayed(NodeId to)
     {

@@ -9,7 +9,10 @@ internal static class StateReset
     /// <summary>The reason of a repair that an operator has ordered.</summary>
     public const string Reason = "an operator requested it";
 
-    /// <summary>Answers the order, and begins the reset if the operator can know where the state comes from.</summary>
+    /// <summary>
+    /// Answers the order and discards the state. It refuses unless there is a trustworthy node to copy a new state
+    /// from.
+    /// </summary>
     public static void Serve(ResetState order, ICaller caller, INodeState node, INodeThread thread)
     {
         var refusal = RefusalOf(order, node);

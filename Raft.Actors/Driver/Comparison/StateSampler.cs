@@ -5,15 +5,22 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Hashes an immutable state on another thread. The cluster's clock is cut into periods, and all nodes take the state
-/// after the last entry of a period, so they choose the same ones without a message. A period grows with the state,
-/// which keeps the share of the processor constant. It is a power of two, so nodes with different periods meet too.
+/// Hashes an immutable state now and then, on another thread. To be comparable, all nodes must hash it at the same
+/// index. So the cluster's clock is divided into periods, and each node takes the state after the last entry of a
+/// period.
+/// <para>
+/// The period grows with the state, which keeps the CPU share constant. Its length in seconds is a power of two, so
+/// nodes that chose different lengths still have boundaries in common.
+/// </para>
 /// </summary>
 internal sealed class StateSampler(INodeState node, INodeThread thread, IImmutableState machine)
 {
     private const long LeastSeconds = 4, SecondsAfterFailure = 512;
 
-    /// <summary>A core hashes about fifty times as much of a state with small items.</summary>
+    /// <summary>
+    /// The period lasts one second for this many bytes of state. A core hashes about fifty times as fast, so the
+    /// hashing takes about 2% of one.
+    /// </summary>
     private const long BytesPerSecond = 512 << 10;
 
     private TimeSpan _period = TimeSpan.FromSeconds(LeastSeconds);
@@ -30,7 +37,10 @@ internal sealed class StateSampler(INodeState node, INodeThread thread, IImmutab
             Take();
     }
 
-    /// <summary>After a whole period without an entry, the last one is known to end its period.</summary>
+    /// <summary>
+    /// Samples an idle state. If no entry has arrived for a whole period, the last applied one must be the last of its
+    /// period.
+    /// </summary>
     public void TurnEnded()
     {
         if (_applied.Index != node.Applier.AppliedIndex)

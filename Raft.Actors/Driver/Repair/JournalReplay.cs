@@ -9,8 +9,8 @@ namespace Raft.Actors.Driver;
 internal sealed record SecondCopy(long Position, Func<LedgerSnapshot> Read, Action<LedgerSnapshot> PutBack);
 
 /// <summary>
-/// Gives a driver the events of its journal. A snapshot store can lose its latest record without an error. Only the
-/// journal shows that, so this is where the second copy takes the place of such a record.
+/// Replays the journal's events into a driver. A snapshot store can silently lose its latest record, which shows only
+/// as a gap before the journal's first event. This class then fills the gap from the record's second copy.
 /// </summary>
 /// <param name="driver">The driver. It has the latest snapshot that the store has offered.</param>
 /// <param name="findCopy">Returns the copy, or null.</param>
@@ -29,7 +29,8 @@ internal sealed class JournalReplay(NodeDriver driver, Func<SecondCopy?> findCop
         if (position <= driver.Position)
             return;
         driver.Recover(happened, position);
-        // The store has lost a snapshot that was made at this event. A state on disk may already depend on it.
+        // The second copy was taken at this very event, but the store did not offer that snapshot, so it has lost it.
+        // Use the copy although there is no gap: a state on disk may already have advanced to that snapshot.
         if (_copy.Value?.Position == position)
             Replace(Loss.Record, copy => DescribesLedger(copy.Read()));
     }
@@ -43,7 +44,10 @@ internal sealed class JournalReplay(NodeDriver driver, Func<SecondCopy?> findCop
             throw new InvalidDataException("it ends before the second copy of the snapshot");
     }
 
-    /// <summary>A record is lost if the journal has deleted events that no snapshot has replaced.</summary>
+    /// <summary>
+    /// Falls back on the second copy if the events up to a number are missing from both the journal and the loaded
+    /// snapshot.
+    /// </summary>
     private RecoverySource Cover(long upTo) =>
         Replace(driver.Position < upTo ? Loss.Record : Loss.None, copy => copy.Position >= upTo);
 
@@ -60,7 +64,10 @@ internal sealed class JournalReplay(NodeDriver driver, Func<SecondCopy?> findCop
         return source;
     }
 
-    /// <summary>An operator may have put the files of another time or node beside the copy.</summary>
+    /// <summary>
+    /// Whether the copy matches the ledger as replayed so far. It may not, if an operator has mixed files from
+    /// different times or nodes.
+    /// </summary>
     private bool DescribesLedger(LedgerSnapshot snapshot)
     {
         var ledger = driver.Ledger;

@@ -39,8 +39,9 @@ internal enum Loss
 internal static class RecoveryOrder
 {
     /// <summary>
-    /// Returns the first source that can replace a loss. Only its copy replaces a record: no peer knows what this node
-    /// has promised, and the older snapshot does not show whether a leader has replaced the log since.
+    /// Returns the best available source for what was lost. A lost snapshot record can be replaced only by its second
+    /// copy: no peer knows this node's term and vote, and the older snapshot does not show whether a leader has
+    /// replaced the log since.
     /// </summary>
     /// <param name="loss">What the node cannot use.</param>
     /// <param name="isThere">Whether the node has a source. It can take long, so it is called only if needed.</param>

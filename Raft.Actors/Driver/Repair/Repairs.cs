@@ -24,6 +24,6 @@ internal sealed class Repairs
         return _recent.Count <= Most;
     }
 
-    /// <summary>The disk does not have that state any more.</summary>
+    /// <summary>Records that the unusable state has been moved away, so that the node may use its disk again.</summary>
     public void StateIsGone() => Reason = null;
 }

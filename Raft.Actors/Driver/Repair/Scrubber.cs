@@ -58,7 +58,8 @@ internal sealed class Scrubber(INodeState node, INodeThread thread, IImageStore 
             return;
         }
 
-        // Another plug-in loads all parts of an image whenever it is opened.
+        // Files are read in steps. An image in a third-party snapshot plug-in is read in one go, because each opening
+        // loads all of it anyway.
         var length = snapshot.ImageNumber < IImageStore.FirstFile ? header.SizeBytes : StepBytes;
         Run(Read, () => ReadImage(snapshot, offset + length, checksum), snapshot);
 

@@ -11,7 +11,9 @@ namespace Raft.Actors.Driver;
 internal sealed class StateRepair(
     INodeState node, INodeThread thread, IImageStore images, SnapshotManager snapshots, MachineRestorer restorer)
 {
-    /// <summary>The longest log that is put aside with a state. It must fit into one record.</summary>
+    /// <summary>
+    /// The most bytes of log that are saved together with a discarded state. They must fit into one snapshot record.
+    /// </summary>
     private const long MostAsideBytes = 256 << 20;
 
     private const string Overtaken = "its state differs from the majority, and it needs a snapshot of the leader";
@@ -58,7 +60,8 @@ internal sealed class StateRepair(
     }
 
     /// <summary>
-    /// Empties the log in memory if the state is given up. Returns what the node has lost, now or before its restart.
+    /// Empties the log in memory if a repair is pending. Returns what the node must get back from a leader, also for a
+    /// repair that began before this restart; or null.
     /// </summary>
     /// <param name="marked">The end of the log before the journal lost events, or (0, 0).</param>
     public LostState? Forget((long Term, long Index) marked)
@@ -79,7 +82,8 @@ internal sealed class StateRepair(
     }
 
     /// <summary>
-    /// Whether a signal is a leader's message that the log cannot take yet. The first one begins to clear the disk.
+    /// Returns true if a leader's message must be dropped because the old state is still on the disk. The first such
+    /// message from a trustworthy leader starts moving that state aside.
     /// </summary>
     public bool Holds(Signal signal)
     {
@@ -110,7 +114,10 @@ internal sealed class StateRepair(
         }
     }
 
-    /// <summary>The majority can be wrong. So a snapshot replaces an outvoted state only as a reset does.</summary>
+    /// <summary>
+    /// Intercepts a snapshot that would overwrite this node's outvoted state. The majority could be the wrong side, so
+    /// the node first saves its state aside, as in an operator's reset. Returns whether it did so.
+    /// </summary>
     private bool KeepsOutvotedState(Received received)
     {
         if (received.Message is not InstallSnapshot chunk || node.Role.Replica is not { OutvotedAt: > 0 } replica
@@ -131,8 +138,8 @@ internal sealed class StateRepair(
     }
 
     /// <summary>
-    /// The latest snapshot and the log after it, as one record. It has another incarnation, so the members count no
-    /// vote of a node that is started from it by mistake.
+    /// Packs the latest snapshot and the log after it into one record, for the folder that keeps the discarded state.
+    /// The record gets another incarnation, so the members ignore a node that is started from that folder by mistake.
     /// </summary>
     private LedgerSnapshot DescribeFormer()
     {

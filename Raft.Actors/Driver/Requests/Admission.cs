@@ -22,7 +22,9 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
 
     private MemoryPlan.Account Account => Memory.Account;
 
-    /// <summary>The most memory that a command needs until it is applied, and afterwards.</summary>
+    /// <summary>
+    /// An upper bound for the memory that a command needs, both while it is pending and once it is applied.
+    /// </summary>
     public CommandCost CostOf(ReadOnlyMemory<byte> command) =>
         new CommandCost(command.Length, 0) + node.Abilities.CostOf(command);
 
@@ -33,7 +35,8 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
             requests.Limits.TooLarge(command.Length);       // the role refuses it
         if (WhyFull(node.Abilities.ReserveFor(command)) is { } full && node.Applier.MayGrow(command))
             return new CommandAnswer.StateFull(full);
-        // A client renews a key with a TTL by writing it again, and must not lose it to the leases of others.
+        // Replacing a lease is allowed even if the leases' memory is full. Clients renew a key with a TTL by writing it
+        // again, and must not lose it because others have filled the share.
         if (cost.Leases > 0 && WhyNoLeases(cost.Leases) is { } noLeases
             && !Ask(command, static (machine, _, command) => machine.OnlyReplacesLeases(command)))
             return new CommandAnswer.StateFull(noLeases);
@@ -61,7 +64,8 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
             : null;
 
     /// <summary>
-    /// A command of the leader itself that frees memory on all nodes, or null. One is in progress at a time.
+    /// Returns a command that frees memory on all nodes, by compacting the history or removing expired items; or null.
+    /// The leader proposes it on its own, one at a time.
     /// </summary>
     public Propose? FreeMemory()
     {

@@ -4,8 +4,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Runs a leader's batch before it is appended: see <see cref="IRehearsal"/>. A second applier with a copy of the
-/// sessions follows the end of the log, so the machine sees exactly the commands that it will get after the commit.
+/// Runs a batch on the leader before it is appended (a <em>rehearsal</em>: see <see cref="IRehearsal"/>). A second
+/// applier, with its own copy of the sessions, runs ahead to the end of the log. Duplicates are thus filtered out as
+/// they will be after the commit, and the machine sees exactly the same commands both times.
 /// </summary>
 internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnObserver observer, Random random)
     : ILeaderInputs
@@ -44,7 +45,8 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
             if (_missingLevel == 0 && !_isTrial)
                 continue;
             _ahead = null;                      // it has applied a command that the log does not get in this way
-            // The entry of a rejected command has only the reason, which all versions can read.
+            // Ask for the level of the rewritten payload. A rejected command is logged as its reason only, which every
+            // version can read, so it needs no higher level.
             var needed = new FeatureLevel(node.Applier.LevelOf(entries[i].Payload), _missingLevel)
                 .Beyond(node.Ledger.Configuration.Levels);
             return (entries[..(needed == default ? i + 1 : i)], needed);

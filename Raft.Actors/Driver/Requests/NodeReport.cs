@@ -63,7 +63,10 @@ internal static class NodeReport
         return new LogPage(log.BaseIndex + 1, last, Math.Min(last, node.Role.Replica.CommitIndex), entries);
     }
 
-    /// <summary>The applied state judges a reader's rights, so it shows nothing that later rights protect.</summary>
+    /// <summary>
+    /// The last entry that the log viewer may show. A reader's rights are checked against the applied state. So if an
+    /// unapplied command may take rights away, the entries after it stay hidden until it is applied.
+    /// </summary>
     public static long LastShown(INodeState node)
     {
         var log = node.Ledger.Log;

@@ -75,7 +75,8 @@ internal sealed class RequestServer(
     }
 
     /// <summary>
-    /// Why the node takes no such request now, or null. The members can always be changed, and a barrier is part of it.
+    /// Why the node refuses this request now, or null. Membership changes are never refused here, because they may be
+    /// the cure. Neither are empty reads (barriers), which those changes need, unless the state has diverged.
     /// </summary>
     private string? Refusal(IClientRequest request)
     {
@@ -108,8 +109,9 @@ internal sealed class RequestServer(
     private bool AsksForVersions(ClientRead read) => node.Succession is not null && RaftVersions.IsQuery(read.Query);
 
     /// <summary>
-    /// Whether this node is so far behind that the leader should answer a read. One without a query is a barrier for
-    /// this node, and an earlier version may not know the query.
+    /// Whether to forward a read because this follower lags too far behind. An empty query is never forwarded, since
+    /// its purpose is to wait until this node has caught up. Neither is a read for a leader of an older version, which
+    /// may not know the query.
     /// </summary>
     private bool IsFasterAt(NodeId leader, ClientRead read) =>
         node.Serving.IsLagging && !read.Query.IsEmpty

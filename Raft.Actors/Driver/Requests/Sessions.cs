@@ -58,7 +58,8 @@ internal sealed class Sessions
     /// </summary>
     public CommandAnswer? Find(LogEntry entry)
     {
-        // Its answer could never be dropped: a client drops answers by sending a higher number.
+        // A client releases an answer by acknowledging a higher number. None is higher than this one, so its answer
+        // would stay for ever.
         if (entry.Sequence == long.MaxValue)
             return new CommandAnswer.Refused($"the number of a command must be below {long.MaxValue}");
         Expire(entry.ClockMs);
@@ -89,7 +90,10 @@ internal sealed class Sessions
             DropAnswers(_byAge.First!.Value.Session, _byAge.First.Value.Sequence + 1);
     }
 
-    /// <summary>Has the effect of storing an answer that alone is above the limit, and so is dropped at once.</summary>
+    /// <summary>
+    /// Updates the sessions as if they had stored an answer above the size limit, which is evicted at once. A node that
+    /// had no memory for the real answer thus ends up with the same sessions as the others.
+    /// </summary>
     public void Overflow(LogEntry entry) => Store(entry, new CommandAnswer.Committed(0, 0, new byte[MaxAnswerBytes]));
 
     private void Store(StoredAnswer answer)
@@ -108,7 +112,7 @@ internal sealed class Sessions
         session.DroppedBelow = below;
         foreach (var sequence in session.Answers.Keys)
         {
-            // Not with Where: each call would allocate its closure, also one that returns early.
+            // No LINQ here: its closure would be allocated on every call of this method, even one that returns early.
             if (sequence < below)
                 Drop(session, sequence);
         }

@@ -5,8 +5,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// The changes in a snapshot of a state on the disk. They become part of that state only when the snapshot is durable:
-/// then a restart after a crash can add them again. Until the end the node takes and installs no other snapshot.
+/// Applies an incremental snapshot's changes to the state machine's own files. That happens only after the snapshot is
+/// durable, so that a restart after a crash can apply them again. Until it has finished, the node takes and installs no
+/// other snapshot.
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="thread">Its thread.</param>
@@ -64,7 +65,8 @@ internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Actio
         }
         else if (failure is IOException or UnauthorizedAccessException)
         {
-            // The snapshot has the changes, and the node can serve clients without the next one for a while.
+            // Not fatal: the changes are safe in the snapshot, and the node can serve for a while without taking
+            // another.
             thread.Warn("The state on the disk was not changed. The node tries again", failure);
             DueAt = node.Now + RetryDelay;
             thread.Arm();
@@ -75,7 +77,10 @@ internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Actio
         return null;
     }
 
-    /// <summary>Damage at the capture has the same end as damage while the image is written.</summary>
+    /// <summary>
+    /// An image that throws when it is written. Damage found during the capture thus takes the same error path as
+    /// damage found while writing.
+    /// </summary>
     private sealed class Unreadable(Exception damage) : IMachineImage
     {
         public void WriteTo(Stream target) => throw damage;

@@ -9,7 +9,10 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal interface IImageStore
 {
-    /// <summary>The numbers from here on are files. All others are parts in the snapshot plug-in.</summary>
+    /// <summary>
+    /// Image numbers from here on denote files. Lower ones denote images that are stored in parts in the snapshot
+    /// plug-in.
+    /// </summary>
     const long FirstFile = 1L << 40;
 
     /// <summary>The end of the numbers of files.</summary>
@@ -69,7 +72,10 @@ internal interface IImageStore
         return (length, checksum, small);
     }
 
-    /// <summary>The stream through which an own image is written: see <c>SyncedInSteps</c>.</summary>
+    /// <summary>
+    /// Wraps the stream of an image that this node writes, so that it is flushed to disk gradually: see
+    /// <c>SyncedInSteps</c>.
+    /// </summary>
     Stream InSteps(Stream created) => created;
 
     /// <summary>Makes a complete image durable.</summary>
@@ -140,8 +146,9 @@ internal interface IImageStore
     }
 
     /// <summary>
-    /// Moves the images and <see cref="StateFolder"/> out of the node's way, into a data folder of their own. It
-    /// replaces that of the last time. Resets have another folder than repairs, so only a command deletes their state.
+    /// Moves the images and <see cref="StateFolder"/> into a separate data folder, where an operator can inspect them.
+    /// It replaces the folder from the previous time. Resets and repairs use different folders, so an automatic repair
+    /// never deletes the state that a reset has saved.
     /// </summary>
     /// <param name="record">The only record of that folder: the latest snapshot with the log after it.</param>
     /// <param name="isReset">Whether an operator has ordered this.</param>

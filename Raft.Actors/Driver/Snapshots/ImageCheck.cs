@@ -24,8 +24,9 @@ internal static class ImageCheck
     }
 
     /// <summary>
-    /// Whether a user's machine could offer a second one, and does not. The machines of this library have specs, and a
-    /// state on the disk is too large for a second one.
+    /// Whether snapshots of a user's state machine go unchecked, because it provides no empty instance to restore them
+    /// into. The library's own machines are exempt, since specs cover them. So are durable ones, whose state is too
+    /// large to restore twice.
     /// </summary>
     public static bool SkipsRestoreOf(IStateMachine machine)
     {

@@ -63,7 +63,8 @@ internal sealed class ImageSender(
                 image.Data ??= open.Add(images.Open(image.Snapshot));
                 foreach (var chunk in wanted)
                 {
-                    // A follower that finds a wrong checksum at the end begins again. The fault may be on this disk.
+                    // A follower that already had the whole image and starts over has found a wrong checksum. Verify
+                    // the image, because the damage may be on this disk.
                     if (chunk.Offset == 0 && image.SentTo.Remove(chunk.To))
                         IImageStore.Verify(image.Data, chunk.Snapshot);
                     if (chunk.Offset + chunk.Length == chunk.Snapshot.SizeBytes)
@@ -84,8 +85,10 @@ internal sealed class ImageSender(
             });
     }
 
-    /// <summary>A slow disk can open an image after the node has deleted it. Then the leader sends a newer
-    /// one.</summary>
+    /// <summary>
+    /// Handles an image that cannot be read. If it is no longer the latest, it was probably deleted before the read
+    /// began, and the leader simply sends the newer one.
+    /// </summary>
     private void Failed(SentImage image, Exception failure)
     {
         Close(image);

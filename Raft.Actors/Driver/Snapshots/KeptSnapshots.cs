@@ -38,7 +38,10 @@ internal sealed class KeptSnapshots(INodeState node, INodeEffects effects, Image
         numbers.Found(snapshot.ImageNumber, snapshot.PreviousImage);
     }
 
-    /// <summary>The members may have moved since the snapshot: a follower gets their addresses with it.</summary>
+    /// <summary>
+    /// Copies the members' current addresses into the snapshot's configuration. An operator may have changed them
+    /// offline since, and a follower that installs the snapshot must get the new ones.
+    /// </summary>
     public void UpdateAddresses()
     {
         if (Record?.Snapshot is not { Snapshot: var header } latest)

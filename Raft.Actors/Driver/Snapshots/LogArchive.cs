@@ -4,9 +4,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Keeps the entries before the latest snapshot on the disk, so that a follower that missed less than a share of a
-/// large state gets only those entries. Every node does so, because it may be the next leader. No promise depends on
-/// the archive: it is not synced, and if it is lost or damaged, a follower gets a snapshot.
+/// Keeps log entries from before the latest snapshot on disk. A follower that was away can then catch up from them,
+/// which is cheaper than transferring a large state. Every node keeps an archive, because it may be the next leader.
+/// Safety does not depend on it, so it is not synced: if it is lost or damaged, the follower gets a snapshot.
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="thread">Its thread.</param>
@@ -17,7 +17,9 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
     /// <summary>The most files.</summary>
     public const int MostParts = 32_768;
 
-    /// <summary>The largest archive for a follower that is catching up, as a multiple of the state.</summary>
+    /// <summary>
+    /// How far the archive may grow for a follower that is catching up, as a multiple of the state's size.
+    /// </summary>
     private const int MostStates = 2;
 
     private readonly HashSet<ArchivePart> _reading = [];
@@ -131,7 +133,10 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
         return parts;
     }
 
-    /// <summary>The last parts with the wanted size, or more if a follower needs them and they have room.</summary>
+    /// <summary>
+    /// Chooses the parts to keep: the newest ones up to the wanted size, and older ones that a follower still needs, up
+    /// to the maximum size.
+    /// </summary>
     private static List<ArchivePart> Trim(List<ArchivePart> parts, long wanted, long most, IEnumerable<long> needed)
     {
         var (from, bytes, waiting) = (parts.Count, 0L, needed.ToList());

@@ -52,7 +52,8 @@ internal sealed class OpenImages
         }
         catch (IOException)
         {
-            // A full disk refuses the buffer. Only an incomplete image has one, and the leader sends the rest again.
+            // Flushing the buffer failed, as on a full disk. Only a partly received image has buffered bytes, and the
+            // leader resends them.
         }
     }
 }

@@ -1,8 +1,8 @@
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Notices that the state has become much smaller. Deletes are small entries, so they bring the next snapshot hardly
-/// nearer.
+/// Notices that the state has shrunk a lot, so that a snapshot can free disk space. The usual triggers would miss this,
+/// because a few small entries can delete much data.
 /// </summary>
 internal sealed class ShrinkPace
 {

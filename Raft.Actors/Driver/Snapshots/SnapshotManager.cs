@@ -5,8 +5,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Takes and installs the snapshots of a node (§7). It is in one <see cref="SnapshotStage"/>, and owes a snapshot for
-/// some <see cref="SnapshotReasons"/>. <see cref="Advance"/> decides what comes next.
+/// Takes and installs the snapshots of a node (§7). It is a state machine: <see cref="SnapshotStage"/> says what it is
+/// doing, <see cref="SnapshotReasons"/> why another snapshot is needed, and <see cref="Advance"/> starts the next step.
 /// </summary>
 internal sealed class SnapshotManager
 {
@@ -66,8 +66,9 @@ internal sealed class SnapshotManager
     public LogArchive Archive { get; }
 
     /// <summary>
-    /// See <see cref="SnapshotPace.BytesAheadOfTheDisk"/>. The memory plan holds entries back only during a snapshot,
-    /// so the wait always ends.
+    /// The bytes that wait for a snapshot, if they are so many that the node must accept no entries; otherwise 0. See
+    /// <see cref="SnapshotPace.BytesAheadOfTheDisk"/>. A full log share counts only while a snapshot is in progress, so
+    /// this back-pressure always ends.
     /// </summary>
     public long BytesAheadOfTheDisk => _restorer.IsBusy ? 0
         : _stage != SnapshotStage.Idle && _node.Memory.IsLogFull ? _pace.HeldBytes
@@ -99,7 +100,9 @@ internal sealed class SnapshotManager
 
     private Replica Replica => _node.Role.Replica;
 
-    /// <summary>A record describes the ledger, so all its events must be durable.</summary>
+    /// <summary>
+    /// Whether a snapshot may begin. Its record copies the ledger, which runs ahead of the disk during a journal write.
+    /// </summary>
     private bool CanBegin => _stage == SnapshotStage.Idle && !_node.IsWriting;
 
     /// <summary>The deadline of the present save, or the time to save a leader's snapshot again.</summary>
@@ -107,7 +110,10 @@ internal sealed class SnapshotManager
         : _install is not null && CanBegin ? _retryAt
         : TimeSpan.MaxValue;
 
-    /// <summary>The lasting reasons. They follow from the node's state, so none can be forgotten.</summary>
+    /// <summary>
+    /// The reasons for a snapshot that last until one is taken. They are recomputed from the node's state each time, so
+    /// there is no flag that could be lost.
+    /// </summary>
     private SnapshotReasons Owed =>
         (_callers.AreWaiting ? SnapshotReasons.Caller : 0)
         | (Kept.IsDamaged ? SnapshotReasons.Damage : 0)
@@ -124,8 +130,9 @@ internal sealed class SnapshotManager
     private long AppliedIndex => _node.Applier.AppliedIndex;
 
     /// <summary>
-    /// Whether the members at the applied entry are known. The log of a repair begins with the last members in the
-    /// place of the first, which is wrong until its first configuration, unless they have never changed.
+    /// Whether the ledger knows the members as of the applied entry, which a snapshot must record. A repair refills the
+    /// log from index 1, but starts with the latest members in place of the original ones. That is wrong until the
+    /// first configuration entry is applied, unless the members have never changed.
     /// </summary>
     private bool KnowsMembers => !Kept.IsEmpty || _hasAppliedMembers
         || Ledger.ConfigurationAt(0).Equals(Ledger.Bootstrap!.Configuration)
@@ -253,7 +260,10 @@ internal sealed class SnapshotManager
     private bool IsDue(SnapshotReasons reasons) =>
         (reasons & SnapshotReasons.Urgent) != 0 || (reasons != 0 && _node.Now >= _retryAt);
 
-    /// <summary>A work has ended. A whole image needs the state on the disk as it is now, so it comes first.</summary>
+    /// <summary>
+    /// Returns to Idle and starts the next job. A whole image goes first, because it must be read from the state on
+    /// disk before another snapshot changes that.
+    /// </summary>
     private void Rest()
     {
         _stage = SnapshotStage.Idle;
@@ -362,7 +372,10 @@ internal sealed class SnapshotManager
         Whole.Begin();
     }
 
-    /// <summary>The node's own snapshot is durable. The turn of the returned signal advances.</summary>
+    /// <summary>
+    /// The node's own snapshot is durable. Returns the signal that compacts the log; that turn also starts the next
+    /// job.
+    /// </summary>
     private SnapshotSaved Commit(LedgerSnapshot saved)
     {
         Announce(saved);
@@ -389,7 +402,10 @@ internal sealed class SnapshotManager
         return null;
     }
 
-    /// <summary>A record whose fsync has failed can still be on the disk. Its image stays until the next try.</summary>
+    /// <summary>
+    /// Keeps the image of a snapshot whose save failed, until the next attempt ends. Despite a failed fsync, its record
+    /// may be on the disk, and a restart would then need the image.
+    /// </summary>
     private void KeepInDoubt(long image)
     {
         _numbers.Delete(_doubtfulImage);

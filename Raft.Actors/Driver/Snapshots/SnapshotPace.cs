@@ -7,7 +7,10 @@ namespace Raft.Actors.Driver;
 /// <summary>Decides after which entries a node takes a snapshot, and which entries stay in memory.</summary>
 internal sealed class SnapshotPace(INodeState node)
 {
-    /// <summary>A node that lacks four times as many entries takes no snapshots.</summary>
+    /// <summary>
+    /// A node postpones snapshots while it is behind its leader by four times this many entries, or by four snapshot
+    /// intervals if that is more.
+    /// </summary>
     private const long NearEnd = 10_000;
 
     private SnapshotTurn _turn;
@@ -34,7 +37,10 @@ internal sealed class SnapshotPace(INodeState node)
     /// <summary>The memory that a snapshot would free, with the entries that stay for followers.</summary>
     public long HeldBytes => node.Memory.Account[MemoryShare.Log];
 
-    /// <summary>Whether that is more than the memory plan allows. Other groups can cause this too.</summary>
+    /// <summary>
+    /// Whether <see cref="HeldBytes"/> exceeds this node's allowance. The allowance shrinks when other groups need
+    /// memory, so this can become true on an idle node.
+    /// </summary>
     public bool IsOverPlan => HeldBytes > node.Memory.LogBytes;
 
     /// <summary>Whether an entry in the log that is not applied yet may make a snapshot due.</summary>
@@ -71,12 +77,17 @@ internal sealed class SnapshotPace(INodeState node)
         return Allows(entry.Index, latest);
     }
 
-    /// <summary>Whether the latest snapshot leaves entries that the next release should not replay.</summary>
+    /// <summary>
+    /// Whether a snapshot is needed to get rid of entries from before the state machine's last switch of version. The
+    /// next release may no longer have the code to replay them.
+    /// </summary>
     public bool IsDueForVersion(LedgerSnapshot? latest) =>
         node.Succession?.EndOfEarlierVersions(node.Applier.AppliedIndex) is > 0 and var end
         && end >= (latest?.Snapshot.Index ?? 0) && Allows(node.Applier.AppliedIndex, latest);
 
-    /// <summary>Whether a snapshot up to an index would not disturb a node that catches up.</summary>
+    /// <summary>
+    /// Whether a snapshot may be taken now without slowing down a catch-up, either this node's or a follower's.
+    /// </summary>
     public bool Allows(long index, LedgerSnapshot? latest) => IsNearEnd(index, latest) && !IsTransferWorthMore(latest);
 
     /// <summary>
@@ -116,10 +127,13 @@ internal sealed class SnapshotPace(INodeState node)
     }
 
     /// <summary>
-    /// Whether this node is not far behind. A snapshot's record includes the log after its image. While a node applies
-    /// a long log, that log could be too large for the record and for the memory, and the node needs its disk and its
-    /// processor to catch up. But a leader's archive can have more entries than fit into the memory. A repair
-    /// keeps the usual pace, because it must succeed with the memory that the node had before.
+    /// Whether this node has caught up enough to take a snapshot. A snapshot's record includes the log after its image,
+    /// which can be too large while the node works through a backlog. Catching up also needs the disk and the CPU.
+    /// <para>
+    /// Two cases take snapshots despite being far behind the leader. One is a log that has outgrown its memory, since a
+    /// leader's archive can deliver more than fits. The other is a repair, which must succeed with the memory that the
+    /// node had before.
+    /// </para>
     /// </summary>
     private bool IsNearEnd(long index, LedgerSnapshot? latest) =>
         ((node.Role.Replica.AnnouncedCommit - index) / 4 < Math.Max(NearEnd, Settings.SnapshotEveryEntries)
@@ -127,9 +141,9 @@ internal sealed class SnapshotPace(INodeState node)
         && Log.StartOfTail(Log.LastIndex, int.MaxValue, Settings.SnapshotEveryBytes) <= index;
 
     /// <summary>
-    /// Whether a follower is receiving a snapshot, and the log after it still fits into the memory for that. A new
-    /// snapshot would take the disk from the transfer, and would not help the follower. A snapshot of only changes is
-    /// small, and frees the memory that has them.
+    /// Whether to postpone the snapshot because a follower is receiving the previous one, and the log since then still
+    /// fits into memory. A new snapshot would compete with the transfer for the disk. Incremental snapshots are never
+    /// postponed, because they are small and free memory.
     /// </summary>
     private bool IsTransferWorthMore(LedgerSnapshot? latest) =>
         latest is not { ChangesSince: not null } && node.Role is Leader leader

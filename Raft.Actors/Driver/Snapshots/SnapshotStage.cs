@@ -37,7 +37,10 @@ internal enum SnapshotReasons
     /// <summary>It owes none.</summary>
     None = 0,
 
-    /// <summary>The log has grown. This holds for one entry only, so that all nodes choose the same entries.</summary>
+    /// <summary>
+    /// The snapshot interval has passed. This reason lapses after one entry, so that snapshots fall on predictable
+    /// indexes.
+    /// </summary>
     Pace = 1,
 
     /// <summary>The node refuses entries, because too many changes wait in memory.</summary>
@@ -61,9 +64,15 @@ internal enum SnapshotReasons
     /// <summary>The log and the changes exceed their part of the memory plan.</summary>
     Plan = 128,
 
-    /// <summary>The latest snapshot is from before an activation, or before the log recorded effects.</summary>
+    /// <summary>
+    /// The latest snapshot is from before a successor of the state machine was activated, or before the log began to
+    /// record effects.
+    /// </summary>
     Version = 256,
 
-    /// <summary>The reasons that a failure ends too. The others last, and wait for a pause after it.</summary>
+    /// <summary>
+    /// The reasons that start a snapshot at once, even just after a failed one. A failure clears them, so they cannot
+    /// cause a busy loop. The other reasons persist, and therefore wait for the retry delay.
+    /// </summary>
     Urgent = Pace | Memory | Caller,
 }

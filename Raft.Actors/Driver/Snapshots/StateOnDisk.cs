@@ -4,8 +4,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// The disk of a state machine whose state can rest there. It checks that this disk fits the node's snapshots, and that
-/// two threads never change it at the same time.
+/// Manages the files of a state machine that can keep its state on disk (<c>IDurableStateMachine</c>). It checks that
+/// they match the node's snapshots, and keeps two threads from changing them at once.
 /// </summary>
 internal sealed class StateOnDisk(IStateMachine machine, MachineAbilities abilities) : IDisposable
 {
@@ -42,7 +42,7 @@ internal sealed class StateOnDisk(IStateMachine machine, MachineAbilities abilit
     /// <summary>Is cancelled when the node stops and closes its files.</summary>
     public CancellationToken Stopped => _stop.Token;
 
-    /// <summary>Whether it has a folder for it.</summary>
+    /// <summary>Whether the state machine's files are open.</summary>
     public bool IsOpen => _durable is not null;
 
     /// <summary>Captures the changes since the last snapshot, or returns null if the state is in memory.</summary>
@@ -126,7 +126,8 @@ internal sealed class StateOnDisk(IStateMachine machine, MachineAbilities abilit
     }
 
     /// <summary>
-    /// The changes of a snapshot fit only the state from which they were taken, and the one that has them already.
+    /// Checks that an incremental snapshot matches the files. They must hold either the state just before its changes,
+    /// or the state with those changes applied.
     /// </summary>
     private void CheckFits(long since, long position)
     {
