@@ -37,8 +37,9 @@ public sealed class RaftGroup : IClientSource
     public RaftSettings Settings { get; }
 
     /// <summary>
-    /// The client of the group. It outlives this node: while no node in this process can serve, its commands and
-    /// queries go to another member. Its barriers, stale reads and admin requests go to this process's latest node.
+    /// The client of the group. It keeps working when this node stops: commands and queries then go to another member.
+    /// Barriers, stale reads and admin requests always go to a node in this process, which is the new one if you start
+    /// the group again.
     /// </summary>
     public RaftClient Client { get; }
 

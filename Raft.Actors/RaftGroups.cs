@@ -171,8 +171,9 @@ public sealed class RaftGroupsExtension : IExtension
     /// <exception cref="ArgumentException">A group's name is not valid.</exception>
     /// <exception cref="InvalidOperationException">One of the groups runs already.</exception>
     /// <exception cref="RaftConfigException">
-    /// The data has another number of shards. The call waits up to <c>raft.journal-deadline</c> for the disk, and not
-    /// in virtual time. After that, <see cref="RaftGroup.Stopped"/> of each group has the refusal.
+    /// The data on disk was written with another number of shards. The call waits for that check up to
+    /// <c>raft.journal-deadline</c>, in real time. If the disk takes longer, the call returns, and a mismatch fails
+    /// each group's <see cref="RaftGroup.Stopped"/> instead.
     /// </exception>
     public IReadOnlyList<RaftGroup> StartShards(
         string name, int count, RaftSettings settings, Func<IStateMachine> machine)

@@ -20,8 +20,9 @@ public static class RaftEndpoints
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="path">The path of the dashboard. The API is below it.</param>
     /// <param name="adminPolicy">
-    /// The name of a second policy, which a user needs in addition to change anything, to take a backup, and to see the
-    /// state and the commands. With null, every authorized user may do all of that.
+    /// The name of a second authorization policy, for administrators. Users who pass only <c>RequireAuthorization</c>
+    /// can then see the status and nothing else. Changes, backups, the state and the commands need both policies. With
+    /// null, every authorized user may do everything.
     /// </param>
     public static IEndpointConventionBuilder MapRaft(
         this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string path = "/raft", string? adminPolicy = null)

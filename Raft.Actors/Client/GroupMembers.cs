@@ -5,13 +5,13 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Client;
 
 /// <summary>
-/// Changes the members of a group. Each call ends when the last configuration of its change is committed. Until its
-/// timeout, a call retries if another change is in progress or if the leader changes.
+/// Changes the members of a group. Each call completes when its whole change is committed. Until its timeout, it
+/// retries if another change is in progress or the leader changes.
 /// </summary>
 /// <remarks>
-/// Each call takes the index of the configuration that you expect, or null for any. If the members have changed since,
-/// the answer is <see cref="CommandAnswer.MembersChanged"/> and the call changes nothing. A committed index of 0 means
-/// that no change was necessary.
+/// To guard against concurrent changes, pass the index of the configuration on which you based your decision. If the
+/// members have changed since, the call changes nothing and returns <see cref="CommandAnswer.MembersChanged"/>. A
+/// committed answer with index 0 means that the members were as requested already.
 /// </remarks>
 public sealed class GroupMembers
 {
@@ -38,10 +38,12 @@ public sealed class GroupMembers
         Answer(now => Reconfiguration.With(now, member, votes: false), timeout, expectedIndex, cancel);
 
     /// <summary>
-    /// Adds a voter. It is a learner until it has caught up. A member that has lost its disk gets its place back in the
-    /// same way, but start its node first. The call succeeds only when the member has acknowledged entries from its
-    /// present disk, or when it changes the address or the priority of a voter. A member of another history is refused,
-    /// and so is one whose version cannot apply the log.
+    /// Adds a voter, or changes a voter's address or priority. A new voter is a learner until it has caught up, and the
+    /// call succeeds only once it has acknowledged entries.
+    /// <para>
+    /// Also use this for a member that has lost its disk: start its node first, with an empty data folder. The call is
+    /// refused if the node has data of another cluster, or a version too old to apply the log.
+    /// </para>
     /// </summary>
     public Task<CommandAnswer> AddVoter(
         Member member, TimeSpan timeout, long? expectedIndex = null, CancellationToken cancel = default) =>

@@ -16,8 +16,8 @@ public sealed record TypedQuery(object Query, ReadConsistency Consistency)
 }
 
 /// <summary>
-/// A command for the group's actor. Only a message that is also a query needs this envelope. The response is a
-/// <see cref="TypedAnswer{TAnswer}"/>.
+/// Marks a message to the group's actor as a command. You need this only for a type that is both a command and a query.
+/// The response is a <see cref="TypedAnswer{TAnswer}"/>.
 /// </summary>
 /// <param name="Command">The command.</param>
 public sealed record TypedCommand(object Command);
@@ -44,7 +44,7 @@ public sealed record UnsubscribeFromGroup(IActorRef Subscriber);
 /// <param name="Group">The group.</param>
 /// <param name="Index">The command's position in the log.</param>
 /// <param name="Command">The command; a <c>byte[]</c> if the state machine is not typed.</param>
-/// <param name="Answer">The response of the state machine, in the same way.</param>
+/// <param name="Answer">The state machine's response; also a <c>byte[]</c> if it is not typed.</param>
 public sealed record CommandApplied(string Group, long Index, object Command, object Answer);
 
 /// <summary>

@@ -21,7 +21,9 @@ public interface IRaftClient<out TMachine>
     /// </exception>
     Task<TReply> Send<TReply>(IRaftCommand<TReply> command, CancellationToken cancel = default);
 
-    /// <summary>As <see cref="Send"/>, but each outcome is a value and not an exception.</summary>
+    /// <summary>
+    /// Like <see cref="Send"/>, but returns a refusal, a failure or an unknown outcome as a value instead of throwing.
+    /// </summary>
     Task<TypedAnswer<TReply>> TrySend<TReply>(IRaftCommand<TReply> command, CancellationToken cancel = default);
 
     /// <summary>
@@ -30,7 +32,10 @@ public interface IRaftClient<out TMachine>
     /// <exception cref="RaftRequestException">The group could not answer. You can send the query again.</exception>
     Task<TReply> Read<TReply>(IRaftQuery<TReply> query, CancellationToken cancel = default);
 
-    /// <summary>As <see cref="Read"/>, but each outcome is a value, and you can choose the consistency.</summary>
+    /// <summary>
+    /// Like <see cref="Read"/>, but returns a failure as a value instead of throwing, and lets you choose the
+    /// consistency.
+    /// </summary>
     /// <param name="query">The query.</param>
     /// <param name="consistency">The consistency of the reply.</param>
     /// <param name="minIndex">For a stale read: an entry that the reply must include; null for any.</param>
@@ -39,7 +44,10 @@ public interface IRaftClient<out TMachine>
         IRaftQuery<TReply> query, ReadConsistency consistency = ReadConsistency.Linearizable, long? minIndex = null,
         CancellationToken cancel = default);
 
-    /// <summary>An actor that accepts commands and queries as <c>RaftGroup.Node</c> does, in any process.</summary>
+    /// <summary>
+    /// Returns the <c>Props</c> of an actor that forwards commands and queries to the group, and replies to their
+    /// senders, as <c>RaftGroup.Node</c> does. It also works in a process without a node.
+    /// </summary>
     Props ProxyProps();
 }
 
@@ -47,10 +55,12 @@ public interface IRaftClient<out TMachine>
 public static class RaftChanges
 {
     /// <summary>
-    /// Returns the present state, and then each successful command with the state after it. The first state includes
-    /// all commands that were acknowledged before, so it waits for a leader. If 8,192 changes or 64 MiB of commands
-    /// wait for the reader, the feed skips them and continues with the present state. The feed ends when this process's
-    /// node stops, or when its host begins to stop.
+    /// Streams the state as it changes: first the current state, and then each successful command with the state after
+    /// it. The first state includes every command that was acknowledged before the call, so it needs a leader.
+    /// <para>
+    /// If the reader falls behind by 8,192 changes or 64 MiB of commands, the feed skips to the current state. It ends
+    /// when this process's node stops, or when the host begins to shut down.
+    /// </para>
     /// </summary>
     /// <exception cref="InvalidOperationException">This process has no node of the group.</exception>
     public static IAsyncEnumerable<RaftChange<TState>> Changes<TState>(

@@ -7,10 +7,13 @@ using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
 
-/// <summary>The way of a typed client to its group, or to its shards.</summary>
+/// <summary>How a typed client reaches its group, or its shards.</summary>
 /// <param name="For">Returns the client for a request.</param>
-/// <param name="Any">Returns a client of the machine. A node in this process has the JSON options.</param>
-/// <param name="HasFeed">Whether the changes of that node are all changes.</param>
+/// <param name="Any">
+/// Returns any one of the clients. It is used to get the machine's JSON options from a local node, and to open the
+/// change feed.
+/// </param>
+/// <param name="HasFeed">Whether that client's node sees all changes, which is not the case with shards.</param>
 internal sealed record ClientRoute(Func<object, RaftClient> For, Func<RaftClient> Any, bool HasFeed)
 {
     /// <summary>Returns a client for each group.</summary>

@@ -3,14 +3,14 @@ using Raft.Actors.Client;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Activates a successor of a <see cref="RaftMachine{TState}"/>, and tells how far its upgrade is. With the client of
-/// shards, each method covers all of them.
+/// Upgrades a <see cref="RaftMachine{TState}"/> to a successor, the class that declares itself with <c>Succeeds</c>,
+/// and reports the progress of that upgrade. On a client of shards, each method covers all shards.
 /// </summary>
 public static class RaftActivation
 {
     /// <summary>
-    /// Whether a version is active, so that you can send its commands and queries. It asks the leader until the answer
-    /// is true, and from then on costs nothing.
+    /// Whether a version is active, so that you can send its commands and queries. Each call asks the leader until the
+    /// answer is true. That answer is cached, so later calls cost nothing.
     /// </summary>
     /// <exception cref="RaftRequestException">The group could not answer. You can ask again.</exception>
     public static ValueTask<bool> IsActive(
@@ -23,9 +23,9 @@ public static class RaftActivation
         this IRaftClient<RaftMachine> client, CancellationToken cancel = default) => Of(client).Versions(cancel);
 
     /// <summary>
-    /// Converts the state, and lets the class of a version take over. You cannot roll back afterwards. Commands and
-    /// timers wait during the conversion, for at most five minutes. A call for an active version does nothing. Shards
-    /// are all rehearsed first, and then activated one after the other.
+    /// Converts the state and switches the group to the class of a version. You cannot roll back afterwards. Commands
+    /// and timers wait during the conversion, for at most five minutes. If the version is active already, the call does
+    /// nothing. With shards, the conversion is first tried on all of them, and then they switch one at a time.
     /// </summary>
     /// <param name="client">The client.</param>
     /// <param name="version">The version that the class has passed to <c>Succeeds</c>.</param>

@@ -81,10 +81,13 @@ public sealed class RaftClient : IDisposable
         EndOf(Reach.Covers(request)) is { } reason ? PendingCall.NotSent(request, reason) : null;
 
     /// <summary>
-    /// Creates a client, over Akka.Remote, of a group without a node in this actor system. One running node is enough:
-    /// the client learns the members, and follows them. Requests about one node go only to the given addresses.
-    /// If the nodes have a secret, this system needs the same <c>raft.secret</c>; otherwise the nodes drop its
-    /// messages. Create one client for each group and keep it: it has an actor that runs until you dispose of it.
+    /// Creates a client for a group whose nodes run in other processes, and reaches them over Akka.Remote. Create one
+    /// for each group and keep it, because it runs an actor until you dispose of it.
+    /// <para>
+    /// One reachable address is enough: the client learns the other members, and tracks their changes. Requests about a
+    /// single node, such as its status, go only to the addresses that you pass. If the nodes have a <c>raft.secret</c>,
+    /// this actor system needs the same one, or they drop its messages.
+    /// </para>
     /// </summary>
     /// <param name="system">
     /// An actor system with Akka.Remote. All nodes must be able to connect to it, because they answer it directly.
@@ -124,7 +127,8 @@ public sealed class RaftClient : IDisposable
     }
 
     /// <summary>
-    /// Whether the other object is the same client. A <see cref="ShardedClient"/> can have copies of it.
+    /// Whether the other object is the same client. The per-shard wrappers in a <see cref="ShardedClient"/> count as
+    /// equal to the client that they wrap.
     /// </summary>
     public override bool Equals(object? obj) => obj is RaftClient other && other._ended == _ended;
 
@@ -198,7 +202,9 @@ public sealed class RaftClient : IDisposable
     public Task<CommandAnswer> OpenSession(TimeSpan timeout, CancellationToken cancel = default) =>
         Submit(Protocol.OpenSession.Instance, timeout, cancel);
 
-    /// <summary>Makes another node the leader. The outcome is committed when the leader has stepped down.</summary>
+    /// <summary>
+    /// Transfers leadership to another node. The answer is <c>Committed</c> once the leader has stepped down.
+    /// </summary>
     /// <param name="to">The next leader, or null for the best voter.</param>
     /// <param name="timeout">The time limit for all tries.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -238,8 +244,8 @@ public sealed class RaftClient : IDisposable
         Submit(new GetStateHash(index), timeout, cancel);
 
     /// <summary>
-    /// A backup of the state that this process's node has applied. It has all committed writes only after a
-    /// <see cref="Barrier"/> that has succeeded. Dispose of it after use.
+    /// Takes a backup of the state that this process's node has applied. That node may be behind, so call
+    /// <see cref="Barrier"/> first and check that it succeeds. Dispose of the backup after use.
     /// </summary>
     /// <exception cref="TimeoutException">The node did not answer in time.</exception>
     public Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel = default) => Backup(Group, timeout, cancel);

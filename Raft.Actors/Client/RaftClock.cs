@@ -7,13 +7,18 @@ namespace Raft.Actors.Machines;
 public static class RaftClock
 {
     /// <summary>
-    /// Sets <see cref="CommandContext.UtcNow"/> to the time that a majority of the voters agrees on, in the group or
-    /// in all shards. Call it after their clocks were ahead, because that time otherwise stands still until they have
-    /// caught up. Later commands then get an earlier time than some before them. The state and the timers stay.
+    /// Resets <see cref="CommandContext.UtcNow"/> to the time that a majority of the voters agrees on, in the group or
+    /// in all shards. That time never goes back by itself. So if the machines' clocks were ahead and have been
+    /// corrected, it stands still until they catch up, or until you call this.
+    /// <para>
+    /// Later commands then see an earlier time than some previous ones did. The state and the timers are not changed.
+    /// </para>
     /// </summary>
     /// <param name="client">The client.</param>
     /// <param name="cancel">Cancels the wait, but not the order.</param>
-    /// <returns>How far the time has gone back, in the shard where that was most; zero if it was not ahead.</returns>
+    /// <returns>
+    /// How far the time has gone back, or zero if it was not ahead. With shards, the largest such step.
+    /// </returns>
     /// <exception cref="CommandFailedException">A member has a version of RaftAkka before 0.5.0.</exception>
     /// <exception cref="RaftRequestException">
     /// No majority agrees on a time, or the outcome is unknown. You can call it again.

@@ -9,8 +9,9 @@ namespace Raft.Actors.Client;
 /// the keys of one group.
 /// </summary>
 /// <param name="shards">
-/// A client for each group, in the same order everywhere. Groups that were started as shards refuse the commands and
-/// queries of a client with another number of groups, and warn about another order than that of their numbers.
+/// A client for each group. Their number and order decide which group has a key, so they must be the same in all
+/// processes. Groups that were started as shards check this: they refuse a client with the wrong number of groups, and
+/// log a warning about one with the wrong order.
 /// </param>
 public sealed class ShardedClient(IReadOnlyList<RaftClient> shards)
 {

@@ -27,7 +27,7 @@ public sealed record TypedAnswer<TAnswer>(CommandAnswer Outcome, TAnswer? Value)
     /// </summary>
     public bool IsCommitted => Outcome is CommandAnswer.Committed;
 
-    /// <summary>In the response of the group's actor: the command. Otherwise null.</summary>
+    /// <summary>The command that this answers, if the answer came from the group's actor. Otherwise null.</summary>
     public object? Request { get; init; }
 
     (object? Request, CommandAnswer Outcome) ICommandResponse.Content => (Request, Outcome);
@@ -67,7 +67,7 @@ public sealed record TypedReadAnswer<TAnswer>(ReadAnswer Outcome, TAnswer? Value
     /// <summary>Whether there is a value.</summary>
     public bool IsAnswered => Outcome is ReadAnswer.Value;
 
-    /// <summary>In the response of the group's actor: the query. Otherwise null.</summary>
+    /// <summary>The query that this answers, if the answer came from the group's actor. Otherwise null.</summary>
     public object? Request { get; init; }
 
     /// <summary>Reads the answer in an outcome.</summary>
@@ -112,13 +112,15 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
     }
 
     /// <summary>
-    /// The JSON options of the state machine, if it has some. A client of a node in this process knows them itself.
+    /// The JSON options that the state machine uses, if any. Set them only in a process without a node; otherwise the
+    /// client takes them from that node.
     /// </summary>
     public JsonSerializerOptions? Json { get; init; }
 
     /// <summary>
-    /// Replicates a command. The state machine applies it once. A command that does not read back as it was written is
-    /// refused. See <see cref="RaftClient.Execute(ReadOnlyMemory{byte}, TimeSpan, CancellationToken)"/>.
+    /// Replicates a command, which the state machine applies once. The command is refused if serializing and
+    /// deserializing it would change it. See <see cref="RaftClient.Execute(ReadOnlyMemory{byte}, TimeSpan,
+    /// CancellationToken)"/>.
     /// </summary>
     public async Task<TypedAnswer<TAnswer>> Execute(
         TCommand command, TimeSpan timeout, CancellationToken cancel = default)
@@ -137,8 +139,8 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
         Read(query, new ClientRead(default, consistency), timeout, cancel);
 
     /// <summary>
-    /// Queries the present state of a node as soon as it includes an entry, without a round trip to the leader. So a
-    /// caller reads its own writes on any node.
+    /// Reads your own write on any node, without a round trip to the leader. The node waits until it has applied the
+    /// given index, and then answers from its local state.
     /// </summary>
     /// <param name="query">The query.</param>
     /// <param name="index">The <see cref="CommandAnswer.Committed.Index"/> of a command.</param>

@@ -43,13 +43,19 @@ public static class RaftAkkaHosting
     /// stops when the host has drained its requests.
     /// </summary>
     /// <remarks>
-    /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>: your settings there override the group's defaults
-    /// for Akka.Remote. The group's time limits and sizes replace the defaults of Akka.NET, and the log lists them.
-    /// Without these calls, the node listens at its own address in <see cref="RaftGroupOptions.Members"/>.
-    /// <c>IRequiredActor&lt;TMachine&gt;</c> is the node; see <see cref="GetRaftGroup"/>. If a setting is not valid,
-    /// the start of the host fails with a <see cref="RaftConfigException"/>. It also fails if the node cannot read its
-    /// disk. There are two health checks, <c>raft-NAME-live</c> with the tag "live" and <c>raft-NAME-ready</c> with the
-    /// tag "ready".
+    /// <para>
+    /// Call it after <c>WithRemoting</c> and <c>WithClustering</c>, whose settings then take precedence. Where you have
+    /// left Akka.Remote's time limits and sizes at their defaults, the group replaces them with its own, and logs
+    /// which. Without those calls, the node listens at its own address in <see cref="RaftGroupOptions.Members"/>.
+    /// </para>
+    /// <para>
+    /// <c>IRequiredActor&lt;TMachine&gt;</c> resolves to the node; see <see cref="GetRaftGroup"/>. There are two health
+    /// checks, <c>raft-NAME-live</c> with the tag "live" and <c>raft-NAME-ready</c> with the tag "ready".
+    /// </para>
+    /// <para>
+    /// The host fails to start if the node cannot read its disk, and with a <see cref="RaftConfigException"/> if a
+    /// setting is not valid.
+    /// </para>
     /// </remarks>
     /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
     /// <param name="akka">The configuration of the actor system.</param>
@@ -94,8 +100,9 @@ public static class RaftAkkaHosting
         HoconAddMode.Prepend);
 
     /// <summary>
-    /// Keeps the nodes connected while the application blocks the thread pool, and after a failed TLS handshake. All
-    /// of Akka.Remote then uses <see cref="RaftTcpTransport"/> and the threads of the nodes.
+    /// Makes Akka.Remote independent of the thread pool, so that the nodes stay connected while the application blocks
+    /// it. All remoting of the actor system then uses <see cref="RaftTcpTransport"/> and the nodes' threads. With that
+    /// transport, a failed TLS handshake also ends only its own connection.
     /// </summary>
     /// <param name="akka">The configuration of the actor system.</param>
     public static AkkaConfigurationBuilder WithRaftRemoting(this AkkaConfigurationBuilder akka) => akka

@@ -11,9 +11,13 @@ namespace Raft.Actors.Hosting;
 public static class RaftClientHosting
 {
     /// <summary>
-    /// Adds the service <see cref="IRaftClient{TMachine}"/> for a group of <c>WithRaftGroup</c>, for the shards of
-    /// <c>WithRaftShards</c>, or for a group in other processes. Its key is the name, and the first client of a state
-    /// machine is a service without a key too. <c>AddRaftGroup</c> needs this call only for another timeout.
+    /// Registers an <see cref="IRaftClient{TMachine}"/> for a group of <c>WithRaftGroup</c>, for the shards of
+    /// <c>WithRaftShards</c>, or for a group in other processes. <c>AddRaftGroup</c> registers one itself, so there you
+    /// need this only to change the timeout.
+    /// <para>
+    /// The client is a keyed service, with the group's name as its key. The first client of each state machine type can
+    /// also be resolved without a key.
+    /// </para>
     /// </summary>
     /// <typeparam name="TMachine">The state machine. The client does not create it.</typeparam>
     /// <param name="services">The host's services.</param>

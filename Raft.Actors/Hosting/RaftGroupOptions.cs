@@ -8,8 +8,9 @@ using Raft.Actors.Storage;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// The options of a group's node in a .NET host. They override the configuration of the actor system. Do not
-/// <c>Bind</c> them, because that drops all other settings: pass the section to <c>WithRaftGroup</c>.
+/// The options of a group's node in a .NET host. They override the configuration of the actor system. Do not fill them
+/// with <c>IConfiguration.Bind</c>, which would silently ignore every setting that has no property here. Pass the
+/// configuration section to <c>AddRaftGroup</c> or <c>WithRaftGroup</c> instead.
 /// </summary>
 public sealed class RaftGroupOptions
 {

@@ -23,12 +23,16 @@ public static class RaftHosting
     /// drained its requests.
     /// </summary>
     /// <remarks>
-    /// To use your own actor system, call <c>AddAkka</c> before this method. Otherwise the groups get one that logs to
-    /// the host's loggers. Its name is <c>raft</c>, and all nodes of a group need the same name. The client and the
-    /// group have the group's name as their key, and the first of each type is a service without a key too.
-    /// If a setting is not valid, the start of the host fails with a
-    /// <see cref="RaftConfigException"/>. The health checks are <c>raft-NAME-live</c> with the tag "live" and
+    /// <para>
+    /// To use your own actor system, call <c>AddAkka</c> before this method. Otherwise it creates one named
+    /// <c>raft</c>, which logs to the host's loggers. All nodes of a group need the same actor system name.
+    /// </para>
+    /// <para>
+    /// The client and the group are keyed services, with the group's name as their key. The first of each type can also
+    /// be resolved without a key. The health checks are <c>raft-NAME-live</c> with the tag "live" and
     /// <c>raft-NAME-ready</c> with the tag "ready".
+    /// </para>
+    /// <para>If a setting is not valid, the host fails to start with a <see cref="RaftConfigException"/>.</para>
     /// </remarks>
     /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
     /// <param name="services">The host's services.</param>
@@ -93,9 +97,10 @@ public static class RaftHosting
             : HealthCheckResult.Unhealthy("this node is not the leader")));
 
     /// <summary>
-    /// Adds the health check <c>raft-NAME-serving</c> with the tag "serving", for a load balancer. It is healthy while
-    /// this process's node is ready, degraded while other members serve in its place, and otherwise unhealthy. In the
-    /// last two cases it asks a majority, and can take 2 s.
+    /// Adds the health check <c>raft-NAME-serving</c> with the tag "serving", which tells a load balancer whether this
+    /// process can answer requests. It is Healthy while the local node is ready, Degraded while requests succeed
+    /// through other members, and Unhealthy otherwise. To tell the last two apart it contacts the group, which can take
+    /// 2 s.
     /// </summary>
     /// <param name="checks">The health checks.</param>
     /// <param name="group">The name of a group, shards or a journal with a node in this process.</param>

@@ -32,8 +32,8 @@ public sealed class RaftLeaseOption : LeaseOptionBase
     public TimeSpan HeartbeatInterval { get; set; } = TimeSpan.FromSeconds(4);
 
     /// <summary>
-    /// The time limit of a request to acquire or to release a lease. After a split, a side shuts down if it gets no
-    /// answer in this time.
+    /// The time limit of a request to acquire or release a lease. After a network partition, the split brain resolver
+    /// shuts down a side that gets no answer within it.
     /// </summary>
     public TimeSpan OperationTimeout { get; set; } = TimeSpan.FromSeconds(10);
 

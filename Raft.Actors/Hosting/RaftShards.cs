@@ -35,8 +35,8 @@ public sealed class RaftShards
     public RaftGroup For(string key) => RouteOf(key).Group;
 
     /// <summary>
-    /// The present client of the shard that owns a key. It uses other hosts if this one has no running member, so get
-    /// it for each request, and do not dispose of it.
+    /// The client of the shard that owns a key. Which client that is changes, for example when this host stops being a
+    /// member of the shard. So call this for each request, and do not dispose of the result.
     /// </summary>
     public RaftClient ClientFor(string key) => RouteOf(key).Client;
 

@@ -3,7 +3,7 @@ using Raft.Actors.Store;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>A write or a delete of a key. It uses the memory of the state machine's items.</summary>
+/// <summary>A write or a delete of a key. It refers to the state machine's own items, without copying them.</summary>
 public readonly struct KeyValueChange
 {
     private readonly ItemChange _change;

@@ -60,7 +60,7 @@ internal readonly struct StoreQueries(VersionedStore store)
         if (source is null && Refuse(read) is { } refused)
             return refused;
         var page = Page(query.Wanted, needsItem: false, query.Bytes, source);
-        // The keys of this page stay: its answer may get lost.
+        // Release only the keys of earlier pages. The client asks for this page again if its answer gets lost.
         pin?.Narrow(keys);
         if (query.Pin.Keys is null && page.Last.IsEmpty)
             store.Pins.Release(id);

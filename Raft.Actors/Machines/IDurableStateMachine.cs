@@ -1,15 +1,20 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// A state machine whose state can live on disk instead of in memory. The log is its write-ahead log: it applies
-/// commands in memory, and writes what they changed to its disk when the node takes a snapshot. So a snapshot has only
-/// the changes, and a restart reads no image of the whole state. While the state is small, the machine can keep it in
-/// memory, as any other state machine does.
+/// A state machine that can keep its state on disk, because it is too large for memory. The Raft log serves as its
+/// write-ahead log. The machine applies commands in memory, and writes the accumulated changes to its own files when
+/// the node takes a snapshot; that step is called a <em>commit</em> here. Snapshots are thus incremental, and a restart
+/// does not read the whole state. While the state is small, the machine can keep all of it in memory.
 /// </summary>
 /// <remarks>
-/// The node disposes the machine when it stops. The machine then closes its files and changes nothing in them.
-/// Implement <see cref="IStateMachine.Restore(Stream, long)"/> for the image of a leader or a backup. A restart can
-/// offer an image again: if its index is the one that <see cref="Open"/> returned, the disk has that state already.
+/// <para>
+/// The node disposes the machine when it stops. The machine must then close its files without changing them.
+/// </para>
+/// <para>
+/// Implement <see cref="IStateMachine.Restore(Stream, long)"/> to load the whole image of a leader or a backup. After a
+/// restart the node may pass the same image again. If its index is the one that <see cref="Open"/> returned, the disk
+/// has that state already.
+/// </para>
 /// </remarks>
 public interface IDurableStateMachine : IStateMachine, IDisposable
 {
@@ -24,7 +29,7 @@ public interface IDurableStateMachine : IStateMachine, IDisposable
     IMachineImage IStateMachine.Capture() => throw new NotSupportedException(
         "the state machine has no Capture: it needs the default snapshot plug-in, and CaptureChanges must not be null");
 
-    /// <summary>The node does not call this if the machine has the method with an index.</summary>
+    /// <summary>The node calls the overload with an index, so you need not implement this one.</summary>
     void IStateMachine.Restore(Stream image) =>
         throw new NotSupportedException("the state machine must implement Restore(Stream, long)");
 

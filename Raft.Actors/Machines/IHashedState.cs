@@ -1,8 +1,8 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// A state machine that has a hash of its state. The nodes of a group compare the results of commands anyway. With this
-/// interface they also find a difference that no result has shown yet, and still know it after a restart.
+/// A state machine that can hash its state, so that the nodes detect when their states diverge. Without it they compare
+/// only the results of commands. That misses a difference until some result shows it, and forgets it at a restart.
 /// </summary>
 public interface IHashedState
 {

@@ -106,8 +106,9 @@ public interface IStateMachine
     int LevelOf(ReadOnlyMemory<byte> command) => 0;
 
     /// <summary>
-    /// Asks for a level that changes what an old command does: see <see cref="CommandContext.Level"/>. The node calls
-    /// this before it appends or forwards a command.
+    /// Asks to raise the log's feature level for an existing command whose behaviour this version changes. The new
+    /// behaviour may apply only from that level on: see <see cref="CommandContext.Level"/>. The node calls this before
+    /// it appends or forwards a command.
     /// </summary>
     /// <param name="command">The command as bytes.</param>
     /// <param name="logLevel">The level that the log has now.</param>
@@ -122,7 +123,10 @@ public interface IStateMachine
 public readonly record struct LevelRequest(int Level, bool IsRequired = false);
 
 /// <summary>The position and the time of a command.</summary>
-/// <param name="Index">The command's position in the log. It increases by at least one from command to command.</param>
+/// <param name="Index">
+/// The command's index in the log, as clients see it. It grows by at least one from command to command, and jumps ahead
+/// after a restore, so it never repeats. This API also calls it a position.
+/// </param>
 /// <param name="Term">The term of the leader that appended it.</param>
 /// <param name="ClockMs">
 /// The cluster's time in milliseconds. It is the same on all nodes and never decreases. It starts at 0 with the
@@ -146,8 +150,8 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
     public int Epoch => ClockedEpoch ?? (int)(Index >> 40);
 
     /// <summary>
-    /// Use <see cref="Epoch"/>. This is that number if <see cref="Index"/> does not contain it, and otherwise null.
-    /// It is public so that a stored context keeps it.
+    /// Infrastructure: use <see cref="Epoch"/> instead. This holds the epoch when it cannot be derived from
+    /// <see cref="Index"/>, and is null otherwise. It is public only so that a serialized context keeps it.
     /// </summary>
     [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
     [System.Text.Json.Serialization.JsonIgnore(
@@ -155,9 +159,13 @@ public readonly record struct CommandContext(long Index, long Term, long ClockMs
     public int? ClockedEpoch { get; init; }
 
     /// <summary>
-    /// For a command of a <c>RaftMachine</c>: the leader's time of day, in whole milliseconds. It is the same on all
-    /// nodes and for the whole command, and never decreases unless an operator resets it. While no majority of the
-    /// voters has a clock within 5 s of the leader's, the command is not applied, and its client tries again.
+    /// In a command handler of a <c>RaftMachine</c>: the leader's time of day, in whole milliseconds. Use it in place
+    /// of <c>DateTimeOffset.UtcNow</c>. It is the same on all nodes and throughout the command, and never decreases
+    /// unless an operator resets it.
+    /// <para>
+    /// It needs a majority of the voters whose clocks are within 5 s of the leader's. Until then the command is not
+    /// applied, and its client retries.
+    /// </para>
     /// </summary>
     /// <exception cref="CommandFailedException">No majority confirms the leader's clock.</exception>
     /// <exception cref="InvalidOperationException">The caller is not this command's handler.</exception>
@@ -189,10 +197,13 @@ public interface IMachineImage
 }
 
 /// <summary>
-/// Throw this in a state machine that cannot carry out a command and has not changed its state. The caller gets
-/// <see cref="Protocol.CommandAnswer.Failed"/>, and the group continues. All nodes must throw it for the same command.
-/// Any other exception stops the node, because its state is unknown. In a <c>RaftMachine</c> a handler can throw any
-/// exception at any time, and its client throws this one.
+/// Throw this in a state machine to reject a command. The group continues, and the caller gets the reason as
+/// <see cref="Protocol.CommandAnswer.Failed"/>, or as this exception from <c>IRaftClient.Send</c>.
+/// <para>
+/// In a <c>RaftMachine</c>, a handler may throw any exception at any point, and its changes are discarded. Other state
+/// machines must throw it before they change their state, and all nodes must throw it for the same command. Any other
+/// exception stops their node, because its state is then unknown.
+/// </para>
 /// </summary>
 /// <param name="reason">The reason for the client, as a sentence.</param>
 public sealed class CommandFailedException(string reason) : Exception(reason)

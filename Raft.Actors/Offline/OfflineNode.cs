@@ -159,8 +159,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         Restore(backup, NewMembers.Named(members, Autopilot), null);
 
     /// <summary>
-    /// Restores a backup with the given members and a time. The time is no longer needed: every restore reads the
-    /// clock.
+    /// Restores a backup with the given members and a time. Prefer the overload without a time, which reads the clock
+    /// itself.
     /// </summary>
     /// <param name="backup">The backup.</param>
     /// <param name="members">The members of the new cluster. Name the same ones wherever you restore.</param>

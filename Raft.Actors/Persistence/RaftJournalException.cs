@@ -3,10 +3,16 @@ namespace Raft.Persistence;
 /// <summary>Why a request to the journal has failed.</summary>
 public enum JournalProblem
 {
-    /// <summary>No majority has responded in time. A write may be stored all the same: a recovery shows it.</summary>
+    /// <summary>
+    /// No majority has responded in time. A write may have been stored all the same, which the actor learns when it
+    /// recovers.
+    /// </summary>
     Unavailable,
 
-    /// <summary>Another actor has changed or forgotten the persistence id, or a restore has. Recover again.</summary>
+    /// <summary>
+    /// The actor's view of its events is outdated: another actor has written or forgotten its persistence id, or a
+    /// backup was restored. It must recover again.
+    /// </summary>
     StaleWriter,
 
     /// <summary>The journal is at its size limit. Recoveries, queries, snapshots and deletes still work.</summary>

@@ -15,8 +15,9 @@ using Raft.Persistence.Machine;
 namespace Raft.Persistence;
 
 /// <summary>
-/// A replicated journal in this process: its node, or its client if other processes have the nodes. Persistent actors
-/// need this class only to forget an id. It starts a journal without Akka.Hosting, and gives operators its group.
+/// The replicated journal as this process sees it: through its own node, or as a client if other processes have the
+/// nodes. Use this class to forget a persistence id, to start the journal without Akka.Hosting, or to reach its Raft
+/// group for backups and membership changes.
 /// </summary>
 public sealed class RaftPersistence
 {
@@ -108,8 +109,9 @@ public sealed class RaftPersistence
     /// </summary>
     /// <param name="persistenceId">The id. If the journal does not have it, nothing happens.</param>
     /// <param name="actor">
-    /// The persistent actor that ends its own life, or null to remove whatever the id has. An actor that has events
-    /// cannot remove a later life of the id.
+    /// The persistent actor that asks to remove its own data, or null to remove whatever the id has. If you pass an
+    /// actor that has events, the call cannot remove data that a newer actor has written after the id was forgotten
+    /// once.
     /// </param>
     /// <remarks>
     /// All processes that use the journal must have version 0.5.0 or later. The first call rules out a return to an

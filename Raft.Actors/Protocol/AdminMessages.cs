@@ -25,8 +25,8 @@ public sealed record ChangeMembership(IReadOnlyList<Member> Members, IReadOnlyLi
     public ClusterConfiguration? ExpectedConfiguration { get; init; }
 
     /// <summary>
-    /// The only member that the caller changes, or null if it changes all. The answer comes when this member has its
-    /// new role, also if another change still waits for a learner.
+    /// The one member that this request changes, or null if it sets all members. With a member, the answer comes as
+    /// soon as that member has its new role, even if another change is still waiting for a learner.
     /// </summary>
     public NodeId? ChangedNode { get; init; }
 }

@@ -183,10 +183,13 @@ public enum ReadConsistency
 public sealed record ClientRead(ReadOnlyMemory<byte> Query, ReadConsistency Consistency) : IClientRequest<ReadAnswer>
 {
     /// <summary>
-    /// For stale reads: the largest staleness of the data, in milliseconds; 0 for no limit. It is the time since the
-    /// node had all entries that its leader had committed, without the time that the leader's message takes. A leader
-    /// that lost its majority notices it after about <c>raft.election-timeout.max</c>. Until then another leader may
-    /// have committed newer entries, so the data can be older by this time.
+    /// For stale reads: how old the data may be, in milliseconds; 0 for no limit. The age is the time since the node
+    /// last had everything that its leader had committed.
+    /// <para>
+    /// The data can be older than that, for two reasons. The transit time of the leader's message is not counted. And a
+    /// leader that has lost its majority takes about <c>raft.election-timeout.max</c> to notice, while a new leader may
+    /// already commit entries.
+    /// </para>
     /// </summary>
     public int MaxStalenessMs { get; init; }
 
@@ -205,7 +208,10 @@ public abstract record CommandAnswer : ClientAnswer
     }
 
     /// <summary>The command is committed and applied.</summary>
-    /// <param name="Index">The command's position in the log.</param>
+    /// <param name="Index">
+    /// The command's position: its log index as clients see it. Positions jump ahead after a restore, so they never
+    /// repeat.
+    /// </param>
     /// <param name="Term">The term of the leader that appended it.</param>
     /// <param name="Result">The answer of the state machine.</param>
     public sealed record Committed(long Index, long Term, ReadOnlyMemory<byte> Result) : CommandAnswer;

@@ -89,9 +89,9 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     public ImmutableSortedSet<NodeId>? Target { get; }
 
     /// <summary>
-    /// A number that changes each time an operator starts the cluster again from one survivor or from a backup. The
-    /// upper 16 bits count these starts. The lower bits differ between two starts with the same count. Nodes of
-    /// different epochs ignore each other.
+    /// A number that changes each time an operator restores the cluster from a backup or recovers it from one survivor.
+    /// Nodes of different epochs ignore each other. The upper 16 bits count these restarts, and the lower bits tell
+    /// apart two restarts that have the same count.
     /// </summary>
     public long Epoch { get; private init; }
 

@@ -1,8 +1,9 @@
 namespace Raft.Actors.Protocol;
 
 /// <summary>
-/// Where the positions of a restored or recovered history begin. Nothing in a backup says which positions were given
-/// out after it, perhaps by an earlier restore. So they continue from the time of day, which no restore takes back.
+/// Where positions (the log indexes that clients see) continue after a restore or a recovery. They must not repeat, but
+/// a backup cannot tell which ones were handed out after it, perhaps by an earlier restore. So they continue from a
+/// number that is derived from the time of day, which no restore turns back.
 /// </summary>
 /// <param name="Index">The index of the history's first entry.</param>
 /// <param name="Position">The position of that entry, or 0 if the positions follow from the epoch.</param>
@@ -17,10 +18,12 @@ internal readonly record struct PositionBase(long Index, long Position)
     /// <summary>The first day that has positions.</summary>
     public static readonly DateTimeOffset FirstDay = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    // Each day gets 2^40 positions. So they stay below 2^53, which JavaScript reads exactly, until 2048.
+    // Each day gets 2^40 positions, as many as one epoch has. That keeps them below 2^53, which JavaScript reads
+    // exactly, until 2048.
     private const int DayShift = 40;
 
-    // 2^23 a second, rounded up: version 0.3.0 has restored with that.
+    // Positions per millisecond: 2^23 a second, rounded up. Restores by version 0.3.0 used that rate, so a later one
+    // must not fall behind it.
     private const long PerMillisecond = 8389;
 
     /// <summary>The position of a time. It outruns any cluster with fewer than eight million writes a second.</summary>

@@ -62,8 +62,8 @@ public sealed record EntriesAppended(long After, IReadOnlyList<LogEntry> Entries
     public long Committed { get; init; }
 
     /// <summary>
-    /// The length in milliseconds of the lease that the node keeps for its leader from now on, also after a restart.
-    /// Null if it has not changed.
+    /// The length in milliseconds of the leader's read lease. From now on, and also after a restart, the node withholds
+    /// its vote for that long after each message from the leader. Null if the length has not changed.
     /// </summary>
     public long? LeaseMs { get; init; }
 

@@ -102,7 +102,8 @@ internal sealed class SnapshotCopies(string database)
         if (mark.DivergedAt > 0)
         {
             DurableFile.MakeFolder(_folder);
-            // Without its position it says nothing about the journal, which goes on.
+            // The copy is not updated as the journal grows, so clear its position. It then serves only to keep the
+            // node's standing, and not to detect lost events.
             DurableFile.Write(VerdictOf(owner), RaftCodec.Encode(mark with { Position = 0 }));
         }
         else

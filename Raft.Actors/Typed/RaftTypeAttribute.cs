@@ -27,9 +27,12 @@ public sealed class RaftTypeAttribute(string name) : Attribute
 }
 
 /// <summary>
-/// Marks a member or an enum value that a later version of your state machine has added. A member needs a default
-/// value, which must never change: older data gets it, and it is not stored. So nodes of older versions can apply a
-/// command that leaves the member at its default. Any other command is refused until all nodes have this version.
+/// Marks a property or an enum value that a later version of your state machine has added. During a rolling upgrade, a
+/// command that uses it is refused until all nodes have that version.
+/// <para>
+/// The property needs a default value, which must never change. Older data gets that value, and it is left out of the
+/// stored JSON. So a command that keeps the default works on older nodes too.
+/// </para>
 /// </summary>
 /// <param name="version">The version, 2 to 1,000,000: see <see cref="RaftTypeAttribute.Version"/>.</param>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property | AttributeTargets.Field)]

@@ -130,7 +130,7 @@ internal sealed class StreamedState
         }
         catch (InvalidOperationException changed) when (changed is not ObjectDisposedException)
         {
-            // A collection has noticed it.
+            // A collection was modified during enumeration, which also proves that the state has changed.
         }
 
         throw new UnrestorableStateException(

@@ -15,21 +15,24 @@ namespace Raft.Host.Api;
 public sealed record MemberBody(string Node, string Address, string? Role = null, int? Priority = null);
 
 /// <summary>
-/// The members: what a GET answers and a PUT sends. A change that is done carries its position in the log.
+/// The list of members, as a GET returns it and a PUT sends it. After a change, <c>Index</c> is the log index of the
+/// new configuration.
 /// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index = null)
 {
     /// <summary>
-    /// What the leader has verified about the member of a POST: <c>added</c> if it has its role, and as a voter has
-    /// acknowledged entries; <c>moved</c> or <c>changed</c> if only its address or its priority is committed. Absent if
-    /// the leader is older than 0.5.0.
+    /// What a POST has achieved for its member. <c>added</c>: it has its role and, if it is a voter, has acknowledged
+    /// entries. <c>moved</c> or <c>changed</c>: its new address or priority is committed, but it may not be running.
+    /// Absent if the leader is older than 0.5.0.
     /// </summary>
     public string? Result { get; init; }
 }
 
-/// <summary>The next leader; without <c>to</c>, the voter with the longest log.</summary>
+/// <summary>
+/// A request to transfer leadership. Without <c>to</c>, the leader chooses a voter that is up to date.
+/// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransferBody(string? To = null);
@@ -43,7 +46,9 @@ public sealed record TransferredBody(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SnapshotBody(string Node, long Index);
 
-/// <summary>A node has begun to replace its state. It has one again when it has applied the index.</summary>
+/// <summary>
+/// A node has begun to replace its state with the leader's. It is done when the node has applied <c>Index</c>.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResetBody(string Node, long Index);
 
@@ -87,9 +92,9 @@ public sealed record EntryBody(
 }
 
 /// <summary>
-/// A command of the key-value machine: <c>put</c>, <c>delete</c>, <c>compareAndPut</c> or <c>unreadable</c>. Or
-/// <c>users</c>: a change of the users, as text. Or <c>store</c>: a transaction or another change of the store, as
-/// text. Or <c>command</c>: one of an embedded group, as text.
+/// A command in the log. Its kind is <c>put</c>, <c>delete</c>, <c>compareAndPut</c> or <c>unreadable</c>, or one of
+/// three that are shown as text: <c>users</c> for a change of the users, <c>store</c> for any other change of the
+/// store, and <c>command</c> for a command of an application's group.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CommandBody(

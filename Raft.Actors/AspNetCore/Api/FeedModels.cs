@@ -17,7 +17,9 @@ namespace Raft.Host.Api;
 public sealed record FeedFrame(
     string Node, long At, FeedSettings? Settings, FeedState? State, IReadOnlyList<FeedNews>? News, long? Dropped)
 {
-    /// <summary>Present, and true, if another node sends it because this one does not respond.</summary>
+    /// <summary>
+    /// True if this node is not responding, and another node sends the event in its place. Otherwise absent.
+    /// </summary>
     public bool? Down { get; init; }
 }
 

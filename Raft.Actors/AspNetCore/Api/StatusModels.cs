@@ -57,7 +57,7 @@ public sealed record StatusBody(
     /// <summary>Present while the node ignores these nodes, because they belong to another history.</summary>
     public IReadOnlyList<string>? OtherHistories { get; init; }
 
-    /// <summary>Present while the node is not ready: the reason, and what to do. Its lag is not among them.</summary>
+    /// <summary>Why the node is not ready, and what to do. Absent if it is ready, or if it only lags behind.</summary>
     public string? Problem { get; init; }
 
     /// <summary>The problems, the most severe first. Versions before 0.5.0 have no such list.</summary>
@@ -124,7 +124,7 @@ public sealed record GroupProblemBody(
     ];
 }
 
-/// <summary>An alarm, with its name in etcd. It ends with its cause.</summary>
+/// <summary>An alarm, named as in etcd. It clears by itself when its cause is gone.</summary>
 /// <param name="Type"><c>NOSPACE</c> for a full state, or <c>CORRUPT</c> for one that differs or is damaged.</param>
 /// <param name="Node">The member that has it.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

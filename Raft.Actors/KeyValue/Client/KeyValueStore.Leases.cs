@@ -46,8 +46,9 @@ public sealed partial class KeyValueStore
         Read(new KeyValueQuery.Leases(), Latest, timeout, cancel);
 
     /// <summary>
-    /// Expires leases in time while this process's node is the leader. Raft.Host does this. An application whose nodes
-    /// have a <see cref="KeyValueMachine"/> with leases must do it on each of them.
+    /// Expires the store's leases on time while this process's node is the leader. If your application embeds a
+    /// <see cref="KeyValueMachine"/> and uses leases, run this on every node, since any of them can become the leader.
+    /// The <c>raft</c> program does so itself.
     /// </summary>
     /// <param name="leadership">The leadership of the node's group.</param>
     /// <param name="stop">Stops expiring leases.</param>
@@ -59,9 +60,9 @@ public sealed partial class KeyValueStore
     }
 
     /// <summary>
-    /// The state has only the time of the last command, which can be long ago. So the first call in a term writes an
-    /// entry, and later ones add the time that has passed since. A lease that is over needs an entry too, which ends
-    /// it.
+    /// Reads a lease with its remaining time. The state knows only the time of its last command, which can be long ago.
+    /// So the first call in a term writes an entry to learn the cluster's time, and later calls add the time that has
+    /// passed locally. If the lease has run out, the call also writes an entry, which deletes it.
     /// </summary>
     async Task<KeyValueReply> IServedStore.ReadLease(
         long lease, bool withKeys, TimeSpan timeout, CancellationToken cancel)

@@ -5,9 +5,10 @@ using Raft.Actors.Memory;
 namespace Raft.Actors.Store;
 
 /// <summary>
-/// The memory for the results of all reads in progress in a process. Up to half of it they grow side by side. Beyond
-/// that only one read has the turn to grow: the others drop what they have, wait for the turn, and begin again. So a
-/// waiting read holds nothing, and no reads wait for each other in a circle.
+/// A memory budget for the results of all range reads in progress in a process. While at most half of it is used, they
+/// grow concurrently. Beyond that, only the read that holds the <em>turn</em> (a semaphore) may grow. The others
+/// discard their partial results, wait for the turn, and start over. A waiting read thus holds no memory, so reads
+/// cannot deadlock.
 /// </summary>
 /// <param name="limit">The most bytes.</param>
 internal sealed class ReadMemory(long limit)
@@ -92,7 +93,7 @@ internal sealed class ReadMemory(long limit)
                 return false;
             if (_result.Bytes <= FirstPageBytes)
                 return true;
-            // The next page counts before it is asked for.
+            // Charge the next page before requesting it, so that concurrent reads cannot exceed the budget together.
             if (Count(_result.Bytes + _result.PageBytes) > limit / 2 && !HasTurn)
                 LacksTurn = !(HasTurn = all._turn.Value.Wait(0));
             return HasTurn || !LacksTurn;

@@ -8,10 +8,12 @@ using Raft.Actors.Store;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The captured state of a <see cref="KeyValueMachine"/>: all its items, in the order of the keys. As bytes it has the
-/// version of the format, the number of items, and the items. With the second version the history follows. So equal
-/// states have equal bytes on all nodes. The image of a large store reads from its disk: dispose it, because until then
-/// the store's file grows with each snapshot.
+/// A snapshot of all items of a <see cref="KeyValueMachine"/>, in key order. Its bytes are a format version, the number
+/// of items, the items and, from version 2, the history. Equal states have equal bytes on all nodes.
+/// <para>
+/// Dispose of it promptly. The image of a large store reads from the store's file, which grows with each snapshot while
+/// the image is open.
+/// </para>
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KeyValueImage : IMachineView, IReadOnlyCollection<KeyValueItem>

@@ -15,12 +15,12 @@ public enum StoreProblem
     /// <summary>There is already a lease with this id.</summary>
     LeaseExists = 4,
 
-    /// <summary>The value or the lease of a missing key cannot be kept.</summary>
+    /// <summary>A put asked to keep the key's value or lease, but the key does not exist.</summary>
     NoSuchKey = 5,
 
     /// <summary>
-    /// A transaction has too many conditions or operations, or it writes, replaces and deletes more than 128 MiB. Each
-    /// key counts with 128 bytes more.
+    /// A transaction has too many conditions or operations, or the data that it writes, replaces and deletes exceeds
+    /// 128 MiB. Each key adds 128 bytes to that sum.
     /// </summary>
     TooManyOperations = 6,
 
@@ -47,13 +47,13 @@ public enum StoreProblem
     /// <summary>The store has 1,000,000 leases. Each key with a time to live has one.</summary>
     TooManyLeases = 13,
 
-    /// <summary>The lease is the time to live of another key, and ends with that key.</summary>
+    /// <summary>The lease was created for the TTL of another key, and cannot be shared.</summary>
     LeaseOfAnotherKey = 14,
 
     /// <summary>A key of the lease was written after the caller had read its keys.</summary>
     LeaseChanged = 15,
 
-    /// <summary>A new key has the same first 16 KiB as another key, and both are longer.</summary>
+    /// <summary>A new key is longer than 16 KiB, and its first 16 KiB equal those of another such key.</summary>
     CommonPrefixTooLong = 16,
 }
 

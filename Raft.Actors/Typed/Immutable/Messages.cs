@@ -44,7 +44,9 @@ public readonly record struct RaftDone;
 /// <param name="Cancel">Cancelled after the effect's timeout, and when the node loses its leadership.</param>
 public sealed record RaftEffectRun(string Id, int Attempt, CancellationToken Cancel);
 
-/// <summary>A timer or an effect that has ended without the command that it was meant to apply.</summary>
+/// <summary>
+/// Describes a timer or an effect that did not end normally: its command failed, or an operator gave it up.
+/// </summary>
 /// <param name="Name">The name of the timer, or the <see cref="RaftEffectRun.Id"/> of the effect.</param>
 /// <param name="Reason">Why the command has failed, or who has given the effect up. It is text for people.</param>
 public sealed record RaftFailure(string Name, string Reason);
@@ -53,8 +55,9 @@ public sealed record RaftFailure(string Name, string Reason);
 /// <param name="Index">The position in the log. It never decreases within one feed.</param>
 /// <param name="State">The whole state. It is immutable, so you can keep it.</param>
 /// <param name="Command">
-/// The only command since the previous change. Null if there can be others: at the beginning, after a snapshot has
-/// replaced the state, and if the reader was too slow. Then build your view from <paramref name="State"/>.
+/// The command that led from the previous change to this one. It is null if commands may have been skipped: in the
+/// first change, after a snapshot has replaced the state, and if the reader was too slow. In that case, rebuild your
+/// view from <paramref name="State"/>.
 /// </param>
 /// <param name="Reply">The reply to the command.</param>
 public sealed record RaftChange<TState>(long Index, TState State, IAnyRaftCommand? Command, object? Reply);

@@ -36,9 +36,9 @@ public abstract class RaftMachine<TState> : RaftMachine
     }
 
     /// <summary>
-    /// Lets this class take over from that of the previous release. The old class runs everything until this version is
-    /// activated, so you can roll back until then. The activation converts the state, and the pending timers and
-    /// effects. A new group begins with this class.
+    /// Declares this class the successor of the previous release's class, for a change that is not backward compatible.
+    /// The old class keeps running everything until you activate this version, so you can roll back until then.
+    /// Activation converts the state, and the pending timers and effects. A new group starts directly with this class.
     /// </summary>
     /// <param name="version">The version of this class. It must be above all that the old class uses.</param>
     /// <param name="previous">A new instance of the old class, which must behave exactly as it was released.</param>
@@ -122,8 +122,8 @@ public abstract class RaftMachine : IObjectMachine
     int IStateMachine.Level => Versions.Level;
 
     /// <summary>
-    /// Says that this class has succeeded one that is deleted now. A node whose data is from before the activation then
-    /// refuses to start. The call stays for as long as this class does.
+    /// Use this overload once you have deleted the predecessor's class. It keeps this class's version number, so the
+    /// call must stay for as long as the class does. A node whose data is from before the activation refuses to start.
     /// </summary>
     /// <param name="version">The version with which this class was activated, 2 to 1,000,000.</param>
     /// <exception cref="InvalidOperationException">This class has a version already.</exception>
@@ -183,22 +183,23 @@ public abstract class RaftMachine : IObjectMachine
             timeout ?? TimeSpan.FromSeconds(30)));
 
     /// <summary>
-    /// Registers what follows when an operator gives up an effect:
+    /// Registers a handler for effects that an operator gives up, so that the machine can compensate:
     /// <c>OnGivenUp((Ship ship, RaftFailure _) =&gt; new NotShipped(ship.Parcel))</c>. Without a handler, the effect is
-    /// listed as an unhandled failure. An attempt may have done its work, or may still be running.
+    /// listed as an unhandled failure. Note that an earlier attempt may have done its work, or may still be running.
     /// </summary>
     /// <typeparam name="TEffect">The effect, or a base type such as <see cref="IRaftEffect"/>.</typeparam>
     /// <param name="handler">
-    /// Returns a command, which is applied once, with the order; or null if nothing has to be done. It runs only on
-    /// the leader, and can read the state.
+    /// Returns a command, which is applied once, in the same log entry that gives the effect up; or null if nothing has
+    /// to be done. It runs only on the leader, and can read the state.
     /// </param>
     /// <exception cref="InvalidOperationException">The type has such a handler already.</exception>
     protected void OnGivenUp<TEffect>(Func<TEffect, RaftFailure, IAnyRaftCommand?> handler)
         where TEffect : IRaftEffect => Core.Handlers.Failures.Add(isEffect: true, handler);
 
     /// <summary>
-    /// Registers what follows when the command of a timer, or one that an effect has returned, fails. Without a
-    /// handler, it is listed as an unhandled failure. A client's command never comes here: the client gets the reason.
+    /// Registers a handler for failed commands that have no caller to tell: those of timers, and those that effects
+    /// return. Without a handler, such a command is listed as an unhandled failure. A client's command never comes
+    /// here, because the client gets the reason.
     /// </summary>
     /// <typeparam name="TCommand">The command, or a base type such as <see cref="IAnyRaftCommand"/>.</typeparam>
     /// <param name="handler">
@@ -251,7 +252,10 @@ public abstract class RaftMachine : IObjectMachine
         scope.Agenda = scope.Agenda.WithoutTimer(name);
     }
 
-    /// <summary>Lets the handler of an effect run after the present command is committed.</summary>
+    /// <summary>
+    /// Requests an effect. Its handler runs on the leader after the current command is committed. If the command
+    /// throws, the effect is discarded with its other changes.
+    /// </summary>
     /// <exception cref="CommandFailedException">
     /// The group has 100,000 pending effects already, or 256 MiB of timers and effects.
     /// </exception>

@@ -136,10 +136,14 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     protected abstract void Restore(TState state);
 
     /// <summary>
-    /// Returns a new, empty state machine that shares no state and no observers with this one, or null. The node
-    /// restores each snapshot into it, and keeps its log unless it then captures an equal state. Any thread calls
-    /// this method. By default there is one only if the machine uses System.Text.Json alone, is not disposable, has no
-    /// static state, and has one constructor with at most numbers, flags and enums that it keeps in fields.
+    /// Returns a new, empty state machine for testing snapshots, or null. The node restores each snapshot into it, and
+    /// deletes the log only if it then captures an equal state. It must share no state and no observers with this
+    /// instance. Any thread may call this method.
+    /// <para>
+    /// Override it unless the default can create one safely. That is the case if the machine uses only
+    /// System.Text.Json, is not disposable, has no static state, and has a single constructor whose parameters, if any,
+    /// are numbers, booleans or enums that it keeps in fields.
+    /// </para>
     /// </summary>
     protected virtual TypedMachine<TCommand, TQuery, TAnswer, TState>? CreateEmpty() => _bytes.HasAkka
         ? null

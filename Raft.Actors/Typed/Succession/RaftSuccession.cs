@@ -1,9 +1,9 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Says how a <see cref="RaftMachine{TState}"/> takes over from the class of the previous release. A command, query or
-/// effect that keeps its stored name and its shape needs nothing here. Each other one needs a conversion, unless it is
-/// neither pending nor sent at the time of the activation.
+/// Describes how a <see cref="RaftMachine{TState}"/> converts the messages of its predecessor. A command, query or
+/// effect that keeps its stored name and its fields needs no conversion. Any other one does if it can still arrive
+/// after the activation: from a pending timer or effect, or from a client that still runs the old release.
 /// </summary>
 /// <remarks>
 /// A conversion must be deterministic, like the handler of a command. It can read the new <c>State</c>, for example to

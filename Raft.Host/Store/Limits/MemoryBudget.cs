@@ -5,19 +5,31 @@ using Raft.Host.Security;
 
 namespace Raft.Host.Store;
 
-/// <summary>What a request has memory for. That says how long it may keep it.</summary>
+/// <summary>
+/// What a request holds memory for. The purpose determines how long the memory stays in use, and so how much of the
+/// budget it may take.
+/// </summary>
 internal enum MemoryUse
 {
     /// <summary>Data that waits for the client.</summary>
     Data,
 
-    /// <summary>The worst case of a write. It ends with the write, so it lets earlier requests go first.</summary>
+    /// <summary>
+    /// The worst-case size of a write's response, reserved in advance. It is released when the write ends, so new
+    /// estimates can wait for requests that came earlier.
+    /// </summary>
     Estimate,
 
-    /// <summary>The pages of a large read. It ends at the node's own pace. New ones wait at a quarter.</summary>
+    /// <summary>
+    /// The pages of a large read, which the node finishes without waiting for the client. New reads wait while these
+    /// use more than a quarter of the budget.
+    /// </summary>
     Pages,
 
-    /// <summary>Events of a watch, whose client may never read. Full pages wait at 5/8, and others at 3/4.</summary>
+    /// <summary>
+    /// Events of a watch, whose client may never read them. Large batches wait while events use more than 5/8 of the
+    /// budget, and small ones above 3/4.
+    /// </summary>
     Events,
 }
 
@@ -38,7 +50,8 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
     /// <summary>The largest response that counts as small.</summary>
     public const int SmallBytes = 64 * 1024;
 
-    // A watch that is behind asks for full pages. One that keeps up passes it.
+    // Batches of events up to this size count as small. A watch that keeps up needs only those, so it overtakes one
+    // that is behind and asks for full pages.
     private const int FewEventsBytes = 512 * 1024;
 
     private static readonly Account Unused = new();
@@ -87,7 +100,8 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
 
     private bool Fits(Account account, long most, Share share, long size, MemoryUse use, long ending = 0) =>
         (account.Total - ending + size - share.Size <= most + (size <= smallBytes ? most / 8 : 0)
-            // A worst case rarely comes true, so one at a time may overdraw. If it does, it shuts out the next one.
+            // An estimate is a worst case that rarely comes true, so it may exceed the budget if it is the only one.
+            // Further estimates then wait until it has ended.
             || (use == MemoryUse.Estimate && account[use] == ending && account.Lasting <= most / 4 * 3))
         && use switch
         {
@@ -124,8 +138,8 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
             ServeWaiting();
     }
 
-    // The oldest come first. One that waits for other clients to read holds up no others, because a client that never
-    // reads could then stop all of them.
+    // Grants waiting requests, oldest first. One that does not fit is skipped and does not block later ones, because a
+    // client that never reads could otherwise stall them all.
     private void ServeWaiting()
     {
         _draining.Clear();
@@ -204,14 +218,19 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
             }
         }
 
-        /// <summary>The same for a use that must leave room: it may fill only some eighths of the budget.</summary>
+        /// <summary>
+        /// Like <see cref="Resize"/>, but fails if the lasting uses would exceed the given eighths of the budget.
+        /// </summary>
         public bool ResizeWithin(int eighths, long size, MemoryUse use = MemoryUse.Data)
         {
             lock (owner._held)
                 return owner.IsBelow(this, eighths, size - Size) && Resize(size, use);
         }
 
-        /// <summary>The same for what cannot wait: if estimates are in its way, it counts as small.</summary>
+        /// <summary>
+        /// Like <see cref="Resize"/>, for data that cannot wait. If only estimates are in its way, it may use the extra
+        /// eighth that is reserved for small responses.
+        /// </summary>
         public bool ResizeOverEstimates(long size)
         {
             lock (owner._held)

@@ -88,8 +88,9 @@ public sealed class RaftTestCluster : IDisposable
     }
 
     /// <summary>
-    /// Sets the time of day of all processes, so a test need not run through a month. Unless the cluster has not run
-    /// yet, the clocks jump to five seconds earlier and advance from there, so that the leader hears of the jump.
+    /// Sets the time of day in all processes, so that a test can skip a month without simulating it. Once the cluster
+    /// has run, the clocks jump to five seconds before that time and then advance normally. That lets the leader learn
+    /// from its followers that their clocks have jumped too.
     /// </summary>
     public void SetUtcNow(DateTimeOffset time)
     {
@@ -130,8 +131,8 @@ public sealed class RaftTestCluster : IDisposable
     }
 
     /// <summary>
-    /// Starts your own async code as a part of the cluster, so that the time waits for it. Without this method it would
-    /// continue on a thread of the test framework after each <c>await</c>.
+    /// Runs your own async code inside the cluster's virtual time, so that the clock does not advance while the code
+    /// can continue. Otherwise it would resume on a thread of the test framework after each <c>await</c>.
     /// </summary>
     public T Start<T>(Func<T> code)
         where T : Task
