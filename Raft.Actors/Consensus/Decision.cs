@@ -135,7 +135,7 @@ internal abstract record Decision
     /// <param name="Level">The new level.</param>
     public sealed record LevelRaised(long Index, FeatureLevel Level) : Decision
     {
-        protected override string Text => $"Entry {Index} raises the feature level to {Level}: a command needs it. "
+        protected override string Text => $"Entry {Index} raises the feature level to {Level}. "
             + "Versions with a lower level cannot join this cluster any more";
     }
 

@@ -10,6 +10,7 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal sealed class Succession : ICaller
 {
+    private static readonly FeatureLevel Records = new(0, FeatureLevel.Records);
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Each attempt holds commands back, so a conversion that fails is not tried again soon.</summary>
@@ -23,6 +24,7 @@ internal sealed class Succession : ICaller
     private readonly Dictionary<NodeId, int> _stored = [];      // the versions of the members' latest snapshots
     private (Leader Leader, TimeSpan Since)? _ready;            // all members know the newest version
     private TimeSpan _lookAt = TimeSpan.MinValue;
+    private TimeSpan _raiseAt = TimeSpan.MinValue;
     private long _newUpTo;                                      // no entry up to here shows a past; -1 if one does
 
     /// <param name="node">The node.</param>
@@ -115,13 +117,13 @@ internal sealed class Succession : ICaller
     public Signal? TurnEnded()
     {
         if (_machine.Known.Count == 1)
-            return null;
+            return BeginRecords();
         if (_machine.Active < Newest && _node.Now >= _lookAt)
             ActivateIfDue();
         _activation.TurnEnded();
         _machine.IsNewGroup = IsNewGroup();
         _node.Role.Replica.HoldsCommands = _activation.HoldsCommands;
-        return _switch.TurnEnded();
+        return _switch.TurnEnded() ?? BeginRecords();
     }
 
     void ICaller.Answer(ClientAnswer answer) => _lookAt = _node.Now
@@ -163,16 +165,30 @@ internal sealed class Succession : ICaller
     private long EndOfEarlierClasses(long index) => Newest == 1 ? 0 : Ledger.LastIndexBelow(
         new FeatureLevel(_machine.LevelOf(_machine.VersionAt(Ledger.ConfigurationAt(index).Level)), 0));
 
-    private long EndOfUnrecorded(long index)
+    /// <summary>
+    /// Raises the level from which the log records effects, as soon as all members know it. A command raises it too,
+    /// but an idle group would keep its unrecorded entries until a later release replays them with other handlers.
+    /// </summary>
+    private RaiseLevel? BeginRecords()
     {
-        var (log, end) = (Ledger.Log, Ledger.LastIndexBelow(new FeatureLevel(0, FeatureLevel.Records)));
-        if (end >= index)
-            return 0;
-        // A group that this version has founded raises the level before its first command.
-        var hasPast = log.BaseIndex > 0;
-        for (var at = log.BaseIndex + 1; at <= end && !hasPast; at++)
-            hasPast = log[at].Kind == EntryKind.Command;
-        return hasPast ? end : 0;
+        if (Ledger.Configuration.Levels.Covers(Records) || _node.Now < _raiseAt || _activation.IsInProgress
+            || _node.ActingLeader is not { } leader)
+            return null;
+        _raiseAt = _node.Now + LookInterval;
+        return leader.Refuse(Records, _node.Now) is null && HasCommandsUpTo(Ledger.Log.LastIndex) ? new(Records) : null;
+    }
+
+    private long EndOfUnrecorded(long index) =>
+        Ledger.LastIndexBelow(Records) is var end && end < index && HasCommandsUpTo(end) ? end : 0;
+
+    /// <summary>A group that this version has founded has none before it raises the level for records.</summary>
+    private bool HasCommandsUpTo(long end)
+    {
+        var log = Ledger.Log;
+        var hasSome = log.BaseIndex > 0;
+        for (var at = log.BaseIndex + 1; at <= end && !hasSome; at++)
+            hasSome = log[at].Kind == EntryKind.Command;
+        return hasSome;
     }
 
     /// <summary>

@@ -33,23 +33,34 @@ public sealed class ChangedEffectSpecs
         Assert.All(cluster.Nodes, node => Assert.Null(node.Group().Link.Divergence));
     }
 
-    [Fact]
-    public void Entries_from_before_the_log_recorded_effects_are_not_replayed_by_a_later_release()
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(1, false)]
+    [InlineData(3, false)]
+    public void Entries_from_before_the_log_recorded_effects_are_not_replayed_by_a_later_release(int nodes, bool isUsed)
     {
         using var cluster = new RaftTestCluster(
             node => RaftGroups.Get(node.System).Start(
                 "till", RaftSettings.Create(node.System.Settings.Config.GetConfig("raft")) with { LibraryLevel = 1 },
                 () => new Till("", Run)),
-            nodes: 1);
+            nodes: nodes);
         Send(cluster, new Buy("ana"));
-        cluster.Restart(cluster.Nodes[0], node => node.Start("till", () => new Till("", Run)));
-        Send(cluster, new Buy("bob"));
-        cluster.Pass(2);
+        foreach (var upgraded in cluster.Nodes)
+        {
+            cluster.Pass(3);
+            Assert.Equal(0, LibraryLevelOf(cluster));
+            cluster.Restart(upgraded, node => node.Start("till", () => new Till("", Run)));
+        }
+
+        if (isUsed)
+            Send(cluster, new Buy("bob"));
+        cluster.Pass(10);
 
         // A new member would get these.
         var kept = cluster.Wait(cluster.Nodes[0].Group().Client.ReadLog(1, 100, DiaryCluster.Limit)).Entries;
         Assert.DoesNotContain(kept, entry => entry.Payload.Span.IndexOf("ana"u8) >= 0);
-        cluster.Restart(cluster.Nodes[0], node => node.Start("till", () => new Till("m", Run)));
+        foreach (var upgraded in cluster.Nodes)
+            cluster.Restart(upgraded, node => node.Start("till", () => new Till("m", Run)));
         cluster.Pass(20);
 
         Assert.Empty(_calls);
@@ -132,6 +143,9 @@ public sealed class ChangedEffectSpecs
         cluster.Pass(2);                        // the leader has heard the level of each member
         cluster.Wait(cluster.WaitForLeader().Group().Client.For<Till>().Send(buy));
     }
+
+    private static int LibraryLevelOf(RaftTestCluster cluster) =>
+        cluster.Wait(cluster.WaitForLeader().Group().Client.Status(DiaryCluster.Limit)).Configuration.LibraryLevel;
 
     private void Run(string call) => _calls.Add(_isOpen ? call : throw new IOException("closed"));
 

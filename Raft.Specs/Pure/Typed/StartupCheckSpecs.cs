@@ -21,6 +21,10 @@ public sealed class StartupCheckSpecs
     }
 
     [Fact]
+    public void A_positional_parameter_with_a_default_does_not_count_as_derived() =>
+        Assert.Equal(TypedBytes.LevelBase + 2, ((IStateMachine)new Holder<Pack>(new(4))).Level);
+
+    [Fact]
     public void A_computed_span_is_refused_with_the_attribute_that_allows_it()
     {
         Assert.Contains("mark it [JsonIgnore]", Refusal(new Spanned("a")), StringComparison.Ordinal);
@@ -45,6 +49,8 @@ public sealed class StartupCheckSpecs
         where T : notnull;
 
     private readonly record struct Price(decimal Amount);
+
+    private sealed record Pack(int Amount, [Since(2)] int Size = 1);
 
     private sealed record Auction(DateTimeOffset Ends)
     {
