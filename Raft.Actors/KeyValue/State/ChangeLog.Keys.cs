@@ -5,9 +5,9 @@ namespace Raft.Actors.Store;
 
 /// <summary>
 /// The changed keys in their order, each with its last change. So a page of a read in the past costs its own keys, and
-/// not all changes since its revision. Reads in the past fill this index, so writes alone do not pay for it. A
-/// change finds its key by a hash, and adds a new one at the end of its page: to compare keys, it would have to read
-/// memory that is not in the processor's cache.
+/// not all changes since its revision. Each write keeps this index up to date, because building it for the first such
+/// read would stop the node for most of a second. A write finds its key by a hash, and adds a new one at the end of its
+/// page: to compare keys, it would have to read memory that is not in the processor's cache.
 /// </summary>
 internal sealed partial class ChangeLog
 {
@@ -15,7 +15,6 @@ internal sealed partial class ChangeLog
 
     private readonly List<KeyPage> _pages = [];     // in order, and none is empty
     private readonly List<PageStart> _starts = [];
-    private (long First, long End) _indexed;        // the ids in the pages, unless they are dropped
 
     /// <summary>The keys of a range that changed after a revision, as they were at it.</summary>
     public IEnumerable<KeyState> ChangedAfter(long revision, KeyRange keys, bool isBackwards)
@@ -74,7 +73,6 @@ internal sealed partial class ChangeLog
     /// <summary>The pages that may have changes after a revision, each with its part of a range.</summary>
     private IEnumerable<(KeyPage Page, int First, int End)> PagesOf(KeyRange keys, long revision, bool isBackwards)
     {
-        IndexAfter(revision);
         if (_pages.Count == 0)
             yield break;
         var after = keys.End ?? (byte[])[.. keys.Start.Span, 0];
@@ -87,30 +85,6 @@ internal sealed partial class ChangeLog
                     page, number == low ? PlaceOf(page, keys.Start.Span) : 0,
                     number == high && !after.IsEmpty ? PlaceOf(page, after.Span) : page.Ids.Count);
         }
-    }
-
-    /// <summary>Brings all changes after a revision into the pages.</summary>
-    private void IndexAfter(long revision)
-    {
-        var first = _oldest + FirstAfter(revision);
-        var kept = _indexed.End - Math.Max(_indexed.First, _oldest);
-        // Reads that reach further and further back must not build it again each time.
-        if (first < _indexed.First)
-            BeginIndex(Math.Max(_oldest, Math.Min(first, _indexed.First - kept)));
-        else if (first - _indexed.End > kept)
-            BeginIndex(first);
-        for (var id = Math.Max(_indexed.End, _oldest); id < _oldest + Count; id++)
-            AddKey(id);
-        _indexed.End = _oldest + Count;
-    }
-
-    private void BeginIndex(long first)
-    {
-        for (var id = Math.Max(_indexed.First, _oldest); id < Math.Min(_indexed.End, _oldest + Count); id++)
-            LinkOf(id).Page = null;
-        _pages.Clear();
-        _starts.Clear();
-        _indexed = (first, first);
     }
 
     private void AddKey(long id)
@@ -158,7 +132,7 @@ internal sealed partial class ChangeLog
     // No read is older than a dropped change, so the counts of its page stay right.
     private void RemoveKey(long id)
     {
-        if (ChunkOf(id).Links is null || LinkOf(id).Page is not { } page)
+        if (LinkOf(id).Page is not { } page)
             return;
         page.Remove(page.Ids.IndexOf(id), 1);
         if (page.Ids.Count > 0)

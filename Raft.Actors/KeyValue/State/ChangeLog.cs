@@ -29,6 +29,7 @@ internal sealed partial class ChangeLog
         ChunkOf(id).Changes ??= new ItemChange[ChunkSlots];
         ChangeOf(id) = change;
         Bytes += change.SizeBytes;
+        AddKey(id);
     }
 
     public ItemChange RemoveOldest()
@@ -53,7 +54,8 @@ internal sealed partial class ChangeLog
     {
         _chunks = new Chunk[2];
         (Count, Bytes) = (0, 0);
-        BeginIndex(_oldest);
+        _pages.Clear();
+        _starts.Clear();
     }
 
     /// <summary>The number of the first change after a position.</summary>
@@ -130,7 +132,7 @@ internal sealed partial class ChangeLog
     {
         public ItemChange[]? Changes;
 
-        /// <summary>Their places in the index of keys. Null until a read in the past needs them.</summary>
+        /// <summary>Their places in the index of keys.</summary>
         public Link[]? Links;
     }
 }
