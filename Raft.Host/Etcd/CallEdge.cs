@@ -17,6 +17,9 @@ internal sealed class CallEdge(EtcdCalls calls)
     /// <summary>The most fields of a request. A request with more is refused before it is parsed.</summary>
     public long MaxFields => calls.Service.MaxRequestFields;
 
+    /// <summary>The largest gRPC message or JSON body that is read.</summary>
+    public int MaxBodyBytes { get; } = RequestSize.MaxBodyBytes(calls.Service.MaxCommandBytes, least: 4 << 20);
+
     public UnaryServerMethod<TRequest, TResponse> Around<TRequest, TResponse>(
         IMethod method, UnaryServerMethod<TRequest, TResponse> serve)
         where TRequest : class

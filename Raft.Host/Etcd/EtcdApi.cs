@@ -20,17 +20,12 @@ namespace Raft.Host.Etcd;
 /// </summary>
 internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
 {
-    /// <summary>The largest body that is read: the largest request as JSON, and more.</summary>
-    public const int MaxBodyBytes = 4 << 20;
-
     public const string HealthService = "grpc.health.v1.Health";
 
     private const string Bearer = "Bearer ";
 
     // The gateway of etcd 3.3. Some clients still use it by default.
     private const string EarlierPrefix = "/v3beta";
-
-    public static readonly Limit BodySize = Limit.BodySize("request", MaxBodyBytes);
 
     private static readonly string[] GrpcPaths = ["/etcdserverpb.", "/v3lockpb.", "/v3electionpb.", "/grpc.health.v1."];
 
@@ -74,7 +69,7 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
     {
         services.AddGrpc(options =>
         {
-            options.MaxReceiveMessageSize = MaxBodyBytes;
+            options.MaxReceiveMessageSize = _edge.MaxBodyBytes;
             options.MaxSendMessageSize = null;
         });
         services.PostConfigure<GrpcServiceOptions>(options => options.CompressionProviders =
@@ -140,7 +135,7 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
 
         MemoryBudget.Share Share()
         {
-            var share = bodies.For(context.Connection.RemoteIpAddress, MaxBodyBytes);
+            var share = bodies.For(context.Connection.RemoteIpAddress, _edge.MaxBodyBytes);
             context.Response.RegisterForDispose(share);
             return share;
         }

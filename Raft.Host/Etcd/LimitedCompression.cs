@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Grpc.Net.Compression;
+using Raft.Host.Store;
 
 namespace Raft.Host.Etcd;
 
@@ -21,8 +22,8 @@ internal sealed class LimitedCompression(ICompressionProvider inner, CallEdge ed
         {
             while (inflated.Read(part) is > 0 and var count)
             {
-                if (message.Length + count > EtcdApi.MaxBodyBytes)
-                    throw edge.TooLarge(EtcdApi.BodySize);
+                if (message.Length + count > edge.MaxBodyBytes)
+                    throw edge.TooLarge(Limit.CommandSize);
                 message.Write(part, 0, count);
             }
         }

@@ -73,7 +73,7 @@ public sealed class HttpServer : IAsyncDisposable
 {
     // When a body is too large the server still reads up to this much of it, for five seconds at most: a client that
     // sends all of it before it reads the answer would otherwise get a reset.
-    private const long MaxDiscardedBytes = 16L << 20;
+    private const int MaxDiscardedBytes = 16 << 20;
 
     private readonly WebApplication _app;
     private readonly WebApplication? _probes;
@@ -121,7 +121,8 @@ public sealed class HttpServer : IAsyncDisposable
         var unwatched = monitor is null ? new WatchHub(default, maxWatchers: 0, settings.Memory) : null;
         var service = ServiceOf(settings, store, operations, identities, monitor?.Watches ?? unwatched!, audit);
         var builder = Listener.Prepare(
-            new IPEndPoint(settings.Address, settings.Port), settings.Limits, settings.Tls, MaxDiscardedBytes,
+            new IPEndPoint(settings.Address, settings.Port), settings.Limits, settings.Tls,
+            RequestSize.MaxBodyBytes(settings.MaxCommandBytes, least: MaxDiscardedBytes),
             new ConnectionGate(settings.MaxConnections, settings.Limits.MaxConnectionsPerAddress)
             {
                 Memory = service.Connections,

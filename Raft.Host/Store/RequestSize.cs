@@ -14,6 +14,11 @@ internal static class RequestSize
 
     private static readonly SearchValues<byte> Marks = SearchValues.Create("\",{["u8);
 
+    /// <summary>The largest body that is read: the largest command as JSON, whose Base64 adds a third.</summary>
+    /// <param name="maxCommandBytes">The value of <c>raft.max-command-size</c>.</param>
+    /// <param name="least">The limit of an API whatever that setting says.</param>
+    public static int MaxBodyBytes(int maxCommandBytes, int least) => Math.Max(least, maxCommandBytes / 2 * 3);
+
     /// <summary>The memory of all conditions and operations, without their keys and values.</summary>
     public static long Of(Transaction transaction) =>
         (transaction.If.Count * (long)PartBytes) + Of(transaction.Then) + Of(transaction.Else);

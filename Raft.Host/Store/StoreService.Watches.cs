@@ -13,7 +13,7 @@ internal sealed partial class StoreService
     // A node that has just started answers no read until it has replayed its log.
     private static readonly TimeSpan MaxProofTime = TimeSpan.FromSeconds(10);
 
-    private readonly SemaphoreSlim _rangeProofs = new(1);
+    private readonly RangeProofs _rangeProofs = new();
 
     /// <summary>Opens a stream for any number of watches. Dispose it.</summary>
     public WatchSession OpenWatches(Caller caller)
@@ -78,18 +78,14 @@ internal sealed partial class StoreService
     /// <exception cref="RefusalException">The node cannot read now. The client may try another one.</exception>
     public async Task<WatchNews> PassGap(WatchSession session, WatchNews ended)
     {
-        if (ended.EndedBy is not null || ended.Watch.Filter.Keys.End is null)
-            return await Prove(session, ended);
-        // A proof for a range visits all its keys, and after a restart many watches need one.
-        await _rangeProofs.WaitAsync(session.Caller.Cancel);
-        try
-        {
-            return await Prove(session, ended);
-        }
-        finally
-        {
-            _rangeProofs.Release();
-        }
+        if (ended.EndedBy is not null || _watches.GapAfter(ended.UpTo) is null)
+            return ended;
+        var (filter, cancel) = (ended.Watch.Filter, session.Caller.Cancel);
+        var (upTo, missed) = filter.Keys.End is null
+            ? await Prove(filter, ended.UpTo, cancel)
+            : (await _rangeProofs.UnchangedUpTo(
+                filter.Keys, ended.UpTo, async () => (await Prove(filter, ended.UpTo, cancel)).UpTo, cancel), null);
+        return upTo is { } revision ? session.Continue(ended.Watch, revision, missed) : ended;
     }
 
     /// <summary>
@@ -106,25 +102,25 @@ internal sealed partial class StoreService
             revision);
     }
 
-    private async Task<WatchNews> Prove(WatchSession session, WatchNews ended)
+    /// <summary>The revision after which a watch may continue, or null; and the one put that it missed.</summary>
+    private async Task<(long? UpTo, ItemChange? Missed)> Prove(WatchFilter filter, long after, CancellationToken cancel)
     {
-        if (ended.EndedBy is not null || _watches.GapAfter(ended.UpTo) is not { } gap)
-            return ended;
-        var (watch, filter) = (ended.Watch, ended.Watch.Filter);
+        if (_watches.GapAfter(after) is not { } gap)
+            return default;
         foreach (var read in gap.ReadsFor(filter.Keys))
         {
-            switch (await _store.Read(read, new(ReadConsistency.Stale), MaxProofTime, session.Caller.Cancel))
+            switch (await _store.Read(read, new(ReadConsistency.Stale), MaxProofTime, cancel))
             {
                 case KeyValueReply.Ranged found when gap.IsClosedBy(found.Result.Items):
-                    return session.Continue(watch, read.Revision, missed: null);
+                    return (read.Revision, null);
                 case KeyValueReply.Ranged { Result.Items: [var item] }
                     when filter.Keys.End is null && gap.OnlyChange(item, filter.WithPrevious) is { } put:
-                    return session.Continue(watch, read.Revision, put);
+                    return (read.Revision, put);
                 case KeyValueReply.Unavailable or KeyValueReply.Busy:
                     throw new RefusalException(Refusal.Starting, "The node cannot read its keys now.");
             }
         }
 
-        return ended;
+        return default;
     }
 }

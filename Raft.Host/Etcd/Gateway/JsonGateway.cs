@@ -84,10 +84,10 @@ internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) :
     private async Task<List<TRequest>> Read<TRequest, TResponse>(
         Method<TRequest, TResponse> method, HttpContext context)
     {
-        if (context.Request.ContentLength > EtcdApi.MaxBodyBytes)
-            throw edge.TooLarge(EtcdApi.BodySize);
+        if (context.Request.ContentLength > edge.MaxBodyBytes)
+            throw edge.TooLarge(Limit.CommandSize);
         // The server ends a request with a larger body.
-        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = EtcdApi.MaxBodyBytes;
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = edge.MaxBodyBytes;
         var body = context.Request.BodyReader;
         var read = await body.ReadAsync(context.RequestAborted);
         while (!read.IsCompleted)

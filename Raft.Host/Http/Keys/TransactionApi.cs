@@ -15,8 +15,7 @@ namespace Raft.Host.Http;
 /// <param name="requests">Reads the request.</param>
 internal sealed class TransactionApi(StoreService service, RequestReader requests)
 {
-    // A transaction of the largest size in Base64, and some more.
-    private const int MaxBodyBytes = 3 << 20;
+    private readonly int _maxBytes = RequestSize.MaxBodyBytes(service.MaxCommandBytes, least: 3 << 20);
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -28,7 +27,7 @@ internal sealed class TransactionApi(StoreService service, RequestReader request
     {
         var place = StoreRequests.Place(context);
         if (await requests.Timeout(context) is not { } timeout
-            || await requests.Json(context, TransactionJson.Bodies.TransactionBody, MaxBodyBytes) is not { } body)
+            || await requests.Json(context, TransactionJson.Bodies.TransactionBody, _maxBytes) is not { } body)
             return;
         var reader = new TransactionReader();
         var transaction = reader.Read(body);

@@ -201,6 +201,24 @@ public sealed class ClientLimitSpecs
     }
 
     [Fact]
+    public async Task A_larger_command_size_raises_the_limits_of_all_protocols()
+    {
+        await using var node = await FakeNode.Start(change: all => all with { MaxCommandBytes = 8 << 20 });
+        using var client = new ThreeProtocols(node.Address);
+        using var channel = Grpc.Net.Client.GrpcChannel.ForAddress(node.Address);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("a"), Value = ByteString.CopyFrom(new byte[6 << 20]) };
+        var puts = Enumerable.Range(0, 6)
+            .Select(key => $$"""{"put":"{{key}}","value":"{{new string('x', 1 << 20)}}"}""");
+
+        var stored = await new KV.KVClient(channel).PutAsync(put);
+        using var json = await client.Begin("POST", "/v3/kv/put", $"{put}");
+        using var own = await client.Begin("POST", "/v1/txn", $"{{\"then\":[{string.Join(',', puts)}]}}");
+
+        Assert.True(stored.Header.Revision > 0);
+        Assert.Equal((200, 200), ((int)json.StatusCode, (int)own.StatusCode));
+    }
+
+    [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_watch_that_a_large_revision_ends_is_logged()
     {
