@@ -31,6 +31,14 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     public static bool BelongsTo(HighWaterMark mark, Ledger ledger) =>
         mark.Incarnation == ledger.Bootstrap?.Incarnation && (ledger.Epoch ?? mark.ClusterEpoch) == mark.ClusterEpoch;
 
+    /// <summary>For an operator: the entries that a stopped node's journal once had and now lacks; or null.</summary>
+    public static string? LostEntries(HighWaterMark? mark, Ledger ledger) =>
+        mark is not null && BelongsTo(mark, ledger)
+        && !EntryLog.Covers(ledger.Log.End, (mark.LastLogTerm, mark.LastLogIndex))
+            ? $"the journal has lost its last entries: it ends at {ledger.Log.LastIndex}, and had entries up to "
+                + $"{mark.LastLogIndex}. They may have been acknowledged, so prefer a node or a copy that has them"
+            : null;
+
     /// <summary>The standing in the mark that <see cref="FindLoss"/> has read.</summary>
     /// <param name="latest">The latest snapshot. If a leader sent it after the mark, the state is a copy.</param>
     public Standing StoredStanding(LedgerSnapshot? latest) =>

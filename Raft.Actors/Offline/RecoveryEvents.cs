@@ -71,7 +71,9 @@ internal static class RecoveryEvents
             throw new InvalidDataException($"entry {index} is applied: it is in a snapshot");
         return log[index].Kind == EntryKind.Command
             ? new EntrySkipped(index, note)
-            : throw new InvalidDataException($"entry {index} is not a command but a {log[index].Kind}");
+            : throw new InvalidDataException(
+                $"entry {index} is not a command but a {log[index].Kind}: check the index. An entry that this node "
+                + "already skips is a NoOp");
     }
 
     /// <summary>

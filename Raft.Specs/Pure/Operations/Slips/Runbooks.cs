@@ -2,11 +2,12 @@ using static Raft.Specs.Pure.Operations.Slip;
 
 namespace Raft.Specs.Pure.Operations;
 
-/// <summary>The runbooks of operate.md, step by step.</summary>
+/// <summary>The runbooks of operate.md, upgrade.md and migrate.md, step by step.</summary>
 internal static class Runbooks
 {
     private const string Restart = "restart", Restore = "restore", Replace = "replace a disk", Recover = "recover";
-    private const string RestoreEach = "restore on each member";
+    private const string RestoreEach = "restore on each member", Upgrade = "upgrade", Migrate = "move in from etcd";
+    private const string Differ = "nodes that differ", StopClients = "stop the clients", SaveEtcd = "save a snapshot";
     private const string StartAll = "start all nodes", TakeBackup = "raft backup", RunRestore = "raft restore";
     private const string StartFirst = "start the first node", RunRecover = "raft recover";
 
@@ -89,6 +90,47 @@ internal static class Runbooks
                 $"raft move on node {i + 1}", (shell, slip) => shell.Move(shell.Three[i], slip), OfStart)),
             new(StartAll, StartThree, [Interrupt, OtherName]),
         ]),
+        ("a new cluster",
+        [
+            new("three machines arrive", (shell, _) => shell.BeginAnew(), null),
+            .. Enumerable.Range(0, 3).Select(i => new RunbookStep(
+                $"start node {i + 1}", (shell, slip) => shell.Start(shell.Three[i], slip),
+                [Interrupt, OtherNode, OtherName])),
+        ]),
+        ("a damaged journal",
+        [
+            new("the last journal is damaged", (shell, _) => shell.Data.DamageLastJournal(), null),
+            new("choose the longer copy", (shell, slip) => shell.Data.ChooseCopy(slip), [OtherFolder]),
+            new(RunRecover, (shell, slip) => shell.Recover(shell.Three[0], slip), [Interrupt, OtherNode]),
+            .. StartOneByOne().Select(step => step with { Slips = null }),      // as in any recovery
+        ]),
+        (Differ,
+        [
+            new("a state becomes wrong", (shell, _) => shell.Data.Diverge(), null),
+            new("raft reset", (shell, slip) => shell.Data.Reset(slip), [Interrupt, OtherNode]),
+        ]),
+        ("a command that stops every node",
+        [
+            new("the command arrives", (shell, _) => shell.Data.SendDeadlyCommand(), null),
+            new("stop all nodes", (shell, slip) => Each(shell.Three, slip, one => one.Stop()), [Interrupt]),
+            new("raft recover --skip", (shell, slip) => Each(shell.Three, slip, one => shell.Data.Skip(one, slip)),
+                [Interrupt, OtherName, OtherFolder]),
+            new(StartAll, StartThree, [Interrupt, OtherName]),
+        ]),
+        (Upgrade,
+        [
+            .. Enumerable.Range(0, 3).Select(i => new RunbookStep(
+                $"upgrade node {i + 1}", (shell, slip) => shell.Upgrade(shell.Three[i], slip),
+                [Interrupt, OtherNode, OtherName, OtherFolder])),
+        ]),
+        (Migrate,
+        [
+            new(StopClients, (shell, _) => shell.AreClientsStopped = true, []),
+            new(SaveEtcd, (shell, slip) => shell.Backup(slip), [Interrupt, OtherNode]),
+            new("etcd stops", (shell, _) => shell.StopEtcd(), null),
+            new(RunRestore, (shell, slip) => shell.Restore(shell.Three[0], slip), [.. OfStart, OtherClock]),
+            .. StartOneByOne(),
+        ]),
     ];
 
     /// <summary>Every slip of every step, and each runbook without one.</summary>
@@ -109,14 +151,23 @@ internal static class Runbooks
         // All nodes see empty folders.
         new(Restart, StartAll, OtherFolder), new(Restore, RunRestore, Skip), new(Restore, RunRestore, OtherFolder),
         new(Restore, StartFirst, OtherFolder), new(Recover, StartFirst, OtherFolder),
+        new(Migrate, RunRestore, Skip), new(Migrate, RunRestore, OtherFolder), new(Migrate, StartFirst, OtherFolder),
         // An older backup is restored.
         new(Restore, TakeBackup, Skip), new(Restore, RunRestore, OtherFile),
+        new(Migrate, StopClients, Skip), new(Migrate, SaveEtcd, Skip), new(Migrate, RunRestore, OtherFile),
         // The clock is behind a restore that the backup does not know of.
         new(Restore, RunRestore, OtherClock),
     };
 
     /// <summary>Whether the steps of a runbook are the same with autopilot.</summary>
     public static bool AllowsAutopilot(string runbook) => runbook is Restart or Restore or Replace;
+
+    /// <summary>What the cluster of a runbook must have.</summary>
+    public static Subject[] FeaturesOf(string runbook) =>
+        runbook switch { Differ => [Subject.Comparison], Upgrade => [Subject.MixedLevels], _ => [] };
+
+    /// <summary>Whether the cluster may have been restored before. Neither etcd nor the old version has been.</summary>
+    public static bool AllowsEarlierRestore(string runbook) => runbook is not (Upgrade or Migrate);
 
     private static RunbookStep[] StartOneByOne() =>
     [

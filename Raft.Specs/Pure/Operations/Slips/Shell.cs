@@ -17,13 +17,22 @@ internal sealed class Shell
     private DateTimeOffset _today = new(2027, 3, 1, 12, 0, 0, TimeSpan.Zero);
     private byte[]? _older, _backup;
     private long _writes, _lastPosition;
+    private bool _isOfEtcd;
 
     public Shell(Site site)
     {
         (_site, _runbook, _numbering) = (site, new Runbook(site), new Numbering(IsShort: site.Coin()));
         Three = [.. Enumerable.Range(0, 3).Select(i => new Machine(site.Servers[i], site.Servers[i + 3]))];
         (Spare, Members) = (new Machine(site.Servers[6]), [.. Three]);
+        Data = new DataRepairs(site, this);
+        foreach (var server in site.Servers)
+            server.Node.RunsOldVersion = site.Has(Subject.MixedLevels);
     }
+
+    public DataRepairs Data { get; }
+
+    /// <summary>Whether the operator has stopped the clients before a migration.</summary>
+    public bool AreClientsStopped { get; set; }
 
     public Machine[] Three { get; }
 
@@ -44,11 +53,11 @@ internal sealed class Shell
     private DateTimeOffset Now => _today + _site.Cluster.Now;
 
     /// <summary>Founds the cluster and gives it a past: writes, an older backup, and perhaps a restore.</summary>
-    public void Prepare()
+    public void Prepare(bool mayRestore = true)
     {
         Array.ForEach(Three, machine => Start(machine));
         Work();
-        if (_site.Coin())
+        if (mayRestore && _site.Coin())
         {
             Backup(Slip.None);
             RestoreByTheBook();
@@ -67,6 +76,31 @@ internal sealed class Shell
         if (_backup is not null && _site.Coin())
             RestoreByTheBook();
         (Promised, _today) = (kept, _today.AddDays(1));
+    }
+
+    /// <summary>The machines are new, and nothing is promised yet.</summary>
+    public void BeginAnew()
+    {
+        Array.ForEach(Three, machine => machine.MoveFolderAside());
+        (Promised, _lastPosition) = (_site.Writes.Root, 0);
+    }
+
+    /// <summary>The cluster so far stands for etcd, whose snapshot has no members, levels or restores.</summary>
+    public void StopEtcd()
+    {
+        if (!AreClientsStopped)
+            Work();
+        Array.ForEach(Three, machine => machine.MoveFolderAside());
+        _isOfEtcd = true;
+    }
+
+    /// <summary>Stops a node, and starts the present version in its place.</summary>
+    public void Upgrade(Machine machine, Slip slip)
+    {
+        machine = slip == Slip.OtherNode ? Next(machine) : machine;
+        machine.Stop();
+        machine.Own.Node.RunsOldVersion = machine.Renamed.Node.RunsOldVersion = false;
+        Start(machine, slip == Slip.OtherNode ? Slip.None : slip);
     }
 
     /// <summary>A day passes, so the next restore has a later term and a higher jump.</summary>
@@ -120,8 +154,9 @@ internal sealed class Shell
         machine = slip == Slip.OtherNode ? Next(machine) : machine;
         var server = slip == Slip.OtherName ? machine.Renamed : machine.Own;
         var file = slip != Slip.OtherFile ? _backup : _site.Coin() ? _older : _backup![..^1];
-        using var backup = Actors.Client.Backup.Open(
+        using var saved = Actors.Client.Backup.Open(
             new MemoryStream(file ?? throw new CommandRefused("could not find the file")));
+        using var backup = _isOfEtcd ? AsOfEtcd(saved) : saved;
         var now = Clock(slip, backup.Configuration);
         if (slip == Slip.OtherFolder)
             return;
@@ -145,6 +180,8 @@ internal sealed class Shell
         RefuseIfRunning(machine);
         var server = slip == Slip.OtherName ? machine.Renamed : machine.Own;
         var ledger = slip == Slip.OtherFolder ? new Ledger() : server.Node.Disk.ReadLedger();
+        if (JournalLossDetector.LostEntries(server.Node.Disk.Mark, ledger) is { } warning)
+            throw new CommandRefused(warning);  // the command prints it, and asks for confirmation
         var (now, next) = (Clock(slip, ledger.Configuration), new NewMembers([.. Three.Select(one => one.Own.Member)]));
         var events = RecoveryEvents.Of(
             ledger, server.Id, next.AsLearners(), "", now, _site.Random.NextInt64(), _numbering);
@@ -186,10 +223,17 @@ internal sealed class Shell
     public void Remove(Machine machine, Slip slip) => Change(
         members => Reconfiguration.Without(members, (slip == Slip.OtherNode ? Next(machine) : machine).Own.Id), slip);
 
-    private static void RefuseIfRunning(Machine machine)
+    public static void RefuseIfRunning(Machine machine)
     {
         if (machine.Running is not null)
             throw new CommandRefused("the data folder is in use by another node");
+    }
+
+    private Actors.Client.Backup AsOfEtcd(Actors.Client.Backup saved)
+    {
+        var header = saved.Snapshot.Snapshot;
+        var members = Site.FileOf(FileWith([])).In(ClusterConfiguration.EpochOf(header.Index));
+        return new(saved.Snapshot with { Snapshot = header with { Configuration = members } }, saved.Image);
     }
 
     private Machine Next(Machine machine) => Three[(Array.IndexOf(Three, machine) + 1) % Three.Length];

@@ -39,6 +39,8 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
         "has the data of the node", "unfinished restore", "another history", "has lost its disk", "was removed",
         "another member has the data", "all of raft.members run and are empty", "waits until a majority",
         "waits until a cluster adds it", "no recent round trip", "at another address",
+        "has lost its last entries", "differs from the majority", "first transfer leadership",
+        "is already getting another state", "is not a command", "is applied: it is in a snapshot",
     ];
 
     /// <summary>Runs many seeds on all processors, and returns them in order.</summary>
@@ -50,6 +52,7 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
         var slip = Runbooks.Cases[seed % Runbooks.Cases.Count];
         var random = new Random(unchecked((int)FieldHash.Empty.And(seed).Value));
         HashSet<Subject> features = [random.Next(2) == 0 ? Subject.Memory : Subject.Disk];
+        features.UnionWith(Runbooks.FeaturesOf(slip.Runbook));
         if (random.Next(Runbooks.AllowsAutopilot(slip.Runbook) ? 3 : 2) is > 0 and var start)
             features.Add(start == 1 ? Subject.AllFounders : Subject.Autopilot);
         trace?.Invoke($"seed {seed}: {slip}; {string.Join(", ", features)}");
@@ -67,7 +70,7 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
             var shell = new Shell(site);
             if (site.Has(Subject.Autopilot))
                 new SiteAutopilot(site).Start();
-            shell.Prepare();
+            shell.Prepare(Runbooks.AllowsEarlierRestore(slip.Runbook));
             Follow(site, shell, slip);
             return Judge(site, shell, slip);
         }
@@ -118,7 +121,7 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
             : (SlipOutcome.Failed,
                 $"no node names the cause: {string.Join(" ", running.Select(node => node.Status.Problem()))}");
 
-        bool HasWrites(Server node) => node.State.Includes(shell.Promised);
+        bool HasWrites(Server node) => node.State.Includes(shell.Promised) && !Server.HasWrongValue(node.Node.Machine);
 
         static bool IsReady(Server node) => node.Node.State!.Serving.IsReady;
     }
