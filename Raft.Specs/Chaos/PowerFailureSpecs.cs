@@ -13,12 +13,13 @@ public sealed class PowerFailureSpecs(ITestOutputHelper output)
     [RecorderFact]
     public async Task After_a_power_failure_each_cluster_starts_and_has_every_acknowledged_write()
     {
-        var run = new PowerRun(States: 8 * PowerRun.Scenarios.Count, Seed);
+        var run = new PowerRun(States: SpecRun.NightlySize(3, 8) * PowerRun.Scenarios.Count, Seed);
 
         Assert.Equal(0, await run.Run(output.WriteLine, CancellationToken.None));
     }
 
     [RecorderFact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task Without_fsync_the_same_checks_fail()
     {
         List<string> lines = [];

@@ -14,7 +14,7 @@ namespace Raft.Specs.Processes;
 /// Random valid requests at the limits go through a follower, over all protocols, to nodes with a small heap. Each gets
 /// the whole result of a model, or is refused and changes nothing. <c>RAFT_SEED</c> chooses other requests.
 /// </summary>
-[Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class LargeRequestSpecs : IDisposable
 {
     private const int Keys = 12, Steps = 60, LargestValue = 1536 * 1024, LargestOverHttp = 1 << 20;

@@ -53,6 +53,7 @@ public sealed class MachineProcessSpecs : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task A_state_of_over_270_MiB_takes_snapshots_restarts_and_fills_a_new_node_within_768_MiB()
     {
         Start(isLarge: true, 0, 1);

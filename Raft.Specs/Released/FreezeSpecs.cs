@@ -7,7 +7,7 @@ namespace Raft.Specs.Released;
 /// A release is frozen only once, so each run freezes this build into a temporary folder, and opens the result. With
 /// <c>RAFT_FREEZE=VERSION</c>, as in freeze.sh, that release is frozen instead, and its files are kept.
 /// </summary>
-[Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalSystems>
 {
     [Fact]

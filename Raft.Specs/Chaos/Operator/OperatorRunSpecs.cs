@@ -5,8 +5,8 @@ using static Raft.Specs.Chaos.Operator.Runbooks;
 namespace Raft.Specs.Chaos.Operator;
 
 /// <summary>
-/// A sample of <c>./raft chaos --operations</c> and <c>--slips</c> for each use: mainly what can lose data. Each night
-/// has all of them.
+/// A sample of <c>./raft chaos --operations</c> and <c>--slips</c> for each use: mainly what can lose data. CI runs
+/// the store's, and each night has all operations and slips.
 /// </summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class OperatorRunSpecs(ITestOutputHelper output)
@@ -19,12 +19,14 @@ public sealed class OperatorRunSpecs(ITestOutputHelper output)
         Slip.Of(SlipBook.Restore, Command, SlipKind.Interrupt));
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public Task A_machine_keeps_its_commands_and_repeats_no_index() => Operate(
         ClusterUse.Machine, 0, "replace a machine", "lose a majority",
         Slip.Of(SlipBook.Restore, Command, SlipKind.OtherMembersName),
         Slip.Of(SlipBook.RestartAll, Start, SlipKind.OtherSpelling));
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public Task The_journal_keeps_its_events_and_repeats_no_offset() => Operate(
         ClusterUse.Journal, 0, "lose a disk", "restore one",
         Slip.Of(SlipBook.Restore, Command, SlipKind.RepeatLater),

@@ -37,7 +37,7 @@ public sealed class KeyValueOracleSpecs : IDisposable
         var random = new Random(seed);
         _store.Dispose();
         _store = new DurableStore(random, memoryBytes);
-        var last = memoryBytes == long.MaxValue ? 30_000 : 9000;
+        var last = (memoryBytes == long.MaxValue ? 30_000 : 9000) / SpecRun.NightlySize(3, 1);
         for (var index = 1; index <= last; index++)
         {
             // First the number of keys grows, then it stays the same, and at the end most keys are deleted.

@@ -14,7 +14,7 @@ public sealed class OverloadSpecs
     [Theory]
     [InlineData(50)]
     [InlineData(100)]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public void The_leader_stays_and_every_request_gets_an_answer(double slowness)
     {
         var cluster = new SimulatedCluster(3)

@@ -6,8 +6,8 @@ namespace Raft.Specs.Simulation.Mutants;
 
 public class MutantSpecs(ITestOutputHelper output)
 {
-    /// <summary>More would take CI above its half hour.</summary>
-    private const int MostInCi = 80;
+    /// <summary>More would take CI above its 40 minutes.</summary>
+    private const int MostInCi = 24;
 
     private static readonly Lazy<MutantRunner> Loaded = new();
 

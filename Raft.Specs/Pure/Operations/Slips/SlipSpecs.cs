@@ -6,7 +6,7 @@ public sealed class SlipSpecs
     [Fact]
     public void No_slip_in_a_runbook_looks_like_success()
     {
-        var runs = Run(SpecRun.Size(1, SpecRun.NightlySize(10, 40)));
+        var runs = Run(SpecRun.NightlySize(1, 30));
 
         Assert.Contains(runs, run => run.Outcome == SlipOutcome.Noticed);
     }
