@@ -271,7 +271,11 @@ internal sealed class InitVerb : Verb
             output.WriteLine(
                 $"  scp -r {ShellHint.Word(Path.Combine(folder, ClusterFiles.Machines, node.Name))} {node.Host}:raft");
         output.WriteLine();
-        output.WriteLine("And start its node there:");
+        output.WriteLine("For a service, follow the top of hocon/systemd/raft@.service on each machine, then run there:");
+        foreach (var node in nodes)
+            output.WriteLine($"  systemctl enable --now raft@{node.Name}");
+        output.WriteLine();
+        output.WriteLine("Or start the node by hand, but not both: the service keeps its data in /var/lib/raft.");
         foreach (var node in nodes)
             output.WriteLine("  " + StartOf("raft", node));
     }

@@ -63,6 +63,7 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.Contains(
             $"  scp -r {Path.Combine(Out, "machines", "node-1")} 10.0.0.1:raft\n", result.Output,
             StringComparison.Ordinal);
+        Assert.Contains("  systemctl enable --now raft@node-2\n", result.Output, StringComparison.Ordinal);
     }
 
     [CertificateFact]
