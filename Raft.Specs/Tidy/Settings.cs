@@ -9,6 +9,9 @@ internal sealed record Setting(string Path, string Default, string Comment)
     private static readonly string[] PlugIns =
         ["journal.", "snapshots.", "journal-dispatcher.", "direct-dispatcher.", "group-dispatcher."];
 
+    /// <summary>The comment above the innermost section that has the setting.</summary>
+    public string SectionComment { get; init; } = "";
+
     /// <summary>Whether Akka.Persistence reads the setting.</summary>
     public bool IsPlugIns => PlugIns.Any(p => Path.StartsWith(p));
 }
@@ -22,7 +25,7 @@ internal static class Settings
 
     private static IEnumerable<Setting> In(Source file)
     {
-        var path = new List<string>();
+        var path = new List<(string Name, string Comment)>();
         var (comment, continues) = ("", false);
         foreach (var line in file.Lines.Select(l => l.Trim()))
         {
@@ -32,16 +35,20 @@ internal static class Settings
             else if (line.Length == 0)
                 comment = "";
             else if (line.EndsWith('{'))
-                path.Add(line[..^1].Trim());
+                path.Add((line[..^1].Trim(), comment));
             else if (line == "}")
                 path.RemoveAt(path.Count - 1);
-            else if (path.Count > 0 && path[0] == "raft" && line.EndsWith("{}"))
-                yield return new Setting(PathOf(line[..^2]), "{}", comment);
-            else if (path.Count > 0 && path[0] == "raft" && line.Contains('='))
-                yield return new Setting(PathOf(line.Split('=')[0]), line.Split('=', 2)[1].Trim(), comment);
+            else if (path.Count > 0 && path[0].Name == "raft" && line.EndsWith("{}"))
+                yield return Named(line[..^2], "{}");
+            else if (path.Count > 0 && path[0].Name == "raft" && line.Contains('='))
+                yield return Named(line.Split('=')[0], line.Split('=', 2)[1].Trim());
             continues = isComment;
         }
 
-        string PathOf(string name) => string.Join('.', path.Skip(1).Append(name.Trim()));
+        Setting Named(string name, string value) =>
+            new(string.Join('.', path.Skip(1).Select(one => one.Name).Append(name.Trim())), value, comment)
+            {
+                SectionComment = path[^1].Comment,
+            };
     }
 }
