@@ -31,12 +31,8 @@ public sealed class EmbeddingSpecs : IDisposable
     }
 
     [Fact]
-    public void The_sample_in_the_README_is_compiled_here()
-    {
-        var sample = Text("Sample.cs");
-
-        Assert.Contains($"```csharp\n{sample}```\n", Document("README.md"), StringComparison.Ordinal);
-    }
+    public void The_README_begins_with_the_usual_way_to_host_a_node() =>
+        Assert.Contains("AddRaftGroup", Document("README.md").Split("```")[1], StringComparison.Ordinal);
 
     [Fact]
     public void All_code_in_the_documents_of_the_library_is_compiled()
@@ -56,9 +52,9 @@ public sealed class EmbeddingSpecs : IDisposable
     }
 
     [Fact]
-    public async Task The_sample_runs_with_the_configuration_in_the_README()
+    public async Task The_sample_without_a_host_runs_with_the_configuration_in_the_manual()
     {
-        var hocon = Document("README.md").Split("```hocon\n")[1].Split("```")[0];
+        var hocon = Document("docs/hosting.md").Split("```hocon\n")[1].Split("```")[0];
 
         Assert.Equal(
             4, await Embedded.Run(hocon.Replace("Data Source=", $"Data Source={_folder}/", StringComparison.Ordinal)));

@@ -65,8 +65,8 @@ public sealed class WorkerSpecs : IDisposable
             </Project>
             """);
         var (readme, lease) = (EmbeddingSpecs.Document("README.md"), EmbeddingSpecs.Document("docs/lease.md"));
-        await _folder.Write("Sample.cs", readme.Split("```csharp\n")[1].Split("```")[0]);
-        await _folder.Write("Hosted.cs", readme.Split("```csharp\n")[2].Split("```")[0]);
+        await _folder.Write("Sample.cs", readme.Split("```csharp\n")[2].Split("```")[0]);
+        await _folder.Write("Hosted.cs", readme.Split("```csharp\n")[1].Split("```")[0]);
         await _folder.Write("Exclusive.cs", lease.Split("```csharp\n")[1].Split("```")[0]);
         await _folder.Write("Program.cs", """
             using Akka.Actor;

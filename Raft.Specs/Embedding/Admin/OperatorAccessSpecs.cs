@@ -53,6 +53,35 @@ public sealed class OperatorAccessSpecs
     }
 
     [Fact]
+    public async Task The_two_policies_of_the_manual_let_a_viewer_look_and_only_an_administrator_see_the_state()
+    {
+        await using var shop = await new ShopCluster
+        {
+            Services = services =>
+            {
+                services.AddAuthorizationBuilder()
+                    .AddPolicy("operators", policy => policy.RequireRole("viewer", "admin"))
+                    .AddPolicy("admins", policy => policy.RequireRole("admin"));
+            },
+            Map = outer =>
+            {
+                var app = outer.MapGroup("/ops");
+                app.MapRaft("/raft", adminPolicy: "admins").RequireAuthorization("operators");
+            },
+        }.Start();
+
+        Assert.Equal((true, true), (await IsRefused("guest", "status"), await IsRefused("guest", "state")));
+        Assert.Equal((false, true), (await IsRefused("viewer", "status"), await IsRefused("viewer", "state")));
+        Assert.Equal((false, false), (await IsRefused("admin", "status"), await IsRefused("admin", "state")));
+
+        async Task<bool> IsRefused(string role, string route)
+        {
+            using var answer = await shop.Send("GET", $"/groups/orders/v1/{route}", role);
+            return answer.StatusCode == HttpStatusCode.Forbidden;
+        }
+    }
+
+    [Fact]
     public async Task A_user_who_may_only_look_sees_no_command_and_no_error_of_an_effect()
     {
         await using var shop = await new ShopCluster().Start();

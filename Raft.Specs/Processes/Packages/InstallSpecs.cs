@@ -13,7 +13,7 @@ public sealed class InstallSpecs : IDisposable
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task A_console_project_that_references_the_library_runs_the_sample_of_the_README()
+    public async Task A_console_project_that_references_the_library_runs_the_sample_of_the_manual()
     {
         await _folder.Pack("Raft.Actors");
         await _folder.Write("shop.csproj", """
@@ -27,9 +27,9 @@ public sealed class InstallSpecs : IDisposable
               </PropertyGroup>
             </Project>
             """);
-        var readme = EmbeddingSpecs.Document("README.md");
-        await _folder.Write("Sample.cs", readme.Split("```csharp\n")[1].Split("```")[0]);
-        await _folder.Write("bank.conf", readme.Split("```hocon\n")[1].Split("```")[0]);
+        var manual = EmbeddingSpecs.Document("docs/hosting.md");
+        await _folder.Write("Sample.cs", EmbeddingSpecs.Text("Sample.cs"));
+        await _folder.Write("bank.conf", manual.Split("```hocon\n")[1].Split("```")[0]);
         await _folder.Write(
             "Program.cs", """Console.WriteLine(await Shop.Embedded.Run(File.ReadAllText("bank.conf")));""");
 
