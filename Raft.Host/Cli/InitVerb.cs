@@ -271,7 +271,7 @@ internal sealed class InitVerb : Verb
             output.WriteLine(
                 $"  scp -r {ShellHint.Word(Path.Combine(folder, ClusterFiles.Machines, node.Name))} {node.Host}:raft");
         output.WriteLine();
-        output.WriteLine("For a service, follow the top of hocon/systemd/raft@.service on each machine, then run there:");
+        output.WriteLine("For a service, follow the top of hocon/systemd/raft@.service on each machine, and run:");
         foreach (var node in nodes)
             output.WriteLine($"  systemctl enable --now raft@{node.Name}");
         output.WriteLine();
