@@ -43,6 +43,7 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly NodeLauncher _launcher;
     private readonly ShardCounts _counts;
+    private readonly Lazy<ShardKeeper> _keeper;
     private readonly Lazy<IReadOnlyList<NodeCertificate>> _certificates;
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
@@ -52,6 +53,7 @@ public sealed class RaftGroupsExtension : IExtension
     internal RaftGroupsExtension(ExtendedActorSystem system)
     {
         (_system, _launcher, _counts) = (system, new(system), new(system));
+        _keeper = new(() => new(system, Latest));
         SystemDefaults.AddTo(system);
         Remoting.ConnectionCheck.Start(system);
         LostMessages.Watch(system);
@@ -89,6 +91,9 @@ public sealed class RaftGroupsExtension : IExtension
 
     /// <summary>The last node of each group in this actor system.</summary>
     internal ICollection<RaftGroup> All => _groups.Values;
+
+    /// <summary>Carries out this process's part when one shard is restored.</summary>
+    internal ShardKeeper Keeper => _keeper.Value;
 
     /// <summary>The last node of each shard with a common name, in their order.</summary>
     internal List<RaftGroup> ShardsOf(string name) =>
@@ -179,7 +184,7 @@ public sealed class RaftGroupsExtension : IExtension
         string name, int count, RaftSettings settings, Func<IStateMachine> machine)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
-        var shards = Enumerable.Range(0, count).Select(index => new ShardPlace(name, index, count)).ToList();
+        var shards = ShardPlace.All(name, count).ToList();
         shards.ForEach(shard => CheckIsFree(shard.Group));
         return shards.ConvertAll(shard => StartShard(name, shard.Index + 1, count, settings, machine));
     }
@@ -283,11 +288,26 @@ public sealed class RaftGroupsExtension : IExtension
         if (setup.Peers is RemotePeers && isRemote && _system.Settings.Config.GetByteSize(frame) is { } bytes)
             settings.CheckFrame(bytes);
         if (shard is not null)
-            setup = setup with { Permit = PermitOf(shard, settings) };
+            setup = setup with { Permit = PermitOf(shard, settings), SetDoubt = _counts.Doubt(shard, settings) };
         var started = Start(setup, settings);
+        if (shard is not null)
+            LetRestart(started, machine, adjust, config);
         if (autopilot is not null)
             _launcher.StartAutopilot(started, autopilot);
         return started;
+    }
+
+    /// <summary>A restore of one shard stops its nodes and starts them again, while their processes go on.</summary>
+    private void LetRestart(
+        RaftGroup shard, Func<IStateMachine> machine, Func<NodeSetup, NodeSetup> adjust, Config? config)
+    {
+        _ = Keeper;                             // from now on it takes the orders of other hosts
+        shard.StartAgain = () =>
+        {
+            var next = Start(shard.Name, shard.Settings, machine, adjust, config, shard.Link.Shard);
+            (next.Link.Release, next.ShutdownTransferLimit) = (shard.Link.Release, shard.ShutdownTransferLimit);
+            return next;
+        };
     }
 
     private RaftSettings Settings() => RaftSettings.Create(Config.GetConfig("raft"));

@@ -50,7 +50,8 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         return tombstone;
     }
 
-    private async Task AwaitEnd(BackgroundWork? work, CancellationToken cancel)
+    /// <summary>Waits until the stopped node writes no more files.</summary>
+    public async Task AwaitEnd(BackgroundWork? work, CancellationToken cancel)
     {
         for (var begun = _time.GetTimestamp(); work is { IsDone: false };)
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
@@ -9,19 +10,30 @@ using Raft.Actors.Timing;
 namespace Raft.Actors;
 
 /// <summary>
-/// Stores the number of shards before the first of them writes anything, and refuses another number. It is an event in
-/// their journal with a persistence id of its own, which earlier versions never read.
+/// Checks a disk once for all shards of a set. It stores their number before the first of them writes anything, refuses
+/// another number, and finds the shards that a restore has missed.
 /// </summary>
 internal sealed class ShardCounts(ActorSystem system)
 {
     private readonly Dictionary<(string Journal, string Owner), (int Count, Task Done)> _checks = [];
+    private readonly ConcurrentDictionary<(string Journal, string Owner, int Count), Lazy<string?>> _doubts = [];
 
     /// <summary>The refusal of a wrong number.</summary>
-    public static RaftConfigException Refusal(ShardPlace shard, int right) => new(
-        "count", $"{shard.Count}",
-        $"{shard.Name} has {right} shards on this node, and with another number keys would be looked up in the wrong "
-        + $"groups. Start {right} shards. To change the number, copy the data to shards with another name. "
-        + "After a restore of one shard, restore the others too");
+    public static RaftConfigException Refusal(ShardPlace shard, int right, bool isGuess = false) =>
+        new("count", $"{shard.Count}", shard.Mismatch(right, isGuess));
+
+    /// <summary>
+    /// Returns the <see cref="NodeSetup.SetDoubt"/> of a shard. The first empty shard lists the folder for all of them.
+    /// </summary>
+    public Func<string?> Doubt(ShardPlace shard, NodeSettings settings)
+    {
+        var doubt = _doubts.GetOrAdd(
+            (settings.JournalPluginId, RaftNode.NameOnDisk(shard.Name, settings.Node), shard.Count),
+            _ => new(() => ShardDoubt.Of(
+                shard.Name, shard.Count, settings.Node,
+                StoredNodes.Of(system.Settings.Config, settings)?.ListShards(shard.Name) ?? [])));
+        return () => doubt.Value;
+    }
 
     /// <summary>
     /// Returns the <see cref="NodeSetup.Permit"/> of a shard. The first call for a name waits for the disk, except in
@@ -30,13 +42,13 @@ internal sealed class ShardCounts(ActorSystem system)
     /// <exception cref="RaftConfigException">The disk has another number.</exception>
     public Task Permit(ShardPlace shard, NodeSettings settings)
     {
-        var key = (settings.JournalPluginId, Owner: $"{RaftNode.NameOnDisk(shard.Name, settings.Node)}/shards");
+        var key = (settings.JournalPluginId, RaftNode.NameOnDisk(shard.Name, settings.Node));
         Task check;
         lock (_checks)
         {
             if (_checks.TryGetValue(key, out var last) && last.Count == shard.Count && !last.Done.IsFaulted)
                 return last.Done;
-            _checks[key] = (shard.Count, check = Check(shard, settings, key.Owner));
+            _checks[key] = (shard.Count, check = Check(shard, settings));
         }
 
         if (SystemTime.Of(system) is not ManualTime)
@@ -44,24 +56,36 @@ internal sealed class ShardCounts(ActorSystem system)
         return check.Exception?.InnerException is RaftConfigException refused ? throw refused : check;
     }
 
-    private async Task Check(ShardPlace shard, NodeSettings settings, string owner)
+    private async Task Check(ShardPlace shard, NodeSettings settings)
     {
-        var records = new PluginRecords(system, settings, owner);
-        var (number, last) = await records.Last().ConfigureAwait(false);
-        var stored = (last as ShardsCounted)?.Count;
+        var number = new StoredShardCount(system, settings, shard.Name);
+        var stored = await number.Read().ConfigureAwait(false);
         if (stored == shard.Count)
             return;
         List<ReplicaData> replicas = [];
         while (replicas.Count <= (stored ?? shard.Count) || replicas[^1] != ReplicaData.None)
             replicas.Add(await DataOf(shard with { Index = replicas.Count }, settings).ConfigureAwait(false));
         if (shard.CountOn(stored, replicas) is var right && right != shard.Count)
-            throw Refusal(shard, right);
-        await records.Write(number + 1, new ShardsCounted(shard.Count)).ConfigureAwait(false);
+        {
+            var isGuess = right != stored && replicas.IndexOf(ReplicaData.Used) is >= 0 and var first
+                && await IsRestored(shard with { Index = first }, settings).ConfigureAwait(false);
+            if (!(isGuess && right < shard.Count && settings.IgnoresOtherData))
+                throw Refusal(shard, right, isGuess);
+        }
+
+        await number.Write(shard.Count).ConfigureAwait(false);
     }
+
+    private PluginRecords RecordsOf(ShardPlace shard, NodeSettings settings) =>
+        new(system, settings, RaftNode.NameOnDisk(shard.Group, settings.Node));
+
+    private async Task<bool> IsRestored(ShardPlace shard, NodeSettings settings) =>
+        await RecordsOf(shard, settings).Snapshot().ConfigureAwait(false) is { Snapshot: LedgerSnapshot snapshot }
+        && ClusterConfiguration.RestartsIn(StoredNode.EpochOf(snapshot)) > 0;
 
     private async Task<ReplicaData> DataOf(ShardPlace shard, NodeSettings settings)
     {
-        var records = new PluginRecords(system, settings, RaftNode.NameOnDisk(shard.Group, settings.Node));
+        var records = RecordsOf(shard, settings);
         return await records.Last().ConfigureAwait(false) switch
         {
             (_, ReplicaDeleted) => ReplicaData.Deleted,

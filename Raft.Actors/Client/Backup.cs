@@ -32,6 +32,7 @@ public sealed class Backup : IDisposable
         Snapshot = new LedgerSnapshot(cluster, record.Term, VotedFor: null, header, [], default)
         {
             History = record.History is { } history ? new JoinedHistory(history.Id, 0) : null,
+            Shards = record.Shards,
         };
     }
 
@@ -49,6 +50,9 @@ public sealed class Backup : IDisposable
 
     /// <summary>The embedded group that it is of; null for the store, and before version 0.4.0.</summary>
     internal string? Group => GroupOf(Snapshot);
+
+    /// <summary>The number of bytes that <see cref="WriteTo"/> writes.</summary>
+    internal long Length => FirstLine.Length + sizeof(int) + RaftCodec.Encode(Snapshot).Length + Image.Length;
 
     internal LedgerSnapshot Snapshot { get; }
 
@@ -115,13 +119,15 @@ public sealed class Backup : IDisposable
         {
             var line = new byte[FirstLine.Length];
             file.ReadExactly(line);
+            if (line.AsSpan().SequenceEqual(SetBackup.FirstLine))
+                throw new InvalidDataException("this is a backup of a whole set of shards: use raft restore");
             if (line.AsSpan().SequenceEqual(OldFirstLine))
                 return OpenOld(file, checksImage);
             if (!line.AsSpan().SequenceEqual(FirstLine))
                 throw new InvalidDataException("this is not a backup: its first line is missing");
             var snapshot = (LedgerSnapshot)RaftCodec.Decode(Manifest, ReadRecord(file));
             // More bytes may follow the image: etcdctl saves its snapshots with zeros and a hash at the end.
-            var image = new Section(
+            var image = new FileSection(
                 file, file.Position, Math.Min(snapshot.Snapshot.SizeBytes, file.Length - file.Position));
             if (checksImage)
                 Check(image, snapshot.Snapshot);
@@ -140,7 +146,8 @@ public sealed class Backup : IDisposable
     /// <inheritdoc/>
     public void Dispose() => Image.Dispose();
 
-    private static string? GroupOf(LedgerSnapshot record) =>
+    /// <summary>See <see cref="Group"/>.</summary>
+    internal static string? GroupOf(LedgerSnapshot record) =>
         record.Bootstrap.Node.Value.StartsWith(OfGroup, StringComparison.Ordinal)
             ? record.Bootstrap.Node.Value[OfGroup.Length..]
             : null;
@@ -175,49 +182,5 @@ public sealed class Backup : IDisposable
         if (image.Position != header.SizeBytes || checksum != header.Checksum)
             throw new InvalidDataException("the backup is damaged: the checksum of the image is wrong");
         image.Position = 0;
-    }
-
-    /// <summary>A part of a file.</summary>
-    private sealed class Section(Stream file, long start, long length) : Stream
-    {
-        public override bool CanRead => true;
-
-        public override bool CanSeek => true;
-
-        public override bool CanWrite => false;
-
-        public override long Length => length;
-
-        public override long Position
-        {
-            get => file.Position - start;
-            set => file.Position = start + value;
-        }
-
-        public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
-        public override int Read(Span<byte> buffer) =>
-            file.Read(buffer[..(int)Math.Clamp(length - Position, 0, buffer.Length)]);
-
-        public override long Seek(long offset, SeekOrigin origin) => Position = origin switch
-        {
-            SeekOrigin.Begin => offset,
-            SeekOrigin.Current => Position + offset,
-            _ => Length + offset,
-        };
-
-        public override void Flush()
-        {
-        }
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        protected override void Dispose(bool disposing)
-        {
-            file.Dispose();
-            base.Dispose(disposing);
-        }
     }
 }

@@ -254,7 +254,7 @@ public sealed class RaftClient : IDisposable
     internal async Task<Backup> Backup(string? group, TimeSpan timeout, CancellationToken cancel)
     {
         var taken = await Submit(GetBackup.Instance, timeout, cancel).ConfigureAwait(false);
-        return new Backup(taken.Snapshot, taken.Image, group);
+        return new Backup(taken.Snapshot with { Shards = Link?.Shard?.Count ?? 0 }, taken.Image, group);
     }
 
     /// <summary>

@@ -36,6 +36,9 @@ internal sealed record StoredNode(string Id, string? Node, StoredKind Kind = Sto
     /// </summary>
     public string? Misplaced { get; init; }
 
+    /// <summary>The epoch of its latest snapshot or recovery, or 0.</summary>
+    public long Epoch { get; init; }
+
     /// <summary>The name of its group, or null if that is not known.</summary>
     public string? Group => Node is not null && Id.Length > Prefix.Length + Node.Length + 1
         ? Id[Prefix.Length..^(Node.Length + 1)]
@@ -57,11 +60,18 @@ internal sealed record StoredNode(string Id, string? Node, StoredKind Kind = Sto
         {
             node ??= (record as NodeBootstrapped ?? (record as LedgerSnapshot)?.Bootstrap)?.Node.Value;
             if (ShowsHistory(record))
-                return new StoredNode(id, node);
+                return new StoredNode(id, node) { Epoch = EpochOf(record) };
         }
 
         return null;
     }
+
+    /// <summary>The epoch that a snapshot or a recovery has stored; 0 for any other record.</summary>
+    public static long EpochOf(RaftEvent record) =>
+        ((record as LedgerSnapshot)?.Snapshot.Configuration ?? (record as RecoveryForced)?.Configuration)?.Epoch ?? 0;
+
+    /// <summary>Whether it is, or may be, a shard of a set.</summary>
+    public bool IsShardOf(string name) => Group is null ? IsOf(name) : ShardPlace.Of(Group)?.Name == name;
 
     /// <summary>Whether it belongs, or may belong, to a group of this name in any letter case.</summary>
     public bool IsOf(string group) => Kind == StoredKind.Unreadable

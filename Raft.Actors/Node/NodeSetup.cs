@@ -52,6 +52,9 @@ internal sealed record NodeSetup
     /// <summary>Lists the data of the group that stopped nodes have in folders beside the node's own.</summary>
     public Func<IEnumerable<StoredNode>> DataBeside { get; init; } = () => [];
 
+    /// <summary>For an empty shard: returns its <see cref="ShardDoubt"/>, or null. It may block.</summary>
+    public Func<string?> SetDoubt { get; init; } = () => null;
+
     /// <summary>The repairs of the node. They outlive its actor.</summary>
     public Repairs Repairs { get; } = new();
 

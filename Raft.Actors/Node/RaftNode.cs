@@ -153,7 +153,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _driver.Start(
             _setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs,
             () => FolderDoubt.Of(
-                _setup.Group, Me, [.. stored?.ListAround(_setup.Group, Me) ?? [], .. _setup.DataBeside()]));
+                _setup.Group, Me, [.. stored?.ListAround(_setup.Group, Me) ?? [], .. _setup.DataBeside()])
+                ?? _setup.SetDoubt());
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)

@@ -56,8 +56,25 @@ internal sealed record NewMembers(IReadOnlyList<Member> Members, int AwaitedVote
             _ => new(members),
         };
 
+    /// <summary>
+    /// The same members for a group. If it is a shard, they prefer the leader that its founding would prefer. Otherwise
+    /// the restored node would keep the lead of all shards.
+    /// </summary>
+    /// <param name="group">The group's name.</param>
+    /// <param name="before">The members of its data. In an older backup, only their priorities show a shard.</param>
+    /// <param name="shards">The number of shards that is stored with the data, or 0.</param>
+    public NewMembers Spread(string group, ClusterConfiguration before, int shards) =>
+        ShardPlace.Of(group) is { } shard && (shards > 0 || HasPreferredLeader(before))
+        && MemberRules.FindProblem(Members) is null && Members.DistinctBy(one => one.Node).Count() == Members.Count
+            ? this with { Members = [.. ClusterConfiguration.Of(Members).PreferLeader(shard.Index).Members.Values] }
+            : this;
+
     /// <summary>The same members for a recovery, in which all but the survivor begin as learners.</summary>
     public NewMembers AsLearners() => Awaiting(Members, Math.Max(AwaitedVoters, Members.Count));
+
+    private static bool HasPreferredLeader(ClusterConfiguration members) =>
+        members.Members.Values.Where(one => one.Priority != Member.DefaultPriority).ToList()
+            is [{ Priority: Member.DefaultPriority + 1 }];
 
     private static NewMembers Awaiting(IReadOnlyList<Member> members, int expected) =>
         new(members, expected > 1 ? expected : 0);

@@ -184,7 +184,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <summary>Restores a state to an empty disk.</summary>
     /// <param name="snapshot">The result of <see cref="RecoveryEvents.Restore"/>.</param>
     /// <param name="write">Writes the image for the header of that snapshot.</param>
-    internal async Task<JournalReport> Restore(LedgerSnapshot snapshot, Action<Stream, SnapshotHeader> write)
+    /// <param name="shards">The number of shards that the backup has stored, or 0.</param>
+    internal async Task<JournalReport> Restore(
+        LedgerSnapshot snapshot, Action<Stream, SnapshotHeader> write, int shards = 0)
     {
         // Before the image is written: a node that has data may have an image with the same number. One that has only
         // been started, perhaps after an interrupted restore, has nothing to lose.
@@ -193,6 +195,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         if (hasData)
             throw new InvalidDataException(NotEmpty);
         var (folder, id) = (StoredNodes.Of(system.Settings.Config, settings), StoredNode.IdOf(group, settings.Node));
+        if (shards > 0 && ShardPlace.Of(group, shards) is { } shard)
+            await StoreCount(shard, folder).ConfigureAwait(false);
         folder?.BeginRestore(id, settings.Node);
         if (_images.StateFolder is { } state)
             DurableFile.DeleteFolder(state);    // of a node whose other files were deleted
@@ -203,12 +207,29 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         return report;
     }
 
+    /// <summary>The number of shards that the disk has stored for a set, or 0.</summary>
+    internal async Task<int> CountOf(string set) =>
+        await new StoredShardCount(system, settings, set).Read().ConfigureAwait(false) ?? 0;
+
+    /// <summary>Makes the disk demand the backup's number of shards. A start without data binds it to none.</summary>
+    private async Task StoreCount(ShardPlace shard, StoredNodes? folder)
+    {
+        var stored = await CountOf(shard.Name).ConfigureAwait(false);
+        if (shard.Differs(stored) && folder?.ListShards(shard.Name).Exists(one => one.Kind == StoredKind.Data) != false)
+            throw new InvalidDataException(
+                $"the backup is of one of {shard.Count} shards, and the data folder has a set of {stored}");
+        if (stored != shard.Count)
+            await new StoredShardCount(system, settings, shard.Name).Write(shard.Count).ConfigureAwait(false);
+    }
+
     private async Task<JournalReport> Restore(Backup backup, NewMembers members, DateTimeOffset? label)
     {
-        var now = DateTimeOffset.UtcNow;
+        // A program may restore a shard's backup under any name, to look at it. Then it is no part of a set.
+        var (now, shards) = (DateTimeOffset.UtcNow, backup.Group == group ? backup.Snapshot.Shards : 0);
+        members = members.Spread(group, backup.Configuration, shards);
         var snapshot = RecoveryEvents.Restore(backup.Snapshot, NewDisk(settings), members, now, label);
         WarnOfClock(backup.Configuration, now);
-        var report = await Restore(snapshot, RestoredImage.CopyOf(backup)).ConfigureAwait(false);
+        var report = await Restore(snapshot, RestoredImage.CopyOf(backup), shards).ConfigureAwait(false);
         system.Log.Info(
             "Restored {0} of group {1} in {2}, with the members {3}. At {4}, its indexes continue from {5}",
             settings.Node, group, StoredNodes.Of(system.Settings.Config, settings)?.Folder ?? settings.JournalPluginId,
@@ -269,14 +290,20 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     }
 
     /// <summary>Continues the group from this node's data, with members that may depend on it.</summary>
-    internal Task<JournalReport> Recover(
-        Func<Ledger, NewMembers> members, string note, Numbering numbering = default) => Change(ledger =>
+    internal async Task<JournalReport> Recover(
+        Func<Ledger, NewMembers> members, string note, Numbering numbering = default)
     {
-        var now = DateTimeOffset.UtcNow;
-        WarnOfClock(ledger.Configuration, now);
-        return RecoveryEvents.Of(
-            ledger, settings.Node, members(ledger), note, now, Random.Shared.NextInt64(), numbering);
-    });
+        // First, so that a folder that is in use or damaged is refused in the usual way.
+        if (ShardPlace.Of(group) is not null)
+            await Change(_ => []).ConfigureAwait(false);
+        var shards = ShardPlace.Of(group) is { } shard ? await CountOf(shard.Name).ConfigureAwait(false) : 0;
+        return await Change(ledger =>
+        {
+            var (now, next) = (DateTimeOffset.UtcNow, members(ledger).Spread(group, ledger.Configuration, shards));
+            WarnOfClock(ledger.Configuration, now);
+            return RecoveryEvents.Of(ledger, settings.Node, next, note, now, Random.Shared.NextInt64(), numbering);
+        }).ConfigureAwait(false);
+    }
 
     /// <summary>Writes to a journal that is readable to its end.</summary>
     private async Task<JournalReport> Change(

@@ -47,6 +47,11 @@ internal static class RecoveryEvents
         ];
     }
 
+    /// <summary>Whether a log ends with the entry of a recovery, so that its node has not led since.</summary>
+    public static bool EndsWithRecovery(Ledger ledger) => ledger.Log.LastIndex > ledger.Log.BaseIndex
+        && ClusterConfiguration.RestartsIn(ledger.Configuration.Epoch)
+            > ClusterConfiguration.RestartsIn(ledger.ConfigurationAt(ledger.Log.LastIndex - 1).Epoch);
+
     /// <summary>Creates the event that gives the members new addresses.</summary>
     /// <exception cref="InvalidDataException">The node knows no members, or not one of these.</exception>
     public static RecoveryForced Move(Ledger ledger, IReadOnlyList<Member> members, string note)

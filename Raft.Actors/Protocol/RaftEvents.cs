@@ -147,6 +147,9 @@ internal sealed record LedgerSnapshot(
 
     /// <summary>The history to which the disk belongs, or null.</summary>
     public JoinedHistory? History { get; init; }
+
+    /// <summary>In the backup of a shard: the number of shards. Otherwise, and before 0.5.0, it is 0.</summary>
+    public int Shards { get; init; }
 }
 
 /// <summary>What a node had before it gave up its state and its log.</summary>

@@ -174,6 +174,16 @@ internal static class DurableFile
         SyncFolderOf(from);
     }
 
+    /// <summary>Copies a folder with its content. Only its owner can use the copy.</summary>
+    public static void CopyFolder(string from, string to)
+    {
+        MakeFolder(to);
+        foreach (var inner in Directory.GetDirectories(from))
+            CopyFolder(inner, Path.Combine(to, Path.GetFileName(inner)));
+        foreach (var file in Directory.GetFiles(from))
+            Copy(file, Path.Combine(to, Path.GetFileName(file)));
+    }
+
     /// <summary>Deletes a folder with its content, if there is one.</summary>
     public static void DeleteFolder(string path)
     {
@@ -201,15 +211,6 @@ internal static class DurableFile
             Directory.CreateDirectory(path);
         made(path);
         SyncFolderOf(path);
-    }
-
-    private static void CopyFolder(string from, string to)
-    {
-        MakeFolder(to);
-        foreach (var inner in Directory.GetDirectories(from))
-            CopyFolder(inner, Path.Combine(to, Path.GetFileName(inner)));
-        foreach (var file in Directory.GetFiles(from))
-            Copy(file, Path.Combine(to, Path.GetFileName(file)));
     }
 
     private static void SyncFolderOf(string path) => NativeFiles.SyncFolder(FolderOf(path));

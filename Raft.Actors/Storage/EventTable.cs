@@ -154,10 +154,17 @@ internal sealed class EventTable : IDisposable
     {
         var highest = Highest(persistenceId);
         Begin();
-        Run("DELETE FROM event_journal WHERE persistence_id = @0 AND sequence_nr <= @1", persistenceId, to);
-        Run("DELETE FROM journal_metadata WHERE persistence_id = @0 AND sequence_nr <= @1", persistenceId, to);
+        DeleteRows(persistenceId, to);
         if (highest <= to)
             Run("INSERT INTO journal_metadata (persistence_id, sequence_nr) VALUES (@0, @1)", persistenceId, highest);
+        Commit();
+    }
+
+    /// <summary>Deletes an actor's events and its highest number, in one transaction. It then begins with 1.</summary>
+    public void Forget(string persistenceId)
+    {
+        Begin();
+        DeleteRows(persistenceId, long.MaxValue);
         Commit();
     }
 
@@ -184,6 +191,12 @@ internal sealed class EventTable : IDisposable
         Check(raw.sqlite3_bind_int(_insert, 6, serializerId));
         Check(raw.sqlite3_step(_insert));
         Check(raw.sqlite3_reset(_insert));
+    }
+
+    private void DeleteRows(string persistenceId, long to)
+    {
+        Run("DELETE FROM event_journal WHERE persistence_id = @0 AND sequence_nr <= @1", persistenceId, to);
+        Run("DELETE FROM journal_metadata WHERE persistence_id = @0 AND sequence_nr <= @1", persistenceId, to);
     }
 
     private int WrittenPages(bool reset)

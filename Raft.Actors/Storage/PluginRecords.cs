@@ -42,6 +42,9 @@ internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, s
     public Task DeleteEvents(long upTo) =>
         Ask<DeleteMessagesSuccess>(Journal, to => new DeleteMessagesTo(owner, upTo, to));
 
+    /// <summary>Deletes all events, and their highest number. Only a <see cref="SqliteJournal"/> can do that.</summary>
+    public Task Forget() => Ask<DeleteMessagesSuccess>(Journal, _ => new SqliteJournal.ForgetActor(owner));
+
     /// <summary>The latest snapshot, or null.</summary>
     public async Task<SelectedSnapshot?> Snapshot() =>
         (await AskStore<LoadSnapshotResult>(new LoadSnapshot(owner, SnapshotSelectionCriteria.Latest, long.MaxValue))

@@ -105,15 +105,20 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         }
 
         /// <summary>The records of a node. They are read only as far as the caller goes.</summary>
-        public IEnumerable<RaftEvent> Records(string id)
+        public IEnumerable<RaftEvent> Records(string id) => Select(id, table.Selection);
+
+        /// <summary>The changes of a node's members that an operator has forced.</summary>
+        public IEnumerable<RaftEvent> Recoveries(string id) => Select(id, "manifest = 'RF'");
+
+        public void Dispose() => connection.Dispose();
+
+        private IEnumerable<RaftEvent> Select(string id, string selection)
         {
             using var select = connection.Prepare(
-                $"SELECT manifest, payload FROM \"{table.Name}\" WHERE persistence_id = @0 AND {table.Selection}", 1);
+                $"SELECT manifest, payload FROM \"{table.Name}\" WHERE persistence_id = @0 AND {selection}", 1);
             using var rows = select.With(id).ExecuteReader();
             while (rows.Read())
                 yield return (RaftEvent)RaftCodec.Decode(rows.GetString(0), rows.GetFieldValue<byte[]>(1));
         }
-
-        public void Dispose() => connection.Dispose();
     }
 }

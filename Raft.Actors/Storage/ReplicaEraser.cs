@@ -8,7 +8,7 @@ namespace Raft.Actors.Storage;
 internal static class ReplicaEraser
 {
     /// <summary>The folders beside the database of the snapshots in which a replica has a folder.</summary>
-    private static readonly string[] Places = ["images", "state", "log", "damaged", "reset"];
+    public static readonly IReadOnlyList<string> Places = ["images", "state", "log", "damaged", "reset"];
 
     /// <summary>Erases a replica.</summary>
     /// <param name="system">The actor system of the plug-ins.</param>

@@ -57,6 +57,7 @@ public sealed class SqliteJournal : ActorBase
             case StoreWaiting: Store(); break;
             case CheckpointDue: Checkpoint(); break;
             case DeleteMessagesTo delete: Delete(delete, hasDeleted: false); break;
+            case ForgetActor forget: Forget(forget.PersistenceId); break;
             case ContinueShrink shrink: Delete(shrink.Request, hasDeleted: true); break;
             case ReplayMessages replay:
                 Store();                        // the actor may have stopped during its write, and starts again
@@ -226,6 +227,20 @@ public sealed class SqliteJournal : ActorBase
         }
     }
 
+    private void Forget(string persistenceId)
+    {
+        try
+        {
+            Events.Forget(persistenceId);
+            Sender.Tell(new DeleteMessagesSuccess(long.MaxValue), Self);
+        }
+        catch (Exception failure)
+        {
+            Close();
+            Sender.Tell(new DeleteMessagesFailure(failure, long.MaxValue), Self);
+        }
+    }
+
     /// <summary>Sends the next events to an actor that starts, and continues later if there are more.</summary>
     private void Replay(ReplayMessages request)
     {
@@ -265,6 +280,9 @@ public sealed class SqliteJournal : ActorBase
         _events?.Dispose();
         _events = null;
     }
+
+    /// <summary>Makes the journal look as if a stopped actor had never used it.</summary>
+    internal sealed record ForgetActor(string PersistenceId) : INoSerializationVerificationNeeded;
 
     // This message arrives after all writes that are in the mailbox already, so they all are in one transaction.
     private sealed class StoreWaiting

@@ -22,6 +22,12 @@ internal sealed class StoredNodes
     /// <summary>The full path of the folder.</summary>
     public string Folder => Path.GetDirectoryName(_tables[^1].File)!;
 
+    /// <summary>The full paths of the databases.</summary>
+    public IEnumerable<string> Files => _tables.Select(table => table.File).Distinct();
+
+    /// <summary>Whether both plug-ins are ours, so that these files have all of a node's data.</summary>
+    public bool IsComplete => _tables.Count == 2;
+
     /// <summary>A folder with the usual files.</summary>
     public static StoredNodes In(string folder) => new(
     [
@@ -53,28 +59,12 @@ internal sealed class StoredNodes
 
     /// <summary>The nodes with data or with an unfinished restore.</summary>
     /// <param name="group">Their group, in any letter case; null for all groups.</param>
-    public List<StoredNode> List(string? group = null)
-    {
-        var readers = new List<RecordTable.Reader>();
-        try
-        {
-            readers.AddRange(_tables.Select(table => table.Open()).OfType<RecordTable.Reader>());
-            var stored = readers.SelectMany(reader => reader.Ids(group)).Distinct().Order(StringComparer.Ordinal)
-                .Select(id => Read(id, readers)).OfType<StoredNode>().ToList();
-            return
-            [
-                .. stored.UnionBy(UnfinishedRestores(), one => one.Id).Where(one => group is null || one.IsOf(group)),
-            ];
-        }
-        catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
-        {
-            return [new StoredNode(e is SqliteException ? e.Message : "no access", null, StoredKind.Unreadable)];
-        }
-        finally
-        {
-            readers.ForEach(reader => reader.Dispose());
-        }
-    }
+    public List<StoredNode> List(string? group = null) =>
+        List(group, findsRecoveries: false).FindAll(one => group is null || one.IsOf(group));
+
+    /// <summary>The same for the shards of a set, each with its latest epoch.</summary>
+    public List<StoredNode> ListShards(string name) =>
+        List(name, findsRecoveries: true).FindAll(one => one.IsShardOf(name));
 
     /// <summary>
     /// What an empty node has to know: its group's nodes in this folder, and its own data one level off. That happens
@@ -103,15 +93,40 @@ internal sealed class StoredNodes
     /// <summary>Records that the restored snapshot is durable.</summary>
     public void EndRestore(string id) => DurableFile.Delete(MarkerOf(id));
 
-    private static StoredNode? Read(string id, List<RecordTable.Reader> readers)
+    private static StoredNode? Read(string id, List<RecordTable.Reader> readers, bool findsRecoveries)
     {
         try
         {
-            return StoredNode.Of(id, readers.SelectMany(reader => reader.Records(id)));
+            var node = StoredNode.Of(id, readers.SelectMany(reader => reader.Records(id)));
+            return node is null || !findsRecoveries ? node : node with
+            {
+                Epoch = readers.SelectMany(reader => reader.Recoveries(id)).Select(StoredNode.EpochOf)
+                    .Prepend(node.Epoch).MaxBy(ClusterConfiguration.RestartsIn),
+            };
         }
         catch (SerializationException)
         {
             return new StoredNode(id, null);    // a damaged record, or one of a newer version
+        }
+    }
+
+    private List<StoredNode> List(string? prefix, bool findsRecoveries)
+    {
+        var readers = new List<RecordTable.Reader>();
+        try
+        {
+            readers.AddRange(_tables.Select(table => table.Open()).OfType<RecordTable.Reader>());
+            var stored = readers.SelectMany(reader => reader.Ids(prefix)).Distinct().Order(StringComparer.Ordinal)
+                .Select(id => Read(id, readers, findsRecoveries)).OfType<StoredNode>().ToList();
+            return [.. stored.UnionBy(UnfinishedRestores(), one => one.Id)];
+        }
+        catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
+        {
+            return [new StoredNode(e is SqliteException ? e.Message : "no access", null, StoredKind.Unreadable)];
+        }
+        finally
+        {
+            readers.ForEach(reader => reader.Dispose());
         }
     }
 

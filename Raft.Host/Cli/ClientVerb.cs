@@ -53,18 +53,24 @@ internal abstract class ClientVerb : Verb
     /// <summary>Whether it needs no key-value store, and so works on an embedded group too.</summary>
     protected virtual bool IsForAnyGroup => false;
 
+    /// <summary>Whether it also works on all shards of a set.</summary>
+    protected virtual bool IsForSets => false;
+
+    /// <summary>The set that <c>--group</c> names, or null.</summary>
+    protected EmbeddedSet? Set { get; private set; }
+
     /// <summary>The default of <c>--timeout</c>.</summary>
     protected virtual string DefaultTimeout => "5s";
 
     /// <summary>Whether the nodes are those of an application.</summary>
-    protected bool IsEmbedded => _embedded is not null;
+    protected bool IsEmbedded => _embedded is not null || Set is not null;
 
-    /// <summary>The name of the application's group; null for the store.</summary>
-    protected string? EmbeddedName => _embedded?.Name;
+    /// <summary>The name of the application's group or set; null for the store.</summary>
+    protected string? EmbeddedName => _embedded?.Name ?? Set?.Name;
 
     protected Option<string?> GroupOption { get; } = new("--group")
     {
-        Description = "A group of an application. --nodes is then the address of its MapRaft",
+        Description = "A group of an application, or its set of shards. --nodes is then the address of its MapRaft",
         HelpName = "NAME",
     };
 
@@ -122,7 +128,14 @@ internal abstract class ClientVerb : Verb
             throw new UsageException(
                 $"this command is for the key-value store, and {name} is a group of an application");
         (_embedded, var why) = await EmbeddedGroup.Find(client, roots, name, cancel);
-        return why is null ? null : Fail(line, why);
+        if (why is null)
+            return null;
+        // The exact name of a group wins, so a set is looked for only after an application has denied the group.
+        Set = why.Status == HttpStatusCode.BadRequest ? await EmbeddedSet.Find(client, roots, name, cancel) : null;
+        return Set is null ? Fail(line, why)
+            : IsForSets ? null
+            : throw new UsageException(
+                $"{name} is a set of {Set.Count} shards, and this command is for one group, such as --group {name}-1");
     }
 
     /// <summary>Only the first of the nodes.</summary>
@@ -145,10 +158,15 @@ internal abstract class ClientVerb : Verb
         return ParseNodes(value ?? (string.IsNullOrWhiteSpace(usual) ? DemoNodes : usual));
     }
 
-    /// <summary>How long to try.</summary>
-    protected TimeSpan TimeoutOf(ParseResult line) => Durations.TryParse(line.GetValue(_timeout)!, out var timeout)
+    /// <summary>How long to try. A request to a set covers several shards, so its default is longer.</summary>
+    protected TimeSpan TimeoutOf(ParseResult line) => Set is not null && line.GetResult(_timeout)?.Implicit != false
+        ? TimeSpan.FromSeconds(30)
+        : TimeoutOf(line.GetValue(_timeout)!);
+
+    /// <summary>Reads a value of <c>--timeout</c>.</summary>
+    internal static TimeSpan TimeoutOf(string text) => Durations.TryParse(text, out var timeout)
         ? timeout
-        : throw new UsageException($"--timeout {line.GetValue(_timeout)}: must be a time such as 500ms or 2s");
+        : throw new UsageException($"--timeout {text}: must be a time such as 500ms or 2s");
 
     /// <summary>The path of a key, with special characters escaped.</summary>
     internal static string PathOf(string key) => "/v1/kv/" + Uri.EscapeDataString(key);

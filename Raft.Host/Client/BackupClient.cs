@@ -31,10 +31,35 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
             var members = await cluster.Get("/v1/members" + consistency, cancel);
             if (members is not { Ok: true, From: { } node })
                 return members;
-            var answer = await Download(node, consistency, target, cancel);
+            // An application takes the backup in whichever process gets the request, so that one must catch up.
+            var answer = cluster.IsEmbedded
+                ? await Download(node, EmbeddedGroup.Above(node.Address), consistency, target, cancel)
+                : await Download(node, node.Address, "", target, cancel);
             if (answer.Status != HttpStatusCode.ServiceUnavailable || attempt == MaxAttempts)
                 return answer with { From = answer.From ?? node };
         }
+    }
+
+    /// <summary>Writes the backup of a shard to a file, from the first process that can take it.</summary>
+    /// <param name="paths">The shard's path in each process.</param>
+    /// <param name="consistency">The query of a read.</param>
+    /// <param name="target">Gets the bytes. It must be able to seek.</param>
+    /// <param name="cancel">Cancels the download.</param>
+    /// <returns>A success, or the problem of the first process.</returns>
+    public async Task<HttpAnswer> SaveShard(
+        IEnumerable<Uri> paths, string consistency, Stream target, CancellationToken cancel)
+    {
+        HttpAnswer? first = null;
+        foreach (var path in paths)
+        {
+            target.SetLength(0);
+            var answer = await Download(new NodeView(path, null, null, false), path, consistency, target, cancel);
+            if (answer.Ok)
+                return answer;
+            first ??= answer;
+        }
+
+        return first!;
     }
 
     private static NodeView SenderOf(HttpResponseMessage answer, NodeView asked) =>
@@ -42,11 +67,9 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
             ? asked with { Status = status with { Node = names.First() } }
             : asked;
 
-    private async Task<HttpAnswer> Download(NodeView node, string consistency, Stream target, CancellationToken cancel)
+    private async Task<HttpAnswer> Download(
+        NodeView node, Uri address, string query, Stream target, CancellationToken cancel)
     {
-        // An application takes the backup in whichever process gets the request, so that one must catch up.
-        var (address, query) =
-            cluster.IsEmbedded ? (EmbeddedGroup.Above(node.Address), consistency) : (node.Address, "");
         var (answer, refusal) = await cluster.Open(
             address, "/v1/backup" + query, "application/octet-stream", cancel, isSlow: true,
             (InspectionApi.FormatHeader, "2"));

@@ -136,9 +136,15 @@ public sealed class ClusterClient : IDisposable
     /// <param name="method">GET, or POST for a request about that node only.</param>
     /// <param name="pathAndQuery">What to ask.</param>
     /// <param name="cancel">Cancels the request.</param>
-    public async Task<HttpAnswer> Ask(Uri node, HttpMethod method, string pathAndQuery, CancellationToken cancel)
+    public Task<HttpAnswer> Ask(Uri node, HttpMethod method, string pathAndQuery, CancellationToken cancel) =>
+        Ask(node, method, pathAndQuery, null, cancel);
+
+    /// <summary>Sends a request with a body, or with null none, to one node, once.</summary>
+    internal async Task<HttpAnswer> Ask(
+        Uri node, HttpMethod method, string pathAndQuery, HttpContent? body, CancellationToken cancel)
     {
         using var request = Request(method, Target(node, pathAndQuery, _timeout), null, null);
+        request.Content = body ?? request.Content;
         return await Attempt(request, pathAndQuery, _timeout, cancel)
             ?? (await GetStatus(node, FirstAnswerTimeout, cancel)).Denied       // such as an untrusted certificate
             ?? HttpAnswer.Unavailable($"no node is running at {RootOf(node)}");

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
@@ -45,8 +46,13 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
         ClusterClient client, IReadOnlyList<Uri> roots, CancellationToken cancel)
     {
         var answers = await AskAll(client, roots, "/v1/groups", cancel);
-        var lists = answers.Where(answer => answer.Ok).Select(answer => NamesIn(answer.Body));
-        return (lists.FirstOrDefault(names => names?.Count > 0), Explain(answers, roots));
+        var names = answers.Where(answer => answer.Ok).Select(answer => NamesIn(answer.Body))
+            .FirstOrDefault(names => names?.Count > 0);
+        // Shards count as their set, and the list has only the first of many.
+        if (names?.Exists(name => ShardPlace.Of(name) is not null) == true
+            && await EmbeddedSet.List(client, roots, cancel) is [var (sets, groups), ..])
+            names = [.. groups, .. sets.Select(set => set.Name)];
+        return (names, Explain(answers, roots));
     }
 
     /// <summary>The names in a list of groups; null if the body is something else.</summary>

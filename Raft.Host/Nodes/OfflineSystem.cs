@@ -70,6 +70,9 @@ internal sealed class OfflineSystem : IAsyncDisposable
         throw new UsageException(refusal.Message);
     }
 
+    /// <summary>The same node's replica of another group in the folder, such as a shard.</summary>
+    public OfflineNode NodeOf(string group) => new(_system, group, Plan.Raft);
+
     /// <summary>Reads the node's journal.</summary>
     /// <exception cref="UsageException">It has nothing of this node, but the data of others.</exception>
     public async Task<JournalReport> Read(Action<JournalRecord> each)

@@ -46,6 +46,10 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
         (Embedded is null ? StoredNodes.In(Folder) : StoredNodes.Of(Embedded, Raft))
             ?.ListAround(Group, Raft.Node) ?? [];
 
+    /// <summary>What an application's folder has of the shards of a set. This changes nothing.</summary>
+    public List<StoredNode> StoredShards(string set) =>
+        (Embedded is null ? null : StoredNodes.Of(Embedded, Raft))?.ListShards(set) ?? [];
+
     /// <summary>Whether its folder has its data. This changes nothing.</summary>
     public bool HasData() =>
         Stored().Exists(one =>

@@ -88,6 +88,7 @@ internal sealed record TopBody(DateTimeOffset At, IReadOnlyList<TopRow> Nodes);
 
 /// <summary>Writes the rows without reflection.</summary>
 [JsonSerializable(typeof(TopBody))]
+[JsonSerializable(typeof(SetTopBody))]
 internal sealed partial class TopJson : JsonSerializerContext
 {
     /// <summary>The context to use.</summary>

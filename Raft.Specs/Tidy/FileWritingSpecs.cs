@@ -46,6 +46,7 @@ public sealed class FileWritingSpecs
         // These files end with their process.
         ("/FileLock.cs", [.. Opens, "NativeFiles::TryLock"]), ("/PluginImages.cs", [.. Opens, .. Deletes]),
         ("/OfflineNode.cs", [.. Folders, .. Deletes, "File::Copy"]), ("/LatestRecords.cs", Sqlite),
+        ("/RestoreApi.cs", [.. Opens, .. Deletes]),
         ("/SpoolFolder.cs", [.. Opens, .. Deletes]), ("Raft.Host/Bench/", Changes), ("Raft.Host/Demo/", Changes),
         // The logs of exercises
         ("Raft.Host/Course/Lab/", Changes),

@@ -4,11 +4,13 @@ import { askWithToken, showTokenButton } from "./access.js";
 import { byId, count, el } from "./dom.js";
 import { PagedList } from "./list.js";
 import { problemLine } from "./problems.js";
+import { showSets } from "./sets.js";
 
 const KINDS = { machine: "RaftMachine", journal: "journal" };
 
 await askWithToken("v1/groups?count=1").catch(() => null);
 showTokenButton();
+showSets(byId("sets"));
 const list = new PagedList(byId("groups"));
 list.open({
   url: "v1/groups",

@@ -14,11 +14,12 @@ namespace Raft.AspNetCore;
 
 /// <summary>
 /// The routes of <c>MapRaft</c>. A group has those of the store below <c>groups/NAME</c>, for the node of this process,
-/// and again below <c>groups/NAME/nodes/MEMBER</c> for each member.
+/// and again below <c>groups/NAME/nodes/MEMBER</c> for each member. A set of shards has its own below
+/// <c>sets/NAME</c>.
 /// </summary>
 internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess access)
 {
-    private const string Group = "/groups/{group}", Member = Group + "/nodes/{member}";
+    private const string Group = "/groups/{group}", Member = Group + "/nodes/{member}", Set = "/sets/{set}";
 
     private readonly ProcessGroups _groups = new(services);
     private readonly ContentsApi _contents = new();
@@ -36,7 +37,12 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             "This is an application with embedded groups, and not the key-value store. Name one with --group.")));
         AddForGroup(routes, Group, "GET", "/v1/dashboard", onlyLooks: true, Describe);
         AddForGroup(routes, Group, "GET", "/v1/activity", onlyLooks: true, ActivityApi.Serve);
-        foreach (var route in AdminRoute.OfAnyNode.Append(AdminRoute.Backup).Append(AdminRoute.Events))
+        AddForGroup(routes, Group, "GET", AdminRoute.Backup.Path, onlyLooks: false, (site, context) =>
+            site.Group is { Link.Shard: not null, Own.IsElsewhere: true }
+                ? SetsApi.NoReplica(context, site.Group.Name)
+                : AdminRoute.Backup.Serve(site, context));
+        AddForGroup(routes, Group, "POST", RestoreApi.Route, onlyLooks: false, RestoreApi.Serve);
+        foreach (var route in AdminRoute.OfAnyNode.Append(AdminRoute.Events))
             AddForGroup(routes, Group, route.Method, route.Path, route.OnlyLooks, route.Serve);
         foreach (var route in AdminRoute.OfAnyNode)
             AddForGroup(routes, Member, route.Method, route.Path, route.OnlyLooks, route.Serve);
@@ -49,6 +55,11 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
 
         foreach (var (method, path, serve) in _contents.Routes)
             AddForGroup(routes, Group, method, path, onlyLooks: false, serve);
+        Add(routes, "GET", "/v1/sets", onlyLooks: true, (context, _) => _groups.All().Any()
+            ? context.Response.WriteAsJsonAsync(_groups.Names(), SetJson.Bodies.SetsBody)
+            : NoNode(context));
+        foreach (var (method, path, onlyLooks, serve) in SetsApi.All)
+            AddForSet(routes, method, path, onlyLooks, serve);
     }
 
     private static Task Describe(GroupSite site, HttpContext context) => context.Response.WriteAsJsonAsync(
@@ -73,6 +84,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         return new JsonObject
         {
             ["name"] = group.Name,
+            ["set"] = group.Link.Shard?.Name,
             ["kind"] = GroupSite.KindOf(group),
             ["node"] = group.Settings.Node.Value,
             ["role"] = group.Stopped.IsCompleted ? "stopped" : role?.Role.ToString().ToLowerInvariant(),
@@ -130,6 +142,16 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             : Problems.NoAnswer(context, $"{group.Settings.Node} knows no member {member} of the group {name}.");
     });
 
+    private void AddForSet(
+        IEndpointRouteBuilder routes, string method, string path, bool onlyLooks,
+        Func<SetsApi, HttpContext, Task> serve) => Add(routes, method, Set + path, onlyLooks, (context, isAdmin) =>
+    {
+        var name = (string)context.Request.RouteValues["set"]!;
+        return _groups.Names().Items.FirstOrDefault(set => set.Name == name) is { } found
+            ? serve(new SetsApi(_groups, found, isAdmin), context)
+            : NoGroup(context, name, "set");
+    });
+
     // Behind a load balancer, the next request may reach a process that has a node.
     private static Task NoNode(HttpContext context)
     {
@@ -137,10 +159,14 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         return Problems.NoAnswer(context, "This process has no node of any group. Ask one that has a data folder.");
     }
 
-    private Task NoGroup(HttpContext context, string name) =>
-        _groups.All().Select(group => group.Name).Order(StringComparer.Ordinal).ToList() is [_, ..] others
-            ? Problems.NotFound(context, $"This process has no group '{name}'. It has {string.Join(", ", others)}.")
+    private Task NoGroup(HttpContext context, string name, string kind = "group")
+    {
+        var (sets, groups) = _groups.Names();
+        List<string> others = [.. groups, .. sets.Select(set => $"the set {set.Name} of {set.Shards} shards")];
+        return others.Count > 0
+            ? Problems.NotFound(context, $"This process has no {kind} '{name}'. It has {string.Join(", ", others)}.")
             : NoNode(context);
+    }
 
     /// <summary>Each route passes here, so none can lack a check.</summary>
     private void Add(
@@ -156,7 +182,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             }
             finally
             {
-                if (!OtherSites.IsReadOnly(method) || path == Group + AdminRoute.Backup.Path)
+                if (!OtherSites.IsReadOnly(method) || path.EndsWith(AdminRoute.Backup.Path, StringComparison.Ordinal))
                     access.LogChange(OperatorAccess.UserOf(context), method, context.Request.Path, status);
             }
         });

@@ -21,8 +21,10 @@ internal sealed class MemberClients
     private MemberClients(RaftGroup group) => _group = group;
 
     /// <summary>The members as this node knows them. One without data has only those of its settings.</summary>
-    public ClusterConfiguration Members =>
-        _group.Link.Members is { Members.IsEmpty: false } known ? known : _group.Settings.ListedMembers;
+    public ClusterConfiguration Members => (_group.Own.IsElsewhere ? Heard : null) ?? ShardKeeper.MembersOf(_group);
+
+    /// <summary>For a node that is no member: the members according to one of them, or null.</summary>
+    public ClusterConfiguration? Heard { get; set; }
 
     public static MemberClients Of(RaftGroup group) => Known.GetValue(group, static one => new(one));
 

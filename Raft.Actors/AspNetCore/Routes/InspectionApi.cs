@@ -95,9 +95,7 @@ internal sealed class InspectionApi(AdminSite site)
         var cancel = site.BeginBackup(context);
         await Answer(context, async _ =>
         {
-            if (await site.Node.CatchUp(freshness, timeout, cancel) is { } behind)
-                throw new TimeoutException(behind);
-            using var backup = await TakeBackup(timeout, cancel);
+            using var backup = await FreshBackup(freshness, timeout, cancel);
             context.Response.Headers["X-Raft-Index"] = backup.Index.ToString(CultureInfo.InvariantCulture);
             // Clients of the first version know only the first format.
             var isFirst = backup.FitsFirstFormat && context.Request.Headers[FormatHeader] != "2";
@@ -107,6 +105,13 @@ internal sealed class InspectionApi(AdminSite site)
                 : backup.WriteTo(context.Response.Body, Begin, cancel));
         });
     }
+
+    /// <summary>Waits until the node is as fresh as asked, and takes its backup.</summary>
+    /// <exception cref="TimeoutException">It is not, or it makes no progress.</exception>
+    public async Task<Backup> FreshBackup(Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
+        await site.Node.CatchUp(freshness, timeout, cancel) is { } behind
+            ? throw new TimeoutException(behind)
+            : await TakeBackup(timeout, cancel);
 
     /// <summary>
     /// A node needs long to write a large state, and the time limit is for progress: while it writes, it reports its

@@ -19,10 +19,16 @@ internal static class MemberProblems
     /// <param name="known">The status of one node, which takes the place of its answer in the round.</param>
     public static async Task<IReadOnlyList<GroupProblem>> Of(RaftGroup group, NodeStatus known)
     {
-        var others = await Known.GetValue(group, static one => new(one.Time, () => Round(one))).Latest(default);
-        return group.Judge.Of([.. others.Prepend(group.KnownStatus()).Prepend(known).OfType<NodeStatus>()
-            .DistinctBy(status => status.Node)]);
+        var others = await Answers(group);
+        return group.Judge.Of([.. others.Prepend(group.KnownStatus()).Prepend(known).DistinctBy(one => one.Node)]);
     }
+
+    /// <summary>The status of each other member that answers.</summary>
+    public static async Task<List<NodeStatus>> Answers(RaftGroup group) =>
+    [
+        .. (await Known.GetValue(group, static one => new(one.Time, () => Round(one))).Latest(default))
+            .OfType<NodeStatus>(),
+    ];
 
     private static async Task<NodeStatus?> Ask(MemberClients clients, NodeId member)
     {

@@ -42,6 +42,13 @@ internal static class Reconfiguration
         };
     }
 
+    /// <summary>Puts one member in the place of another, which votes until the new one has caught up.</summary>
+    public static ChangeMembership Replace(ClusterConfiguration now, NodeId former, Member next, bool votes)
+    {
+        var added = With(now, next, votes);
+        return new([.. added.Members.Where(m => m.Node != former)], [.. added.Voters.Where(node => node != former)]);
+    }
+
     /// <summary>Aborts a change that waits for a learner. The voters and learners stay the same.</summary>
     public static ChangeMembership Abort(ClusterConfiguration now) => new([.. now.Members.Values], [.. now.Voters]);
 

@@ -17,6 +17,7 @@ internal static class AdminCodec
         Format.Message<LogPage>("MP", Write, ReadPage),
         Format.Message<GetStateHash>("MG", (to, get) => to.Number(1, get.Index), ReadGetHash),
         Format.Message<StateHash>("MX", Write, ReadHash),
+        .. ShardCodec.Formats,
     ];
 
     private static void Write(WireWriter to, ChangeMembership change)

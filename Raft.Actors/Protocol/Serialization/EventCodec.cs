@@ -219,6 +219,7 @@ internal static class EventCodec
 
         to.Number(16, ledger.IsFromLeader ? 1 : 0);
         HistoryCodec.Write(to, 20, ledger.History);
+        to.Number(21, ledger.Shards);
     }
 
     private static void Write(WireWriter to, HighWaterMark mark)
@@ -306,7 +307,7 @@ internal static class EventCodec
         long? changesSince = null;
         JoinedHistory? history = null;
         long lostTerm = 0, lostIndex = 0, lostCommitted = 0;
-        var isFromLeader = false;
+        var (isFromLeader, shards) = (false, 0);
         var lostMembers = ClusterConfiguration.Empty;
         while (from.Next())
         {
@@ -329,6 +330,7 @@ internal static class EventCodec
                 case 15: lostMembers = LogCodec.ReadConfiguration(from.Message()); break;
                 case 16: isFromLeader = from.Flag(); break;
                 case 20: history = HistoryCodec.ReadJoined(from.Message()); break;
+                case 21: shards = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
@@ -347,6 +349,7 @@ internal static class EventCodec
             LeaseMs = leaseMs,
             ChangesSince = changesSince,
             IsFromLeader = isFromLeader,
+            Shards = shards,
             History = history,
             Lost = lostCommitted == 0 ? null : new LostState(lostTerm, lostIndex, lostCommitted, lostMembers),
         };

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Client;
+using Raft.Host.Configuration;
 
 namespace Raft.Host.Cli;
 
@@ -26,6 +27,13 @@ internal sealed class AddVerb : MembershipVerb
         HelpName = "N",
     };
 
+    private readonly Option<string?> _replace = new("--replace")
+    {
+        Description = "For a set of shards: take over this member's shards, with its roles and priorities, and remove "
+            + "it. After a lost disk, name NODE itself",
+        HelpName = "MEMBER",
+    };
+
     public AddVerb()
         : base(
             "add",
@@ -33,19 +41,32 @@ internal sealed class AddVerb : MembershipVerb
                 + "disk, this replaces the disk.",
             "raft add node-4 127.0.0.1:9004             # it runs with --join",
             "raft add node-4 127.0.0.1:9004 --learner   # a copy without a vote",
-            "raft add node-4 127.0.0.1:9004 --timeout 1m   # for a long log")
+            "raft add node-4 127.0.0.1:9004 --timeout 1m   # for a long log",
+            "raft add node-4 10.0.0.4:9101 --replace node-1 --nodes shop:8101/raft --group bank   # for all its shards")
     {
         Add(_node);
         Add(_address);
         Add(_learner);
         Add(_priority);
+        Add(_replace);
     }
+
+    protected override bool IsForSets => true;
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);
         var (node, role) = (line.GetValue(_node)!, line.GetValue(_learner) ? "learner" : "voter");
         var address = HostNames.WithPortInAscii(line.GetValue(_address)!);
+        if (Set is { } set)
+        {
+            var (given, priority) = (line.GetValue(_learner) ? role : null, line.GetValue(_priority));
+            return await ChangeSet(
+                line, set, node, new(node, address, given, priority, line.GetValue(_replace)), cancel);
+        }
+
+        if (line.GetValue(_replace) is not null)
+            throw new UsageException("--replace is for a set of shards. For one group, use raft add and raft remove");
         var member = new MemberBody(node, address, role, line.GetValue(_priority));
         var before = new ClusterView(await cluster.GetStatus(cancel)).Find(node);
         var answer = await SetMember(cluster, member, cancel);

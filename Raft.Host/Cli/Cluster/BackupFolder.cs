@@ -7,7 +7,7 @@ namespace Raft.Host.Cli;
 
 /// <summary>
 /// A folder of backups. Each is named by its time, but a clock may be wrong, and a node may be behind: the term and the
-/// index in a file say which backup is later.
+/// index in a file say which backup is later. The backup of a set is earlier only if that holds for every shard.
 /// </summary>
 /// <param name="path">The folder.</param>
 /// <param name="keep">How many are kept.</param>
@@ -35,23 +35,34 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
     /// <returns>The number of backups of other histories.</returns>
     public int Trim(string newest)
     {
-        if (RecordOf(newest) is not { } latest)
+        if (RecordsOf(newest) is not { } latest)
             return 0;
         // The backups of a group that version 0.4.0 has written lack its name.
         var isOurs = Directory.EnumerateFiles(path, Start + _end)
             .Union(Directory.EnumerateFiles(path, Start + Extension))
             .Where(file => Path.GetFileName(file) != Path.GetFileName(newest))
-            .Select(file => (File: file, Record: RecordOf(file)))
-            .Where(backup => backup.Record is not null)
-            .ToLookup(backup => HaveOneHistory(latest, backup.Record!), b => (b.File, b.Record!.Snapshot));
+            .Select(file => (File: file, Records: RecordsOf(file)!))
+            .Where(backup => backup.Records is not null)
+            .ToLookup(backup => backup.Records.Count == latest.Count
+                && latest.Zip(backup.Records, HaveOneHistory).All(Holds));
         var earlier = isOurs[true]
-            .Where(b => b.Snapshot.Index <= latest.Snapshot.Index && b.Snapshot.Term <= latest.Snapshot.Term)
-            .OrderByDescending(backup => (backup.Snapshot.Term, backup.Snapshot.Index))
+            .Where(backup => latest.Zip(backup.Records, IsNotBehind).All(Holds))
+            .OrderByDescending(backup => Sum(backup.Records, header => header.Term))
+            .ThenByDescending(backup => Sum(backup.Records, header => header.Index))
             .ThenByDescending(backup => backup.File, StringComparer.Ordinal);
         foreach (var (file, _) in earlier.Skip(keep - 1))
             File.Delete(file);
         return isOurs[false].Count(other => other.File.EndsWith(_end, StringComparison.Ordinal));
+
+        static bool Holds(bool ofShard) => ofShard;
     }
+
+    private static bool IsNotBehind(LedgerSnapshot next, LedgerSnapshot before) =>
+        before.Snapshot.Index <= next.Snapshot.Index && before.Snapshot.Term <= next.Snapshot.Term;
+
+    // After a restore, the indexes of a thousand shards can add up to more than a long.
+    private static decimal Sum(List<LedgerSnapshot> records, Func<SnapshotHeader, long> part) =>
+        records.Sum(record => (decimal)part(record.Snapshot));
 
     /// <summary>
     /// A restore and a recovery begin a new history, and the earlier backups may have the only copy of the writes that
@@ -70,12 +81,15 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
             backup.Snapshot.Configuration.Members.Values.Select(member => member.Incarnation).Where(disk => disk != 0);
     }
 
-    private static LedgerSnapshot? RecordOf(string file)
+    /// <summary>The record of a backup, or one for each shard of a set; null for any other file.</summary>
+    private static List<LedgerSnapshot>? RecordsOf(string file)
     {
         try
         {
             using var backup = File.OpenRead(file);
-            return Backup.RecordOf(backup);
+            return SetBackup.Begins(backup)
+                ? [.. SetBackup.Open(backup).Parts.Select(part => part.Record)]
+                : [Backup.RecordOf(backup)];
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
             or InvalidDataException)

@@ -37,6 +37,7 @@ internal sealed class BackupVerb : ClientVerb
             "raft backup monday.raft    # prints: monday.raft holds everything up to 812, from node-1",
             "raft backup backups --keep 24   # a new file in the folder backups; the oldest are deleted",
             "raft backup backups --keep 24 --every 1h",
+            "raft backup bank.raft --nodes shop:8101/raft --group bank   # a group, or all shards of a set",
             "raft backup last.raft --consistency stale   # without a leader: what one node has",
             "raft restore monday.raft --config hocon/node-1.conf   # on one node of a new cluster")
     {
@@ -47,6 +48,8 @@ internal sealed class BackupVerb : ClientVerb
     }
 
     protected override bool IsForAnyGroup => true;
+
+    protected override bool IsForSets => true;
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
@@ -104,8 +107,10 @@ internal sealed class BackupVerb : ClientVerb
         {
             using var cluster = Cluster(line);
             using var output = new DurableFile.UnfinishedFile(file, replaces: false);
-            var answer = await new BackupClient(cluster, TimeoutOf(line)).Save(
-                _consistency.Query(line), output.Stream, cancel);
+            var client = new BackupClient(cluster, TimeoutOf(line));
+            if (Set is { } set)
+                return await SaveSet(line, set, client, file, output, cancel);
+            var answer = await client.Save(_consistency.Query(line), output.Stream, cancel);
             if (!answer.Ok)
                 return Refused(line, answer);
             // Check the backup before it gets its name: the transfer may have damaged it.
@@ -124,6 +129,38 @@ internal sealed class BackupVerb : ClientVerb
             WriteError(line, $"{file}: {broken.Message}");
             return ExitCode.Unavailable;
         }
+    }
+
+    /// <summary>The file gets its name only with all shards, so an interrupted backup leaves none.</summary>
+    private async Task<int> SaveSet(
+        ParseResult line, EmbeddedSet set, BackupClient client, string file, DurableFile.UnfinishedFile output,
+        CancellationToken cancel)
+    {
+        var writer = new SetBackup.Writer(output.Stream, set.Name, set.Count);
+        var progress = new ShardProgress(line, "saved", set.Count);
+        foreach (var (done, shard) in set.Shards.Index())
+        {
+            progress.Report(done);
+            using var part = new DurableFile.UnfinishedFile(file, replaces: false);
+            var answer = await client.SaveShard(set.PathsOf(shard), _consistency.Query(line), part.Stream, cancel);
+            if (!answer.Ok)
+                return Refused(line, answer with
+                {
+                    Problem = answer.Problem with
+                    {
+                        Detail = $"no backup was written, because {shard} has none: {answer.Problem.Detail}",
+                    },
+                });
+            using var backup = Checked(part.Stream);
+            await writer.Add(backup, cancel);
+        }
+
+        var written = SetBackup.Open(output.Stream);
+        output.Publish();
+        line.InvocationConfiguration.Output.WriteLine(WantsJson(line)
+            ? VerifyVerb.JsonOf(file, written).ToJsonString()
+            : $"{file} holds all {set.Count} shards of {set.Name}");
+        return ExitCode.Done;
     }
 
     private static Backup Checked(Stream received)

@@ -1,4 +1,6 @@
+using System.CommandLine;
 using System.Text.Json;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 
@@ -22,6 +24,31 @@ internal abstract class MembershipVerb(string name, string description, params s
         Confirmed(
             cluster.Write(HttpMethod.Delete, "/v1/members/" + Uri.EscapeDataString(node), null, null, cancel), node,
             role: null);
+
+    /// <summary>Changes the members of all shards of a set, prints one summary, and returns the exit code.</summary>
+    /// <param name="line">The command line.</param>
+    /// <param name="set">The set.</param>
+    /// <param name="node">The member.</param>
+    /// <param name="wanted">How to add it; null to remove it.</param>
+    /// <param name="cancel">Cancels the requests.</param>
+    protected async Task<int> ChangeSet(
+        ParseResult line, EmbeddedSet set, string node, SetMemberBody? wanted, CancellationToken cancel)
+    {
+        using var cluster = Cluster(line);
+        var progress = new ShardProgress(line, "worked on", set.Count);
+        var (outcome, refusal) = await set.Change(cluster, node, wanted, progress.Report, cancel);
+        if (refusal is not null)
+            return Fail(line, refusal);
+        var code = outcome.Items.Any(shard => shard.Outcome == ShardChangeBody.Failed) ? ExitCode.Unknown
+            : outcome.Items.All(shard => shard.Outcome == ShardChangeBody.Skipped) ? ExitCode.NotFound
+            : ExitCode.Done;
+        if (code != ExitCode.Done)
+            WriteError(line, outcome.Summary);
+        if (WantsJson(line) || code == ExitCode.Done)
+            line.InvocationConfiguration.Output.WriteLine(
+                WantsJson(line) ? JsonSerializer.Serialize(outcome, SetJson.Bodies.SetChangeBody) : outcome.Summary);
+        return code;
+    }
 
     private static byte[] BodyOf(MemberBody member) =>
         JsonSerializer.SerializeToUtf8Bytes(member, ApiJson.Bodies.MemberBody);

@@ -11,14 +11,8 @@ internal static class ProblemLines
     /// <param name="nodes">The value of <c>--nodes</c>, which the commands need too; or null.</param>
     public static IEnumerable<string> Of(ClusterView view, string? nodes)
     {
-        foreach (var problem in view.Problems)
-        {
-            var member = problem.Member is { } name ? $"{name}: " : "";
-            yield return $"{problem.Severity} [{problem.Code}] {member}{problem.Message}";
-            yield return $"  {problem.Remedy}";
-            if (problem.Command is ['r', 'a', 'f', 't', .. var rest])
-                yield return $"    {ProgramName.Typed}{rest}{(nodes is null ? "" : $" --nodes {nodes}")}";
-        }
+        foreach (var text in view.Problems.SelectMany(problem => Of(problem, nodes)))
+            yield return text;
 
         foreach (var node in view.Nodes)
         {
@@ -34,6 +28,16 @@ internal static class ProblemLines
                 yield return $"{node} has no data. If its disk was lost, the others ignore it until you add it again. "
                     + "If most disks were lost, see raft recover";
         }
+    }
+
+    /// <summary>The lines of one problem.</summary>
+    public static IEnumerable<string> Of(GroupProblemBody problem, string? nodes)
+    {
+        var member = problem.Member is { } name ? $"{name}: " : "";
+        yield return $"{problem.Severity} [{problem.Code}] {member}{problem.Message}";
+        yield return $"  {problem.Remedy}";
+        if (problem.Command is ['r', 'a', 'f', 't', .. var rest])
+            yield return $"    {ProgramName.Typed}{rest}{(nodes is null ? "" : $" --nodes {nodes}")}";
     }
 
     /// <summary>What a version without the list reports, and the demo's note about its speed.</summary>

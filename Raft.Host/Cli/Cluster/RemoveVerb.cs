@@ -14,10 +14,14 @@ internal sealed class RemoveVerb : MembershipVerb
             "raft remove node-4",
             "raft remove node-1                         # a leader transfers leadership first") => Add(_node);
 
+    protected override bool IsForSets => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
-        using var cluster = Cluster(line);
         var node = line.GetValue(_node)!;
+        if (Set is { } set)
+            return await ChangeSet(line, set, node, null, cancel);
+        using var cluster = Cluster(line);
         return Report(line, await RemoveMember(cluster, node, cancel), output => output.WriteLine($"{node} removed"));
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Output;
@@ -20,16 +21,20 @@ internal sealed class StatusVerb : ClientVerb
                 + "its cure. The nodes of --nodes name the other members. Exit code 1 without a leader.",
             "raft status",
             "raft status --json",
-            "raft status --nodes https://shop/raft --group bank   # a group of an application",
+            "raft status --nodes https://shop/raft --group bank   # a group of an application, or its shards",
             "until raft status; do sleep 1; done   # wait for a leader")
     {
     }
 
     protected override bool IsForAnyGroup => true;
 
+    protected override bool IsForSets => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);
+        if (Set is { } set)
+            return await ShowSet(line, set, cluster, cancel);
         var view = await cluster.GetProblems(cancel);
         if (WantsJson(line))
             line.InvocationConfiguration.Output.WriteLine(Json(view.Nodes, view.Problems));
@@ -55,6 +60,21 @@ internal sealed class StatusVerb : ClientVerb
         foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view)))
             WriteError(line, text);
         return FailWithoutStatus(line, view.Nodes);
+    }
+
+    private async Task<int> ShowSet(ParseResult line, EmbeddedSet set, ClusterClient cluster, CancellationToken cancel)
+    {
+        var (status, refusal) = await set.Status(cluster, new ShardProgress(line, "asked", set.Count).Report, cancel);
+        if (status is null)
+            return Fail(line, refusal!);
+        if (WantsJson(line))
+            line.InvocationConfiguration.Output.WriteLine(
+                JsonSerializer.Serialize(status, SetJson.Bodies.SetStatusBody));
+        else
+            SetLines.Print(line, status, [], _ => []);
+        foreach (var text in SetLines.Problems(status, GivenNodes(line)))
+            WriteError(line, text);
+        return SetLines.CodeOf(status);
     }
 
     /// <summary>The nodes that the user has asked may be those that cannot serve, so this adds some that can.</summary>

@@ -8,6 +8,7 @@ using Raft.Host.Nodes;
 using Raft.Host.Output;
 using Raft.Host.Top;
 using Spectre.Console;
+using Spectre.Console.Rendering;
 
 namespace Raft.Host.Cli;
 
@@ -54,6 +55,8 @@ internal sealed class TopVerb : ClientVerb
 
     protected override bool IsForAnyGroup => true;
 
+    protected override bool IsForSets => true;
+
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         var interval = Interval(line);
@@ -62,21 +65,60 @@ internal sealed class TopVerb : ClientVerb
         var watch = new TopWatch(cluster);
         try
         {
+            if (Set is { } set)
+                return await WatchSet(line, new SetWatch(set, cluster), interval, stop);
             await WriteOthers(line, cluster, await cluster.GetStatus(stop.Token), stop.Token);
             if (IsEmbedded)
                 WriteError(line, "the latencies of an embedded group are only in the metrics of its application");
-            if (line.GetValue(_once) || (!WantsJson(line) && !IsTerminal(line)))
+            if (IsOnce(line))
                 return await Once(line, watch, interval, stop.Token);
             if (WantsJson(line))
                 await Lines(line, watch, interval, stop.Token);
             else
-                await Screen(watch, interval, stop);
+                await Screen(async () => TableOf(await watch.Sample(stop.Token)), interval, stop);
         }
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
         {
             // The user ended it.
         }
         return ExitCode.Done;
+    }
+
+    private bool IsOnce(ParseResult line) => line.GetValue(_once) || (!WantsJson(line) && !IsTerminal(line));
+
+    private async Task<int> WatchSet(ParseResult line, SetWatch watch, TimeSpan interval, StopSignals stop)
+    {
+        string[] headings = ["writes/s", "busiest"];
+        if (!IsOnce(line) && !WantsJson(line))
+        {
+            await Screen(Draw, interval, stop);
+            return ExitCode.Done;
+        }
+
+        await watch.Sample(stop.Token);
+        while (true)
+        {
+            await Task.Delay(interval, stop.Token);
+            var (sample, output) = (await watch.Sample(stop.Token), line.InvocationConfiguration.Output);
+            if (WantsJson(line))
+                await output.WriteLineAsync(JsonSerializer.Serialize(sample, TopJson.Bodies.SetTopBody));
+            else if (sample.Set is not null)
+                SetLines.Print(line, sample.Set, headings, host => Load(sample, host.Node));
+            await output.FlushAsync(stop.Token);
+            if (!IsOnce(line))
+                continue;
+            if (sample.Set is null)
+                return Fail(line, watch.Refusal!);
+            WriteError(line, sample.Set.Summary);
+            return SetLines.CodeOf(sample.Set);
+        }
+
+        async Task<IRenderable> Draw() => await watch.Sample(stop.Token) is var sample && sample.Set is { } set
+            ? new Rows(SetLines.TableOf(set, headings, host => Load(sample, host.Node)), new Text(set.Summary))
+            : new Text(sample.Error!);
+
+        static string[] Load(SetTopBody sample, string node) => sample.Load.Where(one => one.Node == node)
+            .SelectMany(one => (string[])[Text(one.WritesPerSecond), one.Busiest ?? "-"]).ToArray();
     }
 
     private TimeSpan Interval(ParseResult line) =>
@@ -107,7 +149,7 @@ internal sealed class TopVerb : ClientVerb
             Write(line, await watch.Sample(cancel));
     }
 
-    private static async Task Screen(TopWatch watch, TimeSpan interval, StopSignals stop)
+    private static async Task Screen(Func<Task<IRenderable>> draw, TimeSpan interval, StopSignals stop)
     {
         Exception? ended = null;
         Terminal.Out.AlternateScreen(() =>
@@ -116,7 +158,7 @@ internal sealed class TopVerb : ClientVerb
             {
                 while (true)
                 {
-                    screen.UpdateTarget(View(await watch.Sample(stop.Token), interval));
+                    screen.UpdateTarget(View(await draw(), interval));
                     await WaitForKey(interval, stop);
                 }
             });
@@ -151,8 +193,8 @@ internal sealed class TopVerb : ClientVerb
         }
     }
 
-    private static Rows View(IReadOnlyList<TopRow> rows, TimeSpan interval) => new(
-        TableOf(rows),
+    private static Rows View(IRenderable table, TimeSpan interval) => new(
+        table,
         new Markup($"[grey]{DateTime.Now.ToString("HH:mm:ss", CultureInfo.InvariantCulture)}, "
             + $"every {interval.TotalSeconds:0.#} s; q exits[/]"));
 

@@ -32,16 +32,34 @@ internal sealed class BackupOptions
     /// <summary>The name of the file.</summary>
     public string FileOf(ParseResult line) => line.GetValue(_file)!;
 
-    /// <summary>Opens the file, checks all of it, and then runs the function for its kind.</summary>
+    /// <summary>Checks all data of all parts of a set.</summary>
+    /// <exception cref="InvalidDataException">A part is damaged.</exception>
+    public static void Check(ParseResult line, SetBackup set)
+    {
+        var progress = new ShardProgress(line, "checked", set.Parts.Count);
+        foreach (var part in set.Parts)
+        {
+            set.Read(part).Dispose();
+            progress.Report(part.Shard.Index + 1);
+        }
+    }
+
+    /// <summary>
+    /// Opens the file, checks all of it, and then runs the function for its kind. The parts of a set are checked when
+    /// they are read.
+    /// </summary>
     /// <exception cref="UsageException">The file cannot be read, or it is damaged.</exception>
     public async Task<int> With(
-        ParseResult line, Func<Backup, StepProgress, Task<int>> ofBackup, Func<EtcdSnapshot, Task<int>> ofEtcd)
+        ParseResult line, Func<Backup, StepProgress, Task<int>> ofBackup,
+        Func<SetBackup, StepProgress, Task<int>> ofSet, Func<EtcdSnapshot, Task<int>> ofEtcd)
     {
         var error = line.InvocationConfiguration.Error;
         var progress = new StepProgress(text => error.WriteLine($"raft: {text}"));
         try
         {
             await using var file = Open(FileOf(line));
+            if (SetBackup.Begins(file))
+                return await ofSet(SetBackup.Open(file), progress);
             if (!BoltFile.Begins(file))
             {
                 using var backup = Backup.Open(file);

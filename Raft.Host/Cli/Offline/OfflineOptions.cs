@@ -53,7 +53,8 @@ internal sealed class OfflineOptions
 
     private Option<string?> _group = new("--group")
     {
-        Description = "A group of an application. --config is then its appsettings.json, and --data the node's folder",
+        Description = "A group of an application, or its set of shards. --config is then its appsettings.json, and "
+            + "--data the node's folder",
         HelpName = "NAME",
     };
 
@@ -69,6 +70,9 @@ internal sealed class OfflineOptions
         verb.Add(_journal);
         verb.Add(_environment);
     }
+
+    /// <summary>The value of <c>--group</c>, or null.</summary>
+    public string? GroupOf(ParseResult line) => line.GetValue(_group);
 
     /// <summary>Whether the command line selects a stopped node.</summary>
     public bool AreGiven(ParseResult line) => line.GetValue(_data) is not null || line.GetValue(_config)!.Length > 0;
@@ -155,6 +159,13 @@ internal sealed class OfflineOptions
         : $"start {plan.Name}, and then the others with empty data folders"
             + (plan.Raft.HasAutopilot || plan.Raft.Consensus.Founders == Founders.All ? ""
                 : plan.Store is null ? " and join = true" : " and --join");
+
+    /// <summary>Asks a question on standard error, and returns what the operator types.</summary>
+    public static string? Ask(ParseResult line, string question)
+    {
+        line.InvocationConfiguration.Error.Write($"{question}: ");
+        return Console.In.ReadLine()?.Trim();
+    }
 
     /// <summary>What the journal stores with a change: the verb, the user, the time and the reason.</summary>
     public static string Note(string verb, string? why)

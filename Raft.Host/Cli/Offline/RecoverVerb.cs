@@ -35,6 +35,12 @@ internal sealed class RecoverVerb : Verb
         HelpName = "TEXT",
     };
 
+    private readonly Option<string?> _shards = new("--shards")
+    {
+        Description = "If --group is a set: only these of its shards, such as 1-4,7",
+        HelpName = "NUMBERS",
+    };
+
     private readonly Option<bool> _alone = OfflineOptions.Alone();
     private readonly Option<bool> _yes = new("--yes") { Description = "Do not ask for confirmation" };
 
@@ -47,10 +53,11 @@ internal sealed class RecoverVerb : Verb
                 + "must be stopped. Entries that only the lost nodes had are lost.",
             "raft recover --config hocon/node-3.conf --data data           # then start the others with empty folders",
             "raft recover --config hocon/node-3.conf --data data --alone   # a cluster of one",
+            "raft recover --config appsettings.json --group bank   # a group, or the shards of a set that you confirm",
             "raft recover --config hocon/node-3.conf --skip 4711   # on every node, while none of them runs")
     {
         _offline.AddTo(this);
-        foreach (var option in new Option[] { _alone, _members, _skip, _note, _yes, _json })
+        foreach (var option in new Option[] { _alone, _members, _skip, _shards, _note, _yes, _json })
             Add(option);
         _numbering.AddTo(this);
     }
@@ -60,6 +67,11 @@ internal sealed class RecoverVerb : Verb
         var plan = _offline.Plan(line);
         var alone = line.GetValue(_alone);
         var named = OfflineOptions.Named(line.GetValue(_members), alone, plan);
+        // The exact name of a group wins over that of a set.
+        if (!plan.HasData() && plan.StoredShards(plan.Group).Exists(one => one.Group is not null))
+            return await RecoverSet(line, plan, named);
+        if (line.GetValue(_shards) is not null)
+            throw new UsageException($"--shards is for a set, and {plan.Folder} has none with the name {plan.Group}");
         if (line.GetValue(_skip) is { } index)
         {
             return named is null && !alone
@@ -86,9 +98,22 @@ internal sealed class RecoverVerb : Verb
         foreach (var warning in NumberingOptions.Warnings(
             numbering, numbering.First(before, report.Ledger.Log.LastIndex, now), now))
             WriteError(line, warning);
-        if (!line.GetValue(_yes) && !IsSure(line, plan.Name))
+        if (!line.GetValue(_yes) && OfflineOptions.Ask(line, $"Type {plan.Name} to continue") != plan.Name)
             throw new UsageException($"nothing was changed: type {plan.Name}, or use --yes");
         return await Recover(line, offline, members, numbering);
+    }
+
+    private async Task<int> RecoverSet(ParseResult line, StoppedNode plan, IReadOnlyList<Member>? named)
+    {
+        if (line.GetValue(_skip) is not null)
+            throw new UsageException($"--skip is for one shard: name it, as in --group {plan.Group}-1");
+        await using var offline = OfflineSystem.Open(plan);
+        var recovery = new SetRecovery(line, offline, ledger => (
+            named is null ? Expected(plan, ledger, line.GetValue(_alone)) : new NewMembers(named),
+            _numbering.Of(line, plan, ledger.Configuration, DateTimeOffset.UtcNow)));
+        return await recovery.Run(
+            line.GetValue(_shards), line.GetValue(_yes), OfflineOptions.Note("recover", line.GetValue(_note)),
+            line.GetValue(_json));
     }
 
     private static NewMembers Expected(StoppedNode plan, Ledger ledger, bool alone)
@@ -162,12 +187,6 @@ internal sealed class RecoverVerb : Verb
             Never start one of these nodes again with its old data, or there are two clusters: {Names(lost)}.
             The new cluster: {OfflineOptions.Describe(members)}.
             """));
-    }
-
-    private static bool IsSure(ParseResult line, string node)
-    {
-        line.InvocationConfiguration.Error.Write($"Type {node} to continue: ");
-        return Console.In.ReadLine()?.Trim() == node;
     }
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
@@ -49,6 +50,15 @@ internal sealed record RestorePlan(
         ["time"] = Now.UtcDateTime,
         ["firstRevision"] = First,
     };
+
+    /// <summary>The plan of a set, as JSON. This is the plan of its first shard.</summary>
+    public JsonObject ToJson(SetBackup set)
+    {
+        var json = ToJson(0);
+        json.Remove("index");
+        (json["group"], json["shards"]) = (set.Name, set.Parts.Count);
+        return json;
+    }
 
     /// <summary>What may be a slip, and what the command cannot know.</summary>
     /// <param name="written">The time at which the backup's file was last changed.</param>

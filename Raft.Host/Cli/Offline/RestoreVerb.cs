@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
@@ -18,6 +19,7 @@ internal sealed class RestoreVerb : Verb
     private readonly BackupOptions _backup = new();
     private readonly OfflineOptions _offline = new();
     private readonly NumberingOptions _numbering = new();
+    private readonly OnlineRestore _online = new();
 
     private readonly Option<string?> _members = new("--members")
     {
@@ -48,7 +50,8 @@ internal sealed class RestoreVerb : Verb
             "raft restore monday.raft --config hocon/node-1.conf --data data",
             "raft restore monday.raft --config hocon/node-1.conf --data data --dry-run   # only says what it would do",
             "raft restore monday.raft --config hocon/node-1.conf --data data --alone   # a cluster of one",
-            "raft restore bank.raft --config appsettings.json --group bank   # a group of an application",
+            "raft restore bank.raft --config appsettings.json --group bank   # a group, or all shards of a set",
+            "raft restore bank.raft --nodes shop:8101/raft --group bank-5   # one shard, while the others serve",
             "raft restore etcd.db --config hocon/node-1.conf --data data   # a file of etcdctl snapshot save")
     {
         _backup.AddTo(this);
@@ -56,31 +59,103 @@ internal sealed class RestoreVerb : Verb
         foreach (var option in new Option[] { _json, _dryRun, _alone, _members, _at })
             Add(option);
         _numbering.AddTo(this);
+        _online.AddTo(this);
     }
 
     protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
-        _backup.With(line, (backup, progress) => Restore(line, backup, progress), snapshot => Restore(line, snapshot));
+        _online.IsAsked(line)
+        && (_offline.AreGiven(line) || line.GetValue(_alone) || line.GetValue(_members) is not null)
+            ? throw new UsageException("--nodes is for running hosts: omit --config, --data, --members and --alone")
+            : _backup.With(
+                line, (backup, progress) => Restore(line, backup, progress),
+                (set, progress) => Restore(line, set, progress), snapshot => Restore(line, snapshot));
+
+    private async Task<int> Restore(ParseResult line, SetBackup set, StepProgress progress)
+    {
+        var group = _offline.GroupOf(line);
+        if (set.Find(group) is { } part)
+        {
+            using var backup = set.Read(part);
+            return await Restore(line, backup, progress);
+        }
+
+        if (group != set.Name)
+            throw new InvalidDataException(
+                $"it is a backup of the {set.Parts.Count} shards of {set.Name}. Use --group {set.Name}, or name one");
+        if (_online.IsAsked(line))
+            throw new UsageException(OnlineRestore.NeedsShard(set.Name));
+        var node = _offline.Plan(line);
+        BackupOptions.Check(line, set);
+        using (var first = set.Read(set.Parts[0]))
+            RefuseMisfit(line, node with { Group = set.Parts[0].Shard.Group }, first, progress);
+        var plan = await InFolder(node, () => Write(line, node, set));
+        WarnOfOtherMembers(line, plan, set.Parts.SelectMany(one => one.Record.Snapshot.Configuration.Members.Values));
+        return Report(line, plan, plan.ToJson(set), $"all {set.Parts.Count} shards of {set.Name}");
+    }
+
+    /// <summary>Restores the shards that the folder still lacks. Returns the plan of the first shard.</summary>
+    private async Task<RestorePlan> Write(ParseResult line, StoppedNode node, SetBackup set)
+    {
+        var plans = set.Parts.Select(one => PlanOf(line, node with { Group = one.Shard.Group }, one.Record)).ToList();
+        var remaining = SetRestore.Remaining(
+            [.. plans.Select(plan => (plan.Node.Group, plan.Snapshot))], node.StoredShards(set.Name));
+        Print(line, plans[0] with { Node = node });
+        if (remaining.Count < plans.Count)
+            WriteError(line, $"an earlier run has restored {plans.Count - remaining.Count} shards from this backup. "
+                + $"They stay as they are, and this run is for {ShardPlace.Names(remaining)}");
+        if (line.GetValue(_dryRun))
+            return plans[0];
+        await using var offline = OfflineSystem.Make(node);
+        var progress = new ShardProgress(line, "restored", remaining.Count);
+        foreach (var (done, part) in remaining.Select(group => set.Find(group)!).Index())
+        {
+            using var backup = set.Read(part);
+            await offline.NodeOf(part.Shard.Group)
+                .Restore(plans[part.Shard.Index].Snapshot, RestoredImage.CopyOf(backup), plans.Count);
+            progress.Report(done + 1);
+        }
+
+        return plans[0];
+    }
 
     private async Task<int> Restore(ParseResult line, Backup backup, StepProgress progress)
     {
+        if (_online.IsAsked(line))
+            return await _online.Run(
+                line, _offline.GroupOf(line), backup, line.GetValue(_dryRun), line.GetValue(_json));
         var node = _offline.Plan(line);
         if (node.Store is null)
-            _numbering.RefuseUnlessForced(line, BackupFit.Problem(line, node, backup, progress), "Use the group's own");
+            RefuseMisfit(line, node, backup, progress);
         else if (BackupContents.OfStore(backup, progress) is null)
             throw new InvalidDataException($"it is a backup of {BackupContents.GroupOf(backup)}, and not of the store. "
                 + "Restore it with the application's appsettings.json and --group");
         var needsTokens = node.Store is not null && BackupContents.UsersOf(backup).NeedsTokens;
         var plan = await Write(line, node, backup.Snapshot, RestoredImage.CopyOf(backup), needsTokens);
-        var (saved, members) = (backup.Configuration.Members.Values, plan.Members.Members);
-        if (line.GetValue(_members) is null && !line.GetValue(_alone) && !node.Raft.HasAutopilot
+        WarnOfOtherMembers(line, plan, backup.Configuration.Members.Values);
+        if (backup.Snapshot.Shards > 0 && ShardPlace.Of(node.Group) is { Name: var set }
+            && ShardDoubt.Missing(set, backup.Snapshot.Shards, node.Raft.Node, node.StoredShards(set))
+                .FindAll(group => group != node.Group) is [_, ..] missing)
+            WriteError(line, $"{node.Group} is one of {backup.Snapshot.Shards} shards, and the folder still lacks "
+                + ShardPlace.Names(missing));
+        return Report(line, plan, plan.ToJson(backup.Index), $"everything up to {backup.Index}");
+    }
+
+    private void RefuseMisfit(ParseResult line, StoppedNode node, Backup backup, StepProgress progress) =>
+        _numbering.RefuseUnlessForced(line, BackupFit.Problem(line, node, backup, progress), "Use the group's own");
+
+    private void WarnOfOtherMembers(ParseResult line, RestorePlan plan, IEnumerable<Member> before)
+    {
+        var (saved, members) = (before.DistinctBy(one => one.Node).ToList(), plan.Members.Members);
+        if (line.GetValue(_members) is null && !line.GetValue(_alone) && !plan.Node.Raft.HasAutopilot
             && !members.Select(one => one.Node).ToHashSet().SetEquals(saved.Select(one => one.Node)))
             WriteError(line, $"the backup is of a cluster of {Names(saved)}, and raft.members has "
                 + $"{Names(members)}. If that is not what you want, empty the data folder and correct it");
-        return Report(line, plan, backup.Index, $"everything up to {backup.Index}");
     }
 
     private async Task<int> Restore(ParseResult line, EtcdSnapshot snapshot)
     {
+        if (_online.IsAsked(line))
+            throw new UsageException(OnlineRestore.NeedsShard(null));
         var node = _offline.Plan(line);
         var secret = node.Raft.Secret;
         if (node.Store is null)
@@ -95,24 +170,33 @@ internal sealed class RestoreVerb : Verb
         if (secret is null && snapshot.Users.HasPasswords)
             WriteError(line, "the nodes have no raft.secret, so whoever has this snapshot can act as its users until "
                 + "their passwords are set again");
-        return Report(line, plan, snapshot.Keys.Revision, $"etcd's {BackupContents.Of(snapshot).InWords()}");
+        return Report(
+            line, plan, plan.ToJson(snapshot.Keys.Revision), $"etcd's {BackupContents.Of(snapshot).InWords()}");
     }
 
-    private async Task<RestorePlan> Write(
+    private Task<RestorePlan> Write(
         ParseResult line, StoppedNode node, LedgerSnapshot record, Action<Stream, SnapshotHeader> image,
-        bool needsTokens)
+        bool needsTokens) => InFolder(node, async () =>
+    {
+        var plan = PlanOf(line, node, record);
+        RefuseUsedFolder(node);
+        Print(line, plan);
+        if (line.GetValue(_dryRun))
+            return plan;
+        await using var offline = OfflineSystem.Make(node);
+        await offline.Node.Restore(plan.Snapshot, image, record.Shards);
+        if (needsTokens)
+            offline.RequireTokens();
+        node.NameFile?.Keep(node.Name);
+        return plan;
+    });
+
+    /// <summary>Reports a failure as one of the folder, and not of the backup's file.</summary>
+    private static async Task<RestorePlan> InFolder(StoppedNode node, Func<Task<RestorePlan>> write)
     {
         try
         {
-            var plan = Prepare(line, node, record);
-            if (line.GetValue(_dryRun))
-                return plan;
-            await using var offline = OfflineSystem.Make(node);
-            await offline.Node.Restore(plan.Snapshot, image);
-            if (needsTokens)
-                offline.RequireTokens();
-            node.NameFile?.Keep(node.Name);
-            return plan;
+            return await write();
         }
         catch (Exception refused) when (refused is InvalidDataException or IOException)
         {
@@ -120,15 +204,19 @@ internal sealed class RestoreVerb : Verb
         }
     }
 
-    /// <summary>Checks all that it can without a change, and prints the plan.</summary>
-    private RestorePlan Prepare(ParseResult line, StoppedNode node, LedgerSnapshot record)
+    private RestorePlan PlanOf(ParseResult line, StoppedNode node, LedgerSnapshot record)
     {
         var members = OfflineOptions.Named(line.GetValue(_members), line.GetValue(_alone), node) is { } named
             ? NewMembers.Named(named, node.Autopilot)
             : NewMembers.Of(node.Raft, node.Autopilot, record.Snapshot.Configuration, line.GetValue(_alone));
         var now = DateTimeOffset.UtcNow;
         var numbering = _numbering.Of(line, node, record.Snapshot.Configuration, now);
-        var plan = new RestorePlan(node, members, record, now, numbering, line.GetValue(_at));
+        members = members.Spread(node.Group, record.Snapshot.Configuration, record.Shards);
+        return new RestorePlan(node, members, record, now, numbering, line.GetValue(_at));
+    }
+
+    private static void RefuseUsedFolder(StoppedNode node)
+    {
         if (node.Store is not null)
             DataFolder.RefuseIfInUse(node.Folder);
         if (node.HasData())
@@ -136,6 +224,10 @@ internal sealed class RestoreVerb : Verb
         if (node.Stored().Find(one => one.Kind == StoredKind.Unreadable) is { } damaged)
             throw new InvalidDataException(
                 $"{node.Folder} has a database that cannot be read ({damaged.Id}). Move the folder aside first");
+    }
+
+    private void Print(ParseResult line, RestorePlan plan)
+    {
         // The standard output of a real restore has only its result.
         var isResult = line.GetValue(_dryRun) && !line.GetValue(_json);
         var (output, error) = (line.InvocationConfiguration.Output, line.InvocationConfiguration.Error);
@@ -143,14 +235,13 @@ internal sealed class RestoreVerb : Verb
             (isResult ? output : error).WriteLine(fact);
         foreach (var warning in plan.Warnings(File.GetLastWriteTimeUtc(_backup.FileOf(line))))
             WriteError(line, warning);
-        return plan;
     }
 
-    private int Report(ParseResult line, RestorePlan plan, long index, string what)
+    private int Report(ParseResult line, RestorePlan plan, JsonObject json, string what)
     {
         var isDry = line.GetValue(_dryRun);
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-            ? plan.ToJson(index).ToJsonString()
+            ? json.ToJsonString()
             : $"{plan.Node.Name} {(isDry ? "would hold" : "holds")} {what}, for a cluster of "
                 + OfflineOptions.Describe(plan.Members));
         if ((isDry ? "nothing was changed (--dry-run)" : OfflineOptions.NextStep(plan.Node, plan.Members)) is { } step)

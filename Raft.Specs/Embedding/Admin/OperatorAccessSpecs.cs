@@ -19,6 +19,7 @@ public sealed class OperatorAccessSpecs
     [
         "GET /", "GET /dashboard/{file}", "GET /v1/groups", "GET /v1/status", $"GET {Group}",
         $"GET {Group}/v1/dashboard", $"GET {Group}/v1/events", $"GET {Group}/v1/activity",
+        "GET /v1/sets", "GET /sets/{set}/v1/status",
         .. ((string[])["status", "members", "hash", "version"]).SelectMany(
             path => (string[])[$"GET {Group}/v1/{path}", $"GET {Member}/v1/{path}"]),
     ];
@@ -37,7 +38,7 @@ public sealed class OperatorAccessSpecs
         {
             var path = (pattern == Group ? $"{pattern}/" : pattern).Replace("{group}", "orders")
                 .Replace("{member}", "n0").Replace("{file}", "dom.js").Replace("{node}", "n9").Replace("{id}", "x")
-                .Replace("{index}", "1").Replace("{version}", "1");
+                .Replace("{index}", "1").Replace("{version}", "1").Replace("{set}", "orders");
             var (isFile, mayLook) = (pattern == "/dashboard/{file}", ForViewers.Contains($"{method} {pattern}"));
             Assert.Equal(
                 (pattern, isFile ? 0 : 401, isFile ? 0 : 403, mayLook ? 0 : 403, 0),

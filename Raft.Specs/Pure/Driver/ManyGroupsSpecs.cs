@@ -24,6 +24,7 @@ public sealed class ManyGroupsSpecs
     [InlineData(5, "eeeee-", 4, 4)]
     [InlineData(4, "-u---", 5, 4)]
     [InlineData(2, "dd-", 3, 2)]
+    [InlineData(2, "uuu-", 3, 3)]
     [InlineData(null, "uue---", 5, 3)]
     [InlineData(null, "uue-", 2, 3)]
     [InlineData(null, "uud-", 2, 2)]

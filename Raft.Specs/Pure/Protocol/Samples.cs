@@ -67,6 +67,8 @@ internal sealed class Samples(int seed)
         },
         [typeof(ReplicaDeleted)] = s => new ReplicaDeleted(s.Configuration()),
         [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
+        [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number()),
+        [typeof(ShardReport)] = s => new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text()),
         [typeof(TermStarted)] = s => new TermStarted(s.Number()),
         [typeof(VoteCast)] = s => new VoteCast(s.Number(), s.Node()),
         [typeof(EntriesAppended)] = s => new EntriesAppended(s.Number(), s.Entries())
@@ -85,6 +87,7 @@ internal sealed class Samples(int seed)
             PreviousPosition = s.Number(),
             LeaseMs = s.Number(),
             IsFromLeader = s.Coin(),
+            Shards = s._random.Next(40),
             ChangesSince = s.Coin() ? s.Number() : null,
             Lost = s.Coin() ? new LostState(s.Number(), s.Number(), s.Number() | 1, s.Configuration()) : null,
             History = s.Joined(),

@@ -1,5 +1,7 @@
 using Raft.Actors.Driver;
+using Raft.Actors.Offline;
 using Raft.Specs.Pure.Driver;
+using Raft.Specs.Pure.Operations;
 
 namespace Raft.Specs.Simulation.Mutants;
 
@@ -12,5 +14,14 @@ internal static class GroupsMutants
             "status.CommitIndex == status.LastIndex", "status.CommitIndex <= status.LastIndex"),
         new("deletes a replica on the word of a stale node", nameof(RemovalProof), ">= confirmed", ">= 0"),
         new("old data opens with more shards", nameof(ShardPlace), "hasOnlySome ? int.MaxValue : most", "int.MaxValue"),
-    }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(ManyGroupsSpecs) });
+    }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(ManyGroupsSpecs) }).Concat(OfSets);
+
+    private static IEnumerable<Mutant> OfSets => new Mutant[]
+    {
+        new("slip: a shard that a restore has missed is founded again", nameof(ShardDoubt),
+            "RestartsIn(one.Epoch) > 0", "RestartsIn(one.Epoch) > 99"),
+        new("slip: a restore continues one of another backup", nameof(SetRestore),
+            "epoch != one.Epoch", "epoch == -one.Epoch"),
+        new("the restored host leads all shards", nameof(NewMembers), "(shard.Index)", "(0 * shard.Index)"),
+    }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(SetSlipSpecs) });
 }

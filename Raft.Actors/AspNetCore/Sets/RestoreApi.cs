@@ -1,0 +1,92 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Protocol;
+using Raft.Actors.Security;
+using Raft.Actors.Storage;
+
+namespace Raft.AspNetCore;
+
+/// <summary>Restores one shard from the body of a request: its own backup, or that of its set.</summary>
+internal static class RestoreApi
+{
+    public const string Route = "/v1/restore";
+
+    private const long MostBytes = 1L << 40;
+
+    private static readonly RequestReader Slow = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(24));
+
+    public static async Task Serve(GroupSite site, HttpContext context)
+    {
+        if (await Slow.Timeout(context, "dryRun", "without") is not { } timeout)
+            return;
+        var (shard, target) = (site.Group, RequestReader.Target(context));
+        var without = target["without"]?.Split(',') ?? [];
+        if (shard.Link.Shard is null)
+            await Problems.BadRequest(context, $"The group {shard.Name} is no shard. Stop it, and restore it then.");
+        else if (target["dryRun"] is not (null or "true" or "false") || !without.All(NodeId.IsValid))
+            await Problems.BadRequest(context, "dryRun must be true or false, and without a list of members.");
+        else if (context.Request.ContentLength is not (> 0 and <= MostBytes))
+            await Problems.BadRequest(context, "The body must be a backup of at most 1 TiB, with a Content-Length.");
+        else if (!ShardKeeper.MembersOf(shard).IsVoter(site.Self))
+            await SetsApi.NoReplica(context, $"{shard.Name} with a vote");
+        else
+            await Restore(shard, context, new(shard, [.. without.Select(name => new NodeId(name))]), timeout);
+    }
+
+    private static async Task Restore(RaftGroup shard, HttpContext context, ShardRestore restore, TimeSpan timeout)
+    {
+        var hasBegun = false;
+        try
+        {
+            await using var file = await Receive(shard, context);
+            using var backup = Open(file, shard.Name);
+            var plan = await restore.Plan(backup);
+            hasBegun = RequestReader.Target(context)["dryRun"] != "true";
+            // A client that leaves must not leave the shard stopped, so nothing cancels this.
+            var done = hasBegun ? await restore.Run(backup, plan, timeout) : null;
+            await context.Response.WriteAsJsonAsync(
+                new RestoredShardBody(
+                    shard.Name, backup.Index, shard.Settings.Node.Value,
+                    [.. plan.Members.Select(one => one.Node.Value)],
+                    done?.ToDictionary(one => one.Key.Value, one => one.Value)),
+                SetJson.Bodies.RestoredShardBody);
+        }
+        catch (Exception failure) when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            await (hasBegun
+                ? Problems.Write(context, Problems.Unavailable("Not complete", failure.Message, "unknown"))
+                : Problems.Conflict(context, $"Nothing was changed: {failure.Message}."));
+        }
+    }
+
+    private static Backup Open(Stream file, string shard)
+    {
+        if (!SetBackup.Begins(file))
+            return Backup.Open(file);
+        var set = SetBackup.Open(file);
+        return set.Read(set.Find(shard) ?? throw new InvalidDataException($"the backup of {set.Name} lacks {shard}"));
+    }
+
+    /// <summary>Stores the body beside the data, because the temporary folder of a container may be memory.</summary>
+    private static async Task<FileStream> Receive(RaftGroup shard, HttpContext context)
+    {
+        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+            limit.MaxRequestBodySize = MostBytes;
+        var folder = StoredNodes.Of(shard.System.Settings.Config, shard.Settings)?.Folder ?? Path.GetTempPath();
+        var path = Path.Combine(folder, Path.GetRandomFileName());
+        var file = OwnFile.Open(path, FileMode.CreateNew, FileShare.ReadWrite | FileShare.Delete);
+        try
+        {
+            File.Delete(path);                  // it exists until it is closed, so a crash leaves nothing
+            await context.Request.Body.CopyToAsync(file, context.RequestAborted);
+            return file;
+        }
+        catch
+        {
+            await file.DisposeAsync();
+            throw;
+        }
+    }
+}

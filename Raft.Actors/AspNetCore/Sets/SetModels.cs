@@ -1,0 +1,92 @@
+using System.Text.Json.Serialization;
+using Raft.Host.Api;
+
+namespace Raft.AspNetCore;
+
+/// <summary>A set of shards, with their number.</summary>
+internal sealed record SetBody(string Name, int Shards);
+
+/// <summary>The sets of a process, and the names of its groups that are no shards.</summary>
+internal sealed record SetsBody(IReadOnlyList<SetBody> Items, IReadOnlyList<string> Groups);
+
+/// <summary>A member of a shard. Its applied index is absent if it does not answer.</summary>
+internal sealed record ShardMemberBody(string Node, string Address, string Role, int? Priority, long? AppliedIndex);
+
+/// <summary>The status of a shard. It has no members if the process neither has nor reaches it.</summary>
+internal sealed record ShardBody(
+    string Name, string? Leader, long Term, long CommitIndex, IReadOnlyList<ShardMemberBody> Members,
+    IReadOnlyList<GroupProblemBody> Problems);
+
+/// <summary>A host, with the numbers of the shards in which it has each role.</summary>
+/// <param name="Node">The name of its nodes.</param>
+/// <param name="Address">Its address for the other hosts.</param>
+/// <param name="Voter">The shards in which it votes.</param>
+/// <param name="Learner">The shards of which it has a copy without a vote.</param>
+/// <param name="Leader">The shards that it leads.</param>
+/// <param name="Silent">The shards in which it has not answered.</param>
+/// <param name="Lag">The committed entries that it has not applied, in all shards that have answered.</param>
+internal sealed record HostBody(string Node, string Address, int Voter, int Learner, int Leader, int Silent, long Lag);
+
+/// <summary>A problem that one member has in several shards. Its texts are those of the first of them.</summary>
+internal sealed record SetProblemBody(
+    string Code, string Severity, string? Member, string Shards, string Message, string Remedy, string? Command);
+
+/// <summary>The status of a set, or of a range of its shards.</summary>
+internal sealed record SetStatusBody(
+    string Name, int Shards, string Summary, IReadOnlyList<HostBody> Hosts, IReadOnlyList<SetProblemBody> Problems,
+    IReadOnlyList<ShardBody> Items)
+{
+    /// <summary>For the page: whether its user may give orders.</summary>
+    public bool? IsAdmin { get; init; }
+}
+
+/// <summary>A member for the shards of a set.</summary>
+/// <param name="Node">Its name.</param>
+/// <param name="Address">Where its peers reach it, host:port.</param>
+/// <param name="Role"><c>voter</c> or <c>learner</c>. Absent: a voter, or the role of the replaced member.</param>
+/// <param name="Priority">Absent: the priority that it, or the replaced member, has in each shard.</param>
+/// <param name="Replaces">The member whose shards it takes over; its own name after a lost disk. Absent: all.</param>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record SetMemberBody(
+    string Node, string Address, string? Role = null, int? Priority = null, string? Replaces = null);
+
+/// <summary>The outcome of a membership change in one shard: one of the constants, and why it has failed.</summary>
+internal sealed record ShardChangeBody(string Name, string Outcome, string? Detail = null)
+{
+    /// <summary>The change is committed, and a new voter has acknowledged entries.</summary>
+    public const string Done = "done";
+
+    /// <summary>Only the new address or priority of a voter is committed.</summary>
+    public const string Changed = "changed";
+
+    /// <summary>The member to remove or to replace is not in this shard.</summary>
+    public const string Skipped = "skipped";
+
+    /// <summary>The change has failed, or is still in progress.</summary>
+    public const string Failed = "failed";
+}
+
+/// <summary>The outcome of a membership change in a set. A failure has these fields too.</summary>
+internal sealed record SetChangeBody(string Summary, IReadOnlyList<ShardChangeBody> Items);
+
+/// <summary>The restore of one shard.</summary>
+/// <param name="Name">The shard.</param>
+/// <param name="Index">The last index of the backup.</param>
+/// <param name="Node">The host that has restored it.</param>
+/// <param name="Members">The members of the new history.</param>
+/// <param name="SetAside">The folder with the former data on each member; absent after a dry run.</param>
+internal sealed record RestoredShardBody(
+    string Name, long Index, string Node, IReadOnlyList<string> Members, IReadOnlyDictionary<string, string>? SetAside);
+
+/// <summary>Reads and writes these bodies without reflection.</summary>
+[JsonSerializable(typeof(SetBody))]
+[JsonSerializable(typeof(SetsBody))]
+[JsonSerializable(typeof(SetStatusBody))]
+[JsonSerializable(typeof(SetMemberBody))]
+[JsonSerializable(typeof(SetChangeBody))]
+[JsonSerializable(typeof(RestoredShardBody))]
+internal sealed partial class SetJson : JsonSerializerContext
+{
+    /// <summary>The context to use.</summary>
+    public static SetJson Bodies { get; } = new(AdminJson.NewOptions());
+}

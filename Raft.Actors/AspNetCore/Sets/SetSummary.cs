@@ -1,0 +1,88 @@
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+using Raft.Host.Api;
+
+namespace Raft.AspNetCore;
+
+/// <summary>
+/// Turns the results of many shards into one. The server uses it for the API and the page, and the raft command for
+/// results that it has collected from several requests. It adds no verdict to those of the shards.
+/// </summary>
+internal static class SetSummary
+{
+    /// <summary>The status of a set.</summary>
+    public static SetStatusBody Of(SetBody set, IReadOnlyList<ShardBody> shards)
+    {
+        var hosts = from shard in shards
+                    from member in shard.Members
+                    group (Shard: shard, Member: member) by member.Node into places
+                    select HostOf([.. places]);
+        var problems = from shard in shards
+                       from problem in shard.Problems
+                       group (Shard: shard.Name, Problem: problem) by (problem.Code, problem.Member) into same
+                       select ProblemOf(set, shards, [.. same]);
+        var led = shards.Count(one => one.Leader is not null);
+        var troubled = shards.Count(one => one.Problems.Count > 0);
+        return new SetStatusBody(
+            set.Name, set.Shards,
+            $"{set.Name}: {led} of {shards.Count} shards have a leader, and "
+                + (troubled > 1 ? $"{troubled} have problems" : $"{(troubled == 0 ? "none" : "1")} has a problem"),
+            [.. hosts.OrderBy(host => host.Node, StringComparer.Ordinal)],
+            [.. problems.OrderBy(problem => problem.Severity != "critical")], shards);
+    }
+
+    /// <summary>The outcome of a membership change.</summary>
+    /// <param name="set">The set's name.</param>
+    /// <param name="node">The member to remove, or the one that the request names.</param>
+    /// <param name="wanted">The member to add; null for a removal.</param>
+    /// <param name="shards">The outcome in each shard.</param>
+    public static SetChangeBody Of(
+        string set, string node, SetMemberBody? wanted, IReadOnlyList<ShardChangeBody> shards)
+    {
+        var of = shards.ToLookup(shard => shard.Outcome);
+        var done = $"{of[ShardChangeBody.Done].Count()} of {shards.Count} shards of {set}";
+        List<string> sentences =
+        [
+            wanted is null ? $"{node} is removed from {done}"
+            : wanted.Replaces is { } former && former != node ? $"{node} has the place of {former} in {done}"
+            : $"{node} is added to {done}",
+        ];
+        Add(ShardChangeBody.Changed, names => $"In {names}, only its address or its priority has changed");
+        Add(ShardChangeBody.Skipped, names => $"{wanted?.Replaces ?? node} is no member of {names}");
+        Add(ShardChangeBody.Failed, names => $"The change is not complete in {names}, so repeat it. "
+            + $"{of[ShardChangeBody.Failed].First().Name}: {of[ShardChangeBody.Failed].First().Detail?.TrimEnd('.')}");
+        return new SetChangeBody(string.Join(". ", sentences), shards);
+
+        void Add(string outcome, Func<string, string> sentence)
+        {
+            if (of.Contains(outcome))
+                sentences.Add(sentence(ShardPlace.Names(of[outcome].Select(shard => shard.Name))));
+        }
+    }
+
+    private static HostBody HostOf(List<(ShardBody Shard, ShardMemberBody Member)> places) => new(
+        places[0].Member.Node, places[0].Member.Address,
+        places.Count(one => one.Member.Role != "learner"), places.Count(one => one.Member.Role == "learner"),
+        places.Count(one => one.Shard.Leader == one.Member.Node), places.Count(one => one.Member.AppliedIndex is null),
+        places.Sum(one => Math.Max(0, one.Shard.CommitIndex - one.Member.AppliedIndex ?? 0)));
+
+    private static SetProblemBody ProblemOf(
+        SetBody set, IReadOnlyList<ShardBody> shards, List<(string Shard, GroupProblemBody Problem)> same)
+    {
+        var first = same[0].Problem;
+        var places = shards.SelectMany(shard => shard.Members).Where(member => member.Node == first.Member).ToList();
+        // Only these commands mean the same for the whole set. Any other one must be repeated for each shard.
+        var command = same.Count == 1 || first.Command is null ? first.Command : ProblemCodes.Find(first.Code) switch
+        {
+            ProblemCode.DiskLost or ProblemCode.OtherHistory when places is [var member, ..] =>
+                $"raft add {member.Node} {member.Address} --replace {member.Node} --group {set.Name}",
+            ProblemCode.MemberSilent or ProblemCode.MemberTooOld
+                when places.Count == same.Count && shards.Count == set.Shards =>
+                $"raft remove {first.Member} --group {set.Name}",
+            _ => first.Command,
+        };
+        return new SetProblemBody(
+            first.Code, first.Severity, first.Member, ShardPlace.Names(same.Select(one => one.Shard)), first.Message,
+            first.Remedy, command);
+    }
+}

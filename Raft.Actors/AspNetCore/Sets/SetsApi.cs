@@ -1,0 +1,136 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+using Raft.Host.Api;
+
+namespace Raft.AspNetCore;
+
+/// <summary>One request to a set of shards. With <c>from</c> and <c>count</c> it covers only a range of them.</summary>
+/// <param name="groups">The groups of this process.</param>
+/// <param name="set">The set.</param>
+/// <param name="isAdmin">Whether the client may see text that quotes the state.</param>
+internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
+{
+    /// <summary>So many shards are asked for their status at once.</summary>
+    public const int AskedAtOnce = 32;
+
+    /// <summary>The routes, each with its path below that of the set, and whether any user may use it.</summary>
+    public static readonly (string Method, string Path, bool OnlyLooks, Func<SetsApi, HttpContext, Task> Serve)[] All =
+    [
+        ("GET", "/v1/status", true, (api, context) => api.Status(context)),
+        ("GET", AdminRoute.Backup.Path, false, (api, context) => api.Backup(context)),
+        ("POST", "/v1/members", false, (api, context) => api.Add(context)),
+        ("DELETE", "/v1/members/{node}", false,
+            (api, context) => api.Change(context, (string)context.Request.RouteValues["node"]!, null)),
+    ];
+
+    private IEnumerable<string> Names => ShardPlace.All(set.Name, set.Shards).Select(shard => shard.Group);
+
+    /// <summary>Refuses a request that needs a replica of some shards in this process.</summary>
+    public static Task NoReplica(HttpContext context, string shards)
+    {
+        context.Response.Headers.RetryAfter = "0";      // behind a load balancer, the next process may be a member
+        return Problems.NoAnswer(context, $"This process is no member of {shards}. Ask one that is.");
+    }
+
+    private static Task Refuse(HttpContext context, ProblemBody problem, SetChangeBody outcome)
+    {
+        var body = JsonSerializer.SerializeToNode(problem, AdminJson.Bodies.ProblemBody)!.AsObject();
+        foreach (var (name, value) in JsonSerializer.SerializeToNode(outcome, SetJson.Bodies.SetChangeBody)!.AsObject())
+            body[name] = value?.DeepClone();
+        Problems.Begin(context, problem);
+        context.Response.ContentType = Problems.ContentType;
+        return context.Response.WriteAsync(body.ToJsonString(AdminJson.Bodies.Options), context.RequestAborted);
+    }
+
+    private async Task Status(HttpContext context)
+    {
+        if (await Range(context) is not var (shards, _))
+            return;
+        List<ShardBody> all = [];
+        foreach (var some in shards.Chunk(AskedAtOnce))
+            all.AddRange(await Task.WhenAll(
+                some.Select(name => ShardStatus.Of(name, groups.Find(name), isAdmin, context.RequestAborted))));
+        await context.Response.WriteAsJsonAsync(
+            SetSummary.Of(set, all) with { IsAdmin = isAdmin }, SetJson.Bodies.SetStatusBody);
+    }
+
+    private async Task Add(HttpContext context)
+    {
+        if (await GroupSite.Reader.Json(context, SetJson.Bodies.SetMemberBody) is not { } wanted)
+            return;
+        var member = new MemberBody(wanted.Node, wanted.Address, wanted.Role, wanted.Priority);
+        if (Membership.Problem(member) is { } problem)
+            await Problems.BadRequest(context, problem);
+        else if (wanted.Replaces is not null && !NodeId.IsValid(wanted.Replaces))
+            await Problems.BadRequest(context, "replaces must be the name of a member.");
+        else
+            await Change(context, wanted.Node, wanted);
+    }
+
+    private async Task Change(HttpContext context, string node, SetMemberBody? wanted)
+    {
+        if (await Range(context) is not var (shards, timeout))
+            return;
+        // Each shard may overrun its limit by a try, and the answer must still reach the client.
+        var all = await SetChanges.InSteps(
+            shards, some => Task.WhenAll(some.Select(async name => groups.Find(name) is { } shard
+                ? await new ShardChange(new NodeId(node), wanted).Run(shard, timeout * 0.9, context.RequestAborted)
+                : new ShardChangeBody(name, ShardChangeBody.Failed, "This process does not have the shard."))),
+            mayGiveUp: some => some.Any(name => groups.Find(name) is not null));
+        var outcome = SetSummary.Of(set.Name, node, wanted, all);
+        if (all.Exists(shard => shard.Outcome == ShardChangeBody.Failed))
+            await Refuse(context, Problems.Unavailable("Not complete", $"{outcome.Summary}.", "unknown"), outcome);
+        else if (all.Count == set.Shards && all.TrueForAll(shard => shard.Outcome == ShardChangeBody.Skipped))
+            await Refuse(context, new("Not found", StatusCodes.Status404NotFound, $"{outcome.Summary}."), outcome);
+        else
+            await context.Response.WriteAsJsonAsync(outcome, SetJson.Bodies.SetChangeBody);
+    }
+
+    private async Task Backup(HttpContext context)
+    {
+        if (await GroupSite.Reader.Timeout(context, "consistency", "maxStaleness") is not { } timeout
+            || await RequestReader.Freshness(context) is not { } freshness)
+            return;
+        var names = Names.ToList();
+        if (names.FindAll(name => groups.Find(name) is not { Own.IsElsewhere: false }) is [_, ..] elsewhere)
+        {
+            await NoReplica(context, ShardPlace.Names(elsewhere));
+            return;
+        }
+
+        var writer = new SetBackup.Writer(context.Response.Body, set.Name, set.Shards);
+        var cancel = context.RequestAborted;
+        context.Response.ContentType = "application/octet-stream";
+        foreach (var shard in names.Select(name => groups.Find(name)!))
+        {
+            try
+            {
+                using var backup = await new InspectionApi(SiteOf(shard)).FreshBackup(freshness, timeout, cancel);
+                await writer.Add(backup, cancel);
+            }
+            catch (TimeoutException late) when (!context.Response.HasStarted)
+            {
+                await Problems.NoAnswer(context, $"{shard.Name}: {late.Message}");
+                return;
+            }
+            catch (TimeoutException)
+            {
+                context.Abort();                // the client must not take a part of the file for all of it
+                return;
+            }
+        }
+    }
+
+    private GroupSite SiteOf(RaftGroup shard) => new(shard, shard.Client, isAdmin, groups.Stopping);
+
+    private async Task<(List<string> Shards, TimeSpan Timeout)?> Range(HttpContext context) =>
+        await GroupSite.Reader.Timeout(context, "from", "count") is { } timeout
+        && await RequestReader.Number(context, "from", 0, 0, set.Shards - 1) is { } from
+        && await RequestReader.Number(context, "count", set.Shards, 1, int.MaxValue) is { } count
+            ? ([.. Names.Skip((int)from).Take((int)count)], timeout)
+            : null;
+}

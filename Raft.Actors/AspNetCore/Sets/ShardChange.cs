@@ -1,0 +1,59 @@
+using Raft.Actors;
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.AspNetCore;
+
+/// <summary>
+/// The membership change of a set, in one of its shards. What it asks for follows from the shard's present members, so
+/// repeating it continues an interrupted change, and confirms a finished one.
+/// </summary>
+/// <param name="node">The member to add or to remove.</param>
+/// <param name="wanted">How to add it; null to remove it.</param>
+internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
+    // The leader removes a member with a new disk before it adds it, so a later try may not find it.
+    private (int Priority, bool Votes)? _place;
+
+    /// <summary>The request for the present members, or null if the shard is not concerned.</summary>
+    public ChangeMembership? Next(ClusterConfiguration now)
+    {
+        if (wanted is null)
+            return Reconfiguration.Without(now, node);
+        var former = wanted.Replaces is { } name && now.IsMember(new NodeId(name)) ? new NodeId(name) : node;
+        if (now.Members.TryGetValue(former, out var known))
+            _place = (known.Priority, now.IsVoter(former) || now.Target?.Contains(former) == true);
+        if (_place is null && wanted.Replaces is not null)
+            return null;
+        var member = new Member(node, wanted.Address, wanted.Priority ?? _place?.Priority ?? Member.DefaultPriority);
+        var votes = wanted.Role is { } role ? role != "learner" : wanted.Replaces is null || _place!.Value.Votes;
+        return former == node
+            ? Reconfiguration.With(now, member, votes)
+            : Reconfiguration.Replace(now, former, member, votes);
+    }
+
+    /// <summary>Carries out the change, through any member of the shard.</summary>
+    public async Task<ShardChangeBody> Run(RaftGroup shard, TimeSpan timeout, CancellationToken cancel)
+    {
+        for (var begun = shard.Time.GetTimestamp(); ; await Task.Delay(Pause, shard.Time, cancel))
+        {
+            var (answer, members) = await shard.Client.AnyMember.Members.Change(
+                Next, timeout - shard.Time.GetElapsedTime(begun), cancel: cancel);
+            var isOnlyListed = answer is CommandAnswer.Committed done
+                && MemberEvidence.In(done) is MemberEvidence.Moved or MemberEvidence.Changed;
+            // A host that has just started has not answered in every shard yet. A replacement needs its data.
+            if ((answer is CommandAnswer.NotCommitted || (isOnlyListed && wanted?.Replaces is not null))
+                && shard.Time.GetElapsedTime(begun) + (2 * Pause) < timeout)
+                continue;
+            return answer switch
+            {
+                CommandAnswer.Committed when isOnlyListed => new(shard.Name, ShardChangeBody.Changed),
+                CommandAnswer.Committed => new(shard.Name, ShardChangeBody.Done),
+                CommandAnswer.Refused when members is null => new(shard.Name, ShardChangeBody.Skipped),
+                _ => new(shard.Name, ShardChangeBody.Failed, Problems.BodyOf(answer).Detail),
+            };
+        }
+    }
+}

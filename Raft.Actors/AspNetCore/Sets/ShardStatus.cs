@@ -1,0 +1,66 @@
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Protocol;
+using Raft.Host.Api;
+
+namespace Raft.AspNetCore;
+
+/// <summary>Asks all members of a shard for their status, also if this process is none of them.</summary>
+internal static class ShardStatus
+{
+    private static readonly TimeSpan SearchLimit = TimeSpan.FromSeconds(2);
+
+    /// <summary>The status of a shard.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="group">This process's node of it, or null.</param>
+    /// <param name="isAdmin">Whether the client may see text that quotes the state.</param>
+    /// <param name="cancel">Cancels the requests.</param>
+    public static async Task<ShardBody> Of(string name, RaftGroup? group, bool isAdmin, CancellationToken cancel)
+    {
+        if (group is null)
+            return Unreached(name);
+        var isGuest = group.Own.IsElsewhere;
+        if (isGuest)
+            await FindMembers(group, cancel);
+        var answers = await MemberProblems.Answers(group);
+        // The node of a guest only holds the shard's place, and knows nothing about it.
+        if (!isGuest)
+            answers.Add(await new GroupNode(group, group.Client).Status(cancel) ?? group.KnownStatus());
+        if (answers.Count == 0)
+            return Unreached(name);
+        // A restored node that nobody follows has a later term than any leader, so the terms alone would mislead.
+        var best = answers.MaxBy(one => (one.Leader is not null, one.Term, one.Leader == one.Node, one.LastIndex))!;
+        var running = answers.FindAll(one => one.Symptoms.All(symptom => symptom.Code != ProblemCode.NodeStopped));
+        var members = best.Configuration.Members.IsEmpty ? MemberClients.Of(group).Members : best.Configuration;
+        return new ShardBody(
+            name, best.Leader?.Value, best.Term, best.CommitIndex,
+            [
+                .. Membership.Of(members).Select(member => new ShardMemberBody(
+                    member.Node, member.Address, member.Role!, member.Priority,
+                    running.Find(one => one.Node.Value == member.Node)?.AppliedIndex)),
+            ],
+            GroupProblemBody.Of(group.Judge.Of(answers), isAdmin));
+    }
+
+    private static ShardBody Unreached(string name) => new(name, null, 0, 0, [],
+    [
+        new GroupProblemBody(
+            ProblemCode.NoLeader.Name(), "critical", null, "This process is no member of the shard, and reaches none.",
+            "Start the hosts that have it, and ask one of them."),
+    ]);
+
+    private static async Task FindMembers(RaftGroup guest, CancellationToken cancel)
+    {
+        var client = guest.Client.AnyMember;
+        try
+        {
+            if (await client.Barrier(SearchLimit, cancel) is ReadAnswer.Value)
+                MemberClients.Of(guest).Heard =
+                    (await client.Submit(RemoteNodes.AnyStatus, SearchLimit, cancel)).Configuration;
+        }
+        catch (TimeoutException)
+        {
+            // The members that the process has known before may still answer.
+        }
+    }
+}

@@ -1,0 +1,69 @@
+namespace Raft.Actors.Protocol.Serialization;
+
+/// <summary>The formats of the messages with which hosts restore one shard.</summary>
+internal static class ShardCodec
+{
+    public static IEnumerable<Format> Formats =>
+    [
+        Format.Message<ShardOrder>("XO", Write, ReadOrder),
+        Format.Message<ShardReport>("XR", Write, ReadReport),
+    ];
+
+    private static void Write(WireWriter to, ShardOrder order)
+    {
+        to.Text(1, order.ClusterId);
+        to.Text(2, order.Group);
+        to.Node(3, order.To);
+        to.Number(4, (int)order.Step);
+        to.Number(5, order.Restore);
+    }
+
+    private static ShardOrder ReadOrder(WireReader from)
+    {
+        var (clusterId, group, step, restore) = ("", "", ShardStep.Check, 0L);
+        NodeId? member = null;
+        while (from.Next())
+        {
+            switch (from.Field)
+            {
+                case 1: clusterId = from.Text(); break;
+                case 2: group = from.Text(); break;
+                case 3: member = from.Node(); break;
+                case 4: step = (ShardStep)from.SmallNumber(); break;
+                case 5: restore = from.Number(); break;
+                default: from.Skip(); break;
+            }
+        }
+
+        return new ShardOrder(
+            clusterId, group, member ?? throw new WireException("the member's name is missing"),
+            Enum.IsDefined(step) ? step : throw new WireException($"this version does not know the step {step}"),
+            restore);
+    }
+
+    private static void Write(WireWriter to, ShardReport report)
+    {
+        to.Text(1, report.Problem);
+        LogCodec.Write(to, 2, report.Members);
+        to.Number(3, report.LastIndex);
+        to.Text(4, report.Folder);
+    }
+
+    private static ShardReport ReadReport(WireReader from)
+    {
+        var (problem, members, lastIndex, folder) = ("", ClusterConfiguration.Empty, 0L, "");
+        while (from.Next())
+        {
+            switch (from.Field)
+            {
+                case 1: problem = from.Text(); break;
+                case 2: members = LogCodec.ReadConfiguration(from.Message()); break;
+                case 3: lastIndex = from.Number(); break;
+                case 4: folder = from.Text(); break;
+                default: from.Skip(); break;
+            }
+        }
+
+        return new ShardReport(problem, members, lastIndex, folder);
+    }
+}

@@ -1,0 +1,152 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
+
+namespace Raft.Actors;
+
+/// <summary>
+/// Carries out a host's part when one shard is restored: see <see cref="ShardRestore"/>. It has an actor of its own,
+/// because the node of a spoiled shard has often stopped.
+/// </summary>
+internal sealed class ShardKeeper
+{
+    /// <summary>The actor's name below <c>/user</c>. No group's guardian can have it.</summary>
+    public const string ActorName = "raft_shards";
+
+    /// <summary>A node that blocks in a command for longer needs a restart of its process.</summary>
+    public static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(30);
+
+    private readonly ExtendedActorSystem _system;
+    private readonly Func<string, RaftGroup?> _latest;
+    private readonly ConcurrentDictionary<string, bool> _busy = new(StringComparer.Ordinal);
+
+    // For each shard, the restore that has stopped it last. Two at once would each begin a history.
+    private readonly ConcurrentDictionary<string, long> _restores = new(StringComparer.Ordinal);
+
+    /// <param name="system">The actor system.</param>
+    /// <param name="latest">Returns the last node of a group in that system, or null.</param>
+    public ShardKeeper(ExtendedActorSystem system, Func<string, RaftGroup?> latest)
+    {
+        (_system, _latest) = (system, latest);
+        var keeper = this;
+        system.ActorOf(Props.Create(() => new Receiver(keeper)), ActorName);
+    }
+
+    /// <summary>The members that a node has known last, or else those of its settings.</summary>
+    public static ClusterConfiguration MembersOf(RaftGroup shard) =>
+        shard.Link.Members is { Members.IsEmpty: false } known ? known : shard.Settings.ListedMembers;
+
+    /// <summary>Carries out an order. A failure is in the report.</summary>
+    /// <param name="order">The order.</param>
+    /// <param name="first">What to do before the step, if this restore may still change the replica; or null.</param>
+    public async Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null)
+    {
+        if (_latest(order.Group) is not { StartAgain: not null } shard || shard.Settings.Node != order.To
+            || shard.Settings.ClusterId != order.ClusterId)
+            return ShardReport.Failed($"the process at its address has no such node of the shard {order.Group}");
+        if (StoredNodes.Of(_system.Settings.Config, shard.Settings) is not { IsComplete: true } folder)
+            return ShardReport.Failed("only the library's own plug-ins can set the data of one shard aside");
+        if (!_busy.TryAdd(order.Group, true))
+            return ShardReport.Failed("it still carries out an earlier step of a restore");
+        try
+        {
+            if (order.Step == ShardStep.Stop)
+                _restores[order.Group] = order.Restore;
+            if (order.Step != ShardStep.Check && _restores.GetValueOrDefault(order.Group) != order.Restore)
+                return ShardReport.Failed("another restore has taken the shard over, or the process has restarted");
+            await (first?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+            var aside = await Do(order.Step, shard, folder).ConfigureAwait(false);
+            var last = shard.Link.Health.Known(shard.Settings, cannotServe: false).LastIndex;
+            return new ShardReport("", MembersOf(shard), last, aside);
+        }
+        catch (Exception failure)
+        {
+            _system.Log.Error(failure, "The step {0} of the restore of shard {1} has failed", order.Step, order.Group);
+            return ShardReport.Failed(failure.Message);
+        }
+        finally
+        {
+            _busy.TryRemove(order.Group, out _);
+        }
+    }
+
+    private static string IdOf(RaftGroup shard) => StoredNode.IdOf(shard.Name, shard.Settings.Node);
+
+    private async Task<string> Do(ShardStep step, RaftGroup shard, StoredNodes folder)
+    {
+        switch (step)
+        {
+            case ShardStep.Stop: await Stop(shard).ConfigureAwait(false); break;
+            case ShardStep.SetAside: return await SetAside(shard, folder).ConfigureAwait(false);
+            case ShardStep.Start: shard.StartAgain!(); break;
+            case ShardStep.Finish: folder.EndRestore(IdOf(shard)); break;
+            default: break;
+        }
+
+        return "";
+    }
+
+    private async Task Stop(RaftGroup shard)
+    {
+        _system.Log.Warning("Shard {0} stops on {1}, because an operator restores it", shard.Name, shard.Settings.Node);
+        using var late = new CancellationTokenSource(StopLimit, shard.Time);
+        try
+        {
+            await shard.Stop(TimeSpan.Zero, late.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new TimeoutException("its node does not stop. If a command blocks it, restart the process");
+        }
+    }
+
+    /// <summary>
+    /// A crash leaves the old replica whole, or deleted, or an empty disk with the marker of an unfinished restore.
+    /// None of these can vote twice or found an empty shard, and a repeated restore continues from each.
+    /// </summary>
+    /// <returns>The folder of the copy, or an empty text if the replica has no data.</returns>
+    private async Task<string> SetAside(RaftGroup shard, StoredNodes folder)
+    {
+        if (!shard.Stopped.IsCompleted)
+            throw new InvalidOperationException("the application has started the node again");
+        var (id, settings, copy) = (IdOf(shard), shard.Settings, "");
+        var deletion = new ReplicaDeletion(_system, shard.Name, settings);
+        await deletion.AwaitEnd(shard.Link.Work, default).ConfigureAwait(false);
+        await Task.Factory.StartNew(Copy, default, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .ConfigureAwait(false);
+        await deletion.Run(work: null, ask: null, default).ConfigureAwait(false);
+        await new PluginRecords(_system, settings, id).Forget().ConfigureAwait(false);
+        return copy;
+
+        void Copy()
+        {
+            if (folder.List(shard.Name).Exists(one => one.Kind == StoredKind.Unreadable
+                || (one.Id == id && one.Kind == StoredKind.Data)))
+            {
+                var time = shard.Time.GetUtcNow().ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
+                copy = ReplicaCopy.Make(
+                    folder, id, _system.Settings.Config.GetConfig(settings.JournalPluginId), $"{shard.Name}-{time}");
+                _system.Log.Warning(
+                    "The former data of shard {0} is in {1}. Delete it when you no longer need it", shard.Name, copy);
+            }
+
+            folder.BeginRestore(id, settings.Node);
+        }
+    }
+
+    private sealed class Receiver(ShardKeeper keeper) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            var sender = Sender;
+            if (message is ShardOrder order)
+                Task.Run(() => keeper.Serve(order)).PipeTo(sender, Self);
+            else
+                Unhandled(message);
+        }
+    }
+}

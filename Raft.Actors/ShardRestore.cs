@@ -1,0 +1,151 @@
+using Akka.Actor;
+using Raft.Actors.Client;
+using Raft.Actors.Node;
+using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors;
+
+/// <summary>
+/// Restores one shard while its hosts serve the others. All members stop before any sets its data aside, and all are
+/// empty before this host begins the new history. So the old history cannot reach an empty disk, and the others join
+/// the new one with new disk identities. After an interruption at any step, the whole restore can be repeated.
+/// </summary>
+/// <param name="shard">This process's latest node of the shard. It may have stopped.</param>
+/// <param name="without">The members that the operator gives up.</param>
+internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> without)
+{
+    // Setting data aside copies the whole state.
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10), CopyLimit = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    private readonly RaftGroupsExtension _groups = RaftGroups.Get(shard.System);
+    private readonly long _number = Random.Shared.NextInt64(1, long.MaxValue);
+
+    private NodeId Self => shard.Settings.Node;
+
+    /// <summary>Checks the backup and asks the members. This changes nothing.</summary>
+    /// <exception cref="InvalidDataException">The restore must not begin.</exception>
+    public async Task<ShardRestorePlan> Plan(Backup backup)
+    {
+        if (SetBackup.Misfit(backup.Snapshot, shard.Link.Shard!) is { } why)
+            throw new InvalidDataException(why);
+        if (backup.ClusterId != shard.Settings.ClusterId)
+            throw new InvalidDataException(
+                $"the backup has the cluster id {backup.ClusterId}, and the shard has {shard.Settings.ClusterId}");
+        Dictionary<NodeId, ShardReport> reports = [];
+        for (List<Member> asked = [new(Self, NewMembers.NoAddress)]; asked.Count > 0;)
+        {
+            foreach (var (node, report) in await Ask(asked, ShardStep.Check).ConfigureAwait(false))
+                reports[node] = report;
+            asked = [.. ShardRestorePlan.Latest(reports.Values).Members.Values
+                .Where(member => !reports.ContainsKey(member.Node) && !without.Contains(member.Node))];
+        }
+
+        var plan = ShardRestorePlan.Of(Self, reports, without);
+        var now = DateTimeOffset.UtcNow;
+        // It refuses a backup that the node could not start with.
+        RecoveryEvents.Restore(backup.Snapshot, OfflineNode.NewDisk(shard.Settings), new(plan.Voters), now);
+        return default(Numbering).ClockProblem(backup.Configuration, now) is { } clock
+            ? throw new InvalidDataException($"on {Self}, {clock}. Correct the clock")
+            : plan;
+    }
+
+    /// <summary>Restores the shard. It returns when every voter has acknowledged the new history.</summary>
+    /// <param name="backup">The backup.</param>
+    /// <param name="plan">The result of <see cref="Plan"/>.</param>
+    /// <param name="timeout">The time for the members to join, after the backup is restored.</param>
+    /// <returns>The folder with the former data, for each member that had any.</returns>
+    /// <exception cref="IOException">It has begun and is not complete. The message says what to do.</exception>
+    public async Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout)
+    {
+        await Require(plan.Members, ShardStep.Stop).ConfigureAwait(false);
+        var emptied = await Require(plan.Members, ShardStep.SetAside).ConfigureAwait(false);
+        var offline = new OfflineNode(shard.System, shard.Name, shard.Settings);
+        var own = await _groups.Keeper.Serve(
+            OrderFor(Self, ShardStep.Start), () => offline.Restore(backup, plan.Voters)).ConfigureAwait(false);
+        ThrowIfFailed(Self, own, ShardStep.Start);
+        // A host that has restarted meanwhile refuses the order, and has started its empty node by itself.
+        await Ask(plan.Members.Where(member => member.Node != Self), ShardStep.Start).ConfigureAwait(false);
+        await AwaitMembers(_groups.Latest(shard.Name)!, plan, timeout).ConfigureAwait(false);
+        // A marker that stays does no harm: the data of its node takes precedence.
+        await Ask(plan.Voters, ShardStep.Finish).ConfigureAwait(false);
+        return emptied.Where(one => one.Value.Folder.Length > 0).ToDictionary(one => one.Key, one => one.Value.Folder);
+    }
+
+    private static async Task AwaitMembers(RaftGroup restored, ShardRestorePlan plan, TimeSpan timeout)
+    {
+        var (members, begun) = (restored.Client.Members, restored.Time.GetTimestamp());
+        foreach (var member in plan.Members)
+        {
+            // Promoting a voter changes nothing, and succeeds only if it has entries on its present disk.
+            while (await (plan.Voters.Contains(member) ? members.Promote(member.Node, Left())
+                : members.AddLearner(member, Left())).ConfigureAwait(false) is not CommandAnswer.Committed)
+            {
+                if (restored.Own.EndedBecause is { } reason)
+                    throw new IOException($"the backup is restored on {restored.Settings.Node}, but {reason}");
+                if (restored.Time.GetElapsedTime(begun) >= timeout)
+                    throw new IOException(
+                        $"the backup is restored on {restored.Settings.Node}, but {member.Node} has not joined it yet. "
+                        + "A large state takes longer. Follow it with raft status, and then add any learners again");
+                await Task.Delay(Pause, restored.Time).ConfigureAwait(false);
+            }
+        }
+
+        TimeSpan Left() => timeout - restored.Time.GetElapsedTime(begun) is var left && left > Pause ? left : Pause;
+    }
+
+    private void ThrowIfFailed(NodeId node, ShardReport report, ShardStep step)
+    {
+        if (report.Problem.Length > 0)
+            throw new IOException(
+                $"the restore has failed at the step {step} on {node}: {report.Problem}. {shard.Name} may not serve "
+                + "until you repeat it");
+    }
+
+    private ShardOrder OrderFor(NodeId member, ShardStep step) =>
+        new(shard.Settings.ClusterId, shard.Name, member, step, _number);
+
+    private async Task<Dictionary<NodeId, ShardReport>> Require(IEnumerable<Member> members, ShardStep step)
+    {
+        var reports = await Ask(members, step).ConfigureAwait(false);
+        foreach (var (node, report) in reports)
+            ThrowIfFailed(node, report, step);
+        return reports;
+    }
+
+    private async Task<Dictionary<NodeId, ShardReport>> Ask(IEnumerable<Member> members, ShardStep step) =>
+        (await Task.WhenAll(members.Select(async member =>
+            (member.Node, await Ask(member, step).ConfigureAwait(false)))).ConfigureAwait(false)).ToDictionary();
+
+    private async Task<ShardReport> Ask(Member member, ShardStep step)
+    {
+        if (member.Node == Self)
+            return await _groups.Keeper.Serve(OrderFor(Self, step)).ConfigureAwait(false);
+        if (IsOlder(member.Node))
+            return ShardReport.Failed("it needs RaftAkka 0.5.0 or later");
+        var here = ((ExtendedActorSystem)shard.System).Provider.DefaultAddress;
+        var keeper = shard.System.ActorSelection(
+            $"{RemotePeers.RootOf(member.Address, here)}/user/{ShardKeeper.ActorName}");
+        var limit = step switch
+        {
+            ShardStep.Stop => ShardKeeper.StopLimit + AnswerLimit,
+            ShardStep.SetAside => CopyLimit,
+            _ => AnswerLimit,
+        };
+        try
+        {
+            return await keeper.Ask<object>(OrderFor(member.Node, step), limit).ConfigureAwait(false) as ShardReport
+                ?? ShardReport.Failed("its answer does not have the cluster's secret");
+        }
+        catch (AskTimeoutException)
+        {
+            return ShardReport.Failed($"it does not respond at {member.Address}");
+        }
+    }
+
+    /// <summary>An earlier version cannot read an order. A shard without a leader may have missed an upgrade.</summary>
+    private bool IsOlder(NodeId node) => _groups.ShardsOf(shard.Link.Shard!.Name)
+        .Select(one => one.Link.Members?.Members.GetValueOrDefault(node)).Where(one => one is { Incarnation: not 0 })
+        .Max(one => (int?)one!.LibraryLevel) < FeatureLevel.Jumps;
+}

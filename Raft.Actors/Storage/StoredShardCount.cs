@@ -1,0 +1,27 @@
+using Akka.Actor;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Storage;
+
+/// <summary>
+/// The number of shards that a node's data belongs to. It is an event in their journal, with a persistence id of its
+/// own.
+/// </summary>
+/// <param name="system">The actor system of the plug-ins.</param>
+/// <param name="settings">The node and its plug-ins.</param>
+/// <param name="name">The name of the set.</param>
+internal sealed class StoredShardCount(ActorSystem system, NodeSettings settings, string name)
+{
+    private readonly PluginRecords _records = new(system, settings, $"{StoredNode.IdOf(name, settings.Node)}/shards");
+
+    /// <summary>Returns the number, or null if none is stored.</summary>
+    public async Task<int?> Read() => ((await _records.Last().ConfigureAwait(false)).Event as ShardsCounted)?.Count;
+
+    /// <summary>Makes a number durable.</summary>
+    public async Task Write(int count)
+    {
+        var (number, _) = await _records.Last().ConfigureAwait(false);
+        await _records.Write(number + 1, new ShardsCounted(count)).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,149 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Raft.Specs.Host;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>An operator uses the raft command on a set of shards.</summary>
+public sealed class SetCommandSpecs
+{
+    [Fact]
+    public async Task A_restore_that_misses_a_shard_founds_none_and_is_completed_by_repeating_it()
+    {
+        await using var bank = await new BankHosts().Start(0, 1, 2);
+        await bank.Deposit(5);
+        await bank.Online(0, "backup", bank.File, "--group", "bank");
+        await bank.Deposit(100);
+        await bank.Lose(0, 1, 2);
+
+        await bank.Offline(0, "restore", bank.File, "--group", "bank-1");
+        Assert.Contains("still lacks bank-2", (await bank.Offline(0, "restore", bank.File, "--group", "bank-3")).Error);
+        await bank.Start(0, 1, 2);
+        Assert.Equal(5, await bank.Balance(0));
+        var status = await bank.Online(1, "status");
+        Assert.Contains("has restored shards of bank, but lacks bank-2", status.Error);
+
+        await bank.Shop.Stop(0);
+        Assert.Contains("is for bank-2", (await bank.Offline(0, "restore", bank.File, "--group", "bank")).Error);
+        Assert.Contains("is not empty", (await bank.Offline(2, "restore", bank.File, "--group", "bank")).Error);
+        await bank.Start(0);
+        await bank.Settled(0, 1, 2);
+        Assert.Equal((long[])[5, 5, 5], await bank.Balances(host: 2));
+    }
+
+    [Fact]
+    public async Task One_shard_is_restored_while_the_others_keep_their_writes()
+    {
+        await using var bank = await new BankHosts().Start(0, 1, 2);
+        await bank.Deposit(5);
+        await bank.Settled(0, 1, 2);
+        await bank.Online(0, "backup", bank.File, "--group", "bank");
+        await bank.Deposit(100);
+        var (before, others) = (DisksOf(bank), bank.Groups(2)[0]);
+        await bank.Groups(0)[1].Stop();
+        string[] restore = ["restore", bank.File, "--group", "bank-2", "--yes", "--json"];
+
+        await bank.Online(0, [.. restore, "--dry-run"]);
+        Assert.Contains("are a majority", (await bank.Online(2, [.. restore, "--without", "n1,n2"])).Error);
+        Assert.Equal(105, await bank.Balance(1, host: 2));
+        var done = JsonNode.Parse((await bank.Online(0, restore)).Output)!;
+
+        Assert.Equal((long[])[105, 5, 105], await bank.Balances(host: 2));
+        await bank.Settled(0, 1, 2);
+        Assert.Empty(DisksOf(bank).Intersect(before));
+        Assert.Same(others, bank.Groups(2)[0]);
+        var former = await Cli.Run(
+            "log", "--config", bank.Shop.Settings, "--group", "bank-2", "--set", "raft:node=n1", "--data",
+            (string)done["setAside"]!["n1"]!);
+        Assert.Contains("100", former.Output);
+        await bank.Deposit(1, host: 1);
+        await bank.Online(0, restore);
+        Assert.Equal((long[])[106, 5, 106], await bank.Balances(host: 1));
+    }
+
+    [Fact]
+    public async Task One_command_replaces_a_disk_or_a_host_with_its_priorities()
+    {
+        await using var bank = await new BankHosts().Start(0, 1, 2);
+        await bank.Deposit(5);
+        await bank.Settled(0, 1, 2);
+        string[] replace = ["add", "n3", bank.AddressOf(3), "--replace", "n1"];
+
+        await bank.Lose(2);
+        await bank.Start(2);
+        var cure = $"add n2 {bank.AddressOf(2)} --replace n2 --group bank";
+        await Wait.For(
+            "the cure", () => bank.Raft("status"), one => one.Error.Contains(cure, StringComparison.Ordinal));
+        await bank.Online(0, cure.Split(' '));
+        await bank.Settled(0, 1, 2);
+
+        var early = await bank.Online(4, [.. replace, "--timeout", "3s"]);
+        Assert.Contains("not complete in bank-1 to bank-3", early.Error);
+        await bank.Start(3);
+        Assert.Equal("n3 has the place of n1 in 3 of 3 shards of bank\n", (await bank.Online(0, replace)).Output);
+        await bank.Online(0, replace);
+        await bank.Settled(0, 2, 3);
+        using var ofGuest = await bank.Shop.Send("GET", "/sets/bank/v1/status", "viewer", node: 1);
+        Assert.Contains("3 of 3 shards have a leader", await ofGuest.Content.ReadAsStringAsync());
+        await Cli.Run("backup", bank.File, "--nodes", $"{bank.Shop.Root(1)},{bank.Shop.Root(3)}", "--token", "admin");
+        Assert.True(File.Exists(bank.File));
+
+        Assert.Equal("n2 is removed from 3 of 3 shards of bank\n", (await bank.Online(0, "remove", "n2")).Output);
+        await bank.Online(1, "remove", "n2");
+        Assert.Equal((long[])[5, 5, 5], await bank.Balances(host: 3));
+    }
+
+    [Fact]
+    public async Task Recover_lists_all_shards_and_changes_only_the_confirmed_ones()
+    {
+        await using var bank = await new BankHosts().Start(0, 1, 2);
+        await bank.Deposit(5);
+        await bank.Settled(0, 1, 2);
+        await bank.Lose(1, 2);
+        await bank.Shop.Stop(0);
+        string[] recover = ["recover", "--group", "bank", "--yes"];
+
+        var some = await bank.Offline(0, [.. recover, "--shards", "1,3"]);
+        Assert.Matches(@"bank-2\tterm \d+\tindex \d+\tcan be recovered", some.Error);
+        Assert.Equal("2 of 3 shards of bank are recovered on n0. Not recovered: bank-2\n", some.Output);
+        await bank.Offline(2, [.. recover, "--shards", "2-4"]);
+        Assert.Contains("ACKNOWLEDGED, in bank-2.", (await bank.Offline(0, recover)).Error);
+
+        await bank.Start(0, 1, 2);
+        await bank.Settled(0, 1, 2);
+        Assert.Equal((long[])[5, 5, 5], await bank.Balances(host: 1));
+    }
+
+    [Fact]
+    public async Task Backups_of_a_set_are_whole_files_and_an_exact_name_wins_over_the_set()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0);
+        var folder = Path.Combine(bank.Shop.Folder, "backups");
+        await bank.Deposit(5);
+
+        await bank.Online(0, "backup", folder, "--keep", "2", "--group", "bank-1");
+        for (var round = 0; round < 3; round++)
+            await bank.Online(0, "backup", folder, "--keep", "2");
+        using var answer = await bank.Shop.Send("GET", "/sets/bank/v1/backup");
+        await File.WriteAllBytesAsync(bank.File, await answer.Content.ReadAsByteArrayAsync());
+        Assert.Contains("valid backup of all 3 shards of bank", (await Cli.Run("verify", bank.File)).Output);
+        Assert.Matches(
+            @"^n0\t\S+\t3\t0\t3\t0\t0\t[\d.]+\t", (await bank.Online(0, "top", "--interval", "100ms")).Output);
+        Assert.Contains("is a set of 3 shards", (await bank.Online(2, "hash", "--group", "bank")).Error);
+
+        await bank.Groups(0)[2].Stop();
+        Assert.Contains("bank-3 has none", (await bank.Online(3, "backup", folder, "--keep", "1")).Error);
+        Assert.Equal((2, 3), (Directory.GetFiles(folder, "*-bank.raft").Length, Directory.GetFiles(folder).Length));
+        using var wrong = await bank.Shop.Post("/sets/bank/v1/members", """{"node": "n0", "address": "no port"}""");
+        Assert.Equal(HttpStatusCode.BadRequest, wrong.StatusCode);
+
+        var plain = bank.Groups(0)[0];
+        Actors.RaftGroups.Get(plain.System).Start("bank", plain.Settings, () => new Shop.Bank());
+        await Wait.For(
+            "the group", () => bank.Raft("status", "--group", "bank"),
+            one => one.Output.Contains("\tleader\t", StringComparison.Ordinal));
+    }
+
+    private static List<long> DisksOf(BankHosts bank) =>
+        [.. bank.Groups(2)[1].Link.Members!.Members.Values.Select(member => member.Incarnation)];
+}

@@ -1,0 +1,114 @@
+using Raft.Actors.Client;
+using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
+using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Pure.Operations;
+
+/// <summary>The rules for the file of a set, for missing shards, and for the members of a restored shard.</summary>
+public sealed class SetRuleSpecs
+{
+    private static readonly NodeId A = new("a"), B = new("b"), C = new("c"), D = new("d");
+
+    private static readonly ClusterConfiguration Four = ClusterConfiguration.Create(
+        [new(A, "a:1"), new(B, "b:1", Priority: 2, Incarnation: 7), new(C, "c:1"), new(D, "d:1")], [A, B, C]);
+
+    [Theory]
+    [InlineData("bank-12", "bank", 11)]
+    [InlineData("a-1-2", "a-1", 1)]
+    [InlineData("bank", null, null)]
+    [InlineData("bank-", null, null)]
+    [InlineData("bank-0", null, null)]
+    [InlineData("bank-01", null, null)]
+    [InlineData("-1", null, null)]
+    public void The_name_of_a_shard_has_its_set_and_its_number(string group, string? set, int? index) =>
+        Assert.Equal((set, index), (ShardPlace.Of(group)?.Name, ShardPlace.Of(group)?.Index));
+
+    [Fact]
+    public void Many_shards_are_named_in_a_short_text()
+    {
+        Assert.Equal("p-1 to p-3, p-9, p-10", ShardPlace.Names(["p-10", "p-2", "p-1", "p-3", "p-9"]));
+        Assert.EndsWith(
+            "p-24 and 488 more", ShardPlace.Names(Enumerable.Range(1, 500).Select(number => $"p-{2 * number}")));
+    }
+
+    [Fact]
+    public void An_empty_shard_beside_shards_that_were_never_restored_may_be_founded()
+    {
+        var used = new StoredNode("raft-p-1-a", "a");
+
+        Assert.Null(ShardDoubt.Of("p", 2, A, [used]));
+        Assert.Contains("lacks p-2", ShardDoubt.Of("p", 2, A, [used with { Epoch = 1L << 48 }]));
+        Assert.Contains("lacks p-1, p-2", ShardDoubt.Of("p", 2, B, [used with { Epoch = 1L << 48 }]));
+    }
+
+    [Fact]
+    public void Any_change_to_the_file_of_a_set_is_refused()
+    {
+        var shell = new SetShell(1);
+        for (var host = 0; host < SetShell.Hosts; host++)
+            shell.Start(host);
+        shell.Work(isPromised: true);
+        var (file, random) = (SetShell.Pack(shell.Backups()), new Random(1));
+        Check(file);
+
+        for (var round = 0; round < 500; round++)
+        {
+            var (at, flipped) = (random.Next(SetBackup.FirstLine.Length, file.Length), file.ToArray());
+            flipped[at] ^= (byte)(1 << random.Next(8));
+            byte[][] changed = [flipped, file[..at], [.. file[..at], .. file[(at + 1)..]], [.. file, .. file[at..]]];
+            Assert.All(changed, one => Assert.Throws<InvalidDataException>(() => Check(one)));
+        }
+
+        static void Check(byte[] bytes)
+        {
+            var set = SetBackup.Open(new MemoryStream(bytes));
+            foreach (var part in set.Parts)
+                set.Read(part).Dispose();
+        }
+    }
+
+    [Fact]
+    public void A_restored_shard_keeps_the_roles_and_priorities_of_the_longest_log_but_not_the_disks()
+    {
+        var reports = Reports();
+        reports[A] = new ShardReport("", ClusterConfiguration.Of([new(A, "a:1")]), LastIndex: 3);
+
+        var plan = ShardRestorePlan.Of(A, reports, []);
+
+        Assert.Equal([new(A, "a:1"), new(B, "b:1", Priority: 2), new(C, "c:1")], plan.Voters);
+        Assert.Equal([new(D, "d:1")], plan.Learners);
+    }
+
+    [Fact]
+    public void The_restore_of_a_shard_needs_every_member_but_a_minority_that_is_given_up()
+    {
+        var reports = Reports();
+        reports[C] = ShardReport.Failed("it does not respond");
+
+        Assert.Equal([A, B], ShardRestorePlan.Of(A, reports, [C]).Voters.Select(member => member.Node));
+        Assert.Contains("c cannot take part", Refusal(A));
+        Assert.Contains("are a majority", Refusal(A, B, C));
+        Assert.Contains("would be no voter", Refusal(D, C));
+        Assert.Contains("is not a member", Refusal(A, new NodeId("e")));
+
+        string Refusal(NodeId self, params NodeId[] without) =>
+            Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(self, reports, without)).Message;
+    }
+
+    [Fact]
+    public void A_replaced_voter_stays_until_the_new_one_has_caught_up()
+    {
+        var next = new Member(new NodeId("e"), "e:1", Priority: 2);
+
+        var begun = Reconfiguration.Begin(Four, Reconfiguration.Replace(Four, B, next, votes: true));
+
+        Assert.Equal([A, B, C], begun.Voters);
+        Assert.Equal([A, C, next.Node], begun.Target!);
+        Assert.Equal(begun, Reconfiguration.Begin(begun, Reconfiguration.Replace(begun, B, next, votes: true)));
+    }
+
+    private static Dictionary<NodeId, ShardReport> Reports() =>
+        Four.Members.Keys.ToDictionary(node => node, _ => new ShardReport("", Four, LastIndex: 9));
+}

@@ -1,0 +1,161 @@
+using Raft.Actors.Client;
+using Raft.Actors.Driver;
+using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
+using Raft.Testing.Simulation;
+
+namespace Raft.Specs.Pure.Operations;
+
+/// <summary>
+/// Three hosts with the shards of a set, and the commands for them. Each shard is a simulated cluster of its own. What
+/// joins them is each host's folder, which the product's own rules judge.
+/// </summary>
+internal sealed class SetShell
+{
+    public const string Name = "bank";
+    public const int Count = 3, Hosts = 3;
+
+    private static readonly DateTimeOffset Today = new(2027, 3, 1, 12, 0, 0, TimeSpan.Zero);
+
+    private readonly int?[] _numbers = new int?[Hosts];
+    private readonly HashSet<(int Host, int Shard)> _unfinished = [];
+    private long _writes;
+
+    public SetShell(int seed)
+    {
+        HashSet<Subject> features = seed % 2 == 0 ? [Subject.Memory] : [Subject.Memory, Subject.AllFounders];
+        Shards = [.. Enumerable.Range(0, Count).Select(shard => new Site((seed * Count) + shard, features))];
+    }
+
+    /// <summary>The shards. <see cref="Site.Promised"/> is the last write of each that must survive.</summary>
+    public IReadOnlyList<Site> Shards { get; }
+
+    public static IEnumerable<Server> NodesOf(Site shard) => shard.Servers.Take(Hosts);
+
+    public static Server? LeaderOf(Site shard) => NodesOf(shard).FirstOrDefault(
+        server => server is { Node.Role: Actors.Consensus.Leader } && server.Status.Problem() is null);
+
+    /// <summary>The file of a set with these parts.</summary>
+    public static byte[] Pack(IReadOnlyList<byte[]> parts, string name = Name)
+    {
+        using var file = new MemoryStream();
+        var writer = new SetBackup.Writer(file, name, parts.Count);
+        foreach (var part in parts)
+        {
+            using var backup = Backup.Open(new MemoryStream(part));
+            writer.Add(backup, default).GetAwaiter().GetResult();
+        }
+
+        return file.ToArray();
+    }
+
+    /// <summary>The parts of a set's file. They are what <c>raft backup</c> writes for single shards.</summary>
+    public static List<byte[]> Unpack(byte[] file) =>
+        [.. SetBackup.Open(new MemoryStream(file)).Parts.Select(one => file[(int)one.Start..][..(int)one.Length])];
+
+    /// <summary>Starts a host, unless its disk demands another number of shards.</summary>
+    public void Start(int host, int count = Count)
+    {
+        var (folder, node, first) = (Folder(host), Shards[0].Servers[host].Id, new ShardPlace(Name, 0, count));
+        var missing = ShardDoubt.Missing(Name, Count + 2, node, folder);
+        List<ReplicaData> replicas = [.. ShardPlace.All(Name, Count + 2)
+            .Select(shard => missing.Contains(shard.Group) ? ReplicaData.None : ReplicaData.Used)];
+        if (first.CountOn(_numbers[host], replicas) is var right && right != count)
+            throw new CommandRefused(first.Mismatch(right, isGuess: right != _numbers[host]));
+        _numbers[host] = count;
+        foreach (var (place, shard) in ShardPlace.All(Name, count).Zip(Shards))
+        {
+            var server = shard.Servers[host];
+            server.Node.FindDoubt = () => FolderDoubt.Of(place.Group, node, folder)
+                ?? ShardDoubt.Of(Name, count, node, folder);
+            server.File = Site.FileOf(NodesOf(shard)).PreferLeader(place.Index);
+            server.Start();
+            shard.Run(1000);
+        }
+    }
+
+    /// <summary>Stops a host, and gives it an empty folder.</summary>
+    public void Wipe(int host)
+    {
+        foreach (var shard in Shards)
+            shard.Servers[host].Wipe();
+        _numbers[host] = null;
+    }
+
+    /// <summary>Lets all hosts get a write in each shard.</summary>
+    public void Work(bool isPromised)
+    {
+        foreach (var shard in Shards)
+        {
+            var number = ++_writes * 6;         // see RegisterMachine.LevelOf
+            var command = new ClientCommand(new RegisterCommand(number, number, 0, number).ToBytes());
+            shard.Await("its preferred leader", () => LeaderOf(shard) is { } leader && IsSettled(leader));
+            if (shard.Ask(LeaderOf(shard)!, command) is not CommandAnswer.Committed)
+                throw new CheckFailed("a write to a sound shard has failed");
+            shard.Await("all nodes", () => NodesOf(shard).All(node => node.State.Includes(shard.Writes[number])));
+            shard.Promised = isPromised ? shard.Writes[number] : shard.Promised;
+        }
+
+        static bool IsSettled(Server leader) => leader.Ledger.Configuration is var members
+            && members.Members[leader.Id].Priority == members.HighestPriority
+            && members.Members.Values.All(member => member.Incarnation != 0);
+    }
+
+    /// <summary>A backup of each shard as the first versions wrote it: without the group and the number.</summary>
+    public List<byte[]> Backups() =>
+        [.. Shards.Select(shard => new Runbook(shard).TakeBackup(LeaderOf(shard)!)!.Value.File)];
+
+    /// <summary><c>raft restore --group bank</c>. An interruption leaves the marker of the next shard.</summary>
+    public void RestoreSet(int host, byte[] file, int interruptedAt = Count)
+    {
+        var set = SetBackup.Open(new MemoryStream(file));
+        if (set.Name != Name)
+            throw new CommandRefused($"it is a backup of the {set.Parts.Count} shards of {set.Name}");
+        foreach (var part in set.Parts)
+            set.Read(part).Dispose();
+        var disk = new NodeBootstrapped("simulated", Shards[0].Servers[host].Id, 1, ClusterConfiguration.Empty);
+        var planned = set.Parts.Select(part => (part.Shard.Group,
+            RecoveryEvents.Restore(part.Record, disk, MembersOf(part.Shard.Index, host, part.Record), Today)));
+        var remaining = SetRestore.Remaining([.. planned], Folder(host));
+        foreach (var index in remaining.Select(group => set.Find(group)!.Shard.Index))
+        {
+            if (index == interruptedAt)
+            {
+                _numbers[host] = set.Parts.Count;
+                _unfinished.Add((host, index));
+                return;
+            }
+
+            Restore(host, index, Unpack(file)[index]);
+        }
+    }
+
+    /// <summary><c>raft restore --group bank-N</c>.</summary>
+    public void Restore(int host, int shard, byte[] file)
+    {
+        using var backup = Backup.Open(new MemoryStream(file));
+        var (record, server) = (backup.Snapshot, Shards[shard].Servers[host]);
+        if (SetBackup.Misfit(record, new ShardPlace(Name, shard, _numbers[host] ?? record.Shards)) is { } why)
+            throw new CommandRefused(why);
+        if (server.Node.Disk.Records.Any(StoredNode.ShowsHistory))
+            throw new CommandRefused(OfflineNode.NotEmpty);
+        _numbers[host] = record.Shards > 0 ? record.Shards : _numbers[host];
+        server.Wipe();
+        new Runbook(Shards[shard]).Restore(server, backup, MembersOf(shard, host, record), Today);
+        _unfinished.Remove((host, shard));
+    }
+
+    private NewMembers MembersOf(int shard, int host, LedgerSnapshot backup) => new Runbook(Shards[shard])
+        .Expected(Shards[shard].Servers[host], NodesOf(Shards[shard]), backup.Snapshot.Configuration)
+        .Spread($"{Name}-{shard + 1}", backup.Snapshot.Configuration, backup.Shards);
+
+    private List<StoredNode> Folder(int host) =>
+    [
+        .. from place in ShardPlace.All(Name, Count)
+           let server = Shards[place.Index].Servers[host]
+           let id = StoredNode.IdOf(place.Group, server.Id)
+           let stored = StoredNode.Of(id, server.Node.Disk.Records)
+           where stored is not null || _unfinished.Contains((host, place.Index))
+           select stored ?? new StoredNode(id, server.Id.Value, StoredKind.UnfinishedRestore),
+    ];
+}
