@@ -79,11 +79,22 @@ internal sealed class SlipTrial(
         {
             SlipBook.Restore => books.Restore(await steps.Backup(), [node]),
             SlipBook.Recover => books.Recover(node, await load.AssertOwedOn(node)),
-            SlipBook.ReplaceDisk => books.ReplaceDisk(node, await cluster.IsLearner(node)),
+            SlipBook.ReplaceDisk => await LoseDisk(node),
             SlipBook.MoveAll => books.MoveAll(node),
             SlipBook.RestartOne => books.Restart(node),
             _ => books.Restart([.. cluster.Members]),
         };
+    }
+
+    /// <summary>The operator begins when the loss shows. Just before, the node has still answered its leader.</summary>
+    private async Task<Runbook> LoseDisk(int node)
+    {
+        var book = books.ReplaceDisk(node, await cluster.IsLearner(node));
+        await Nodes.Kill(node);
+        await cluster.Poll("raft status reports a silent member", async () =>
+            await cluster.Try("status") is var status
+            && (status.Output + status.Error).Contains("[member-silent]", StringComparison.Ordinal));
+        return book;
     }
 
     /// <summary>Returns the message of the step that has stopped the operator, or null.</summary>
