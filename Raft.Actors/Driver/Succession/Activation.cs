@@ -30,7 +30,10 @@ internal sealed class Activation(
 
     public bool IsInProgress => _attempt is not null;
 
-    /// <summary>Whether the leader holds commands back: during the attempt, and until its entry is applied.</summary>
+    /// <summary>
+    /// Whether the leader keeps new commands waiting. It does from the start of a real activation (not a rehearsal)
+    /// until the activation's entry is applied.
+    /// </summary>
     public bool HoldsCommands => _attempt is { Order.IsRehearsal: false } || LogVersion > machine.Active;
 
     private int LogVersion => machine.VersionAt(node.Ledger.Configuration.Level);
@@ -38,7 +41,10 @@ internal sealed class Activation(
     /// <summary>The feature level that the activation of a version writes.</summary>
     public FeatureLevel LevelOf(int version) => new(machine.LevelOf(version), FeatureLevel.Successors);
 
-    /// <summary>Takes an order, and answers when it has ended. Returns a signal for the role, or null.</summary>
+    /// <summary>
+    /// Starts an activation or a rehearsal, or adds the caller to the same one if it is in progress. The caller gets
+    /// its answer when that ends. Returns a signal for the role, or null.
+    /// </summary>
     public Signal? Begin(ActivationOrder order, ICaller caller, Leader leader)
     {
         if (AnswerTo(order, leader) is { } answer)

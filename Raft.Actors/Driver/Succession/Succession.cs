@@ -5,15 +5,17 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// What a node does about the versions of its state machine: it admits only commands that the active version can run,
-/// begins the activations that nobody orders, and tells which versions the members still need.
+/// Manages the versions of a node's state machine. It admits only commands that the active version can run, starts
+/// automatic activations, and reports which versions the members still need in order to start.
 /// </summary>
 internal sealed class Succession : ICaller
 {
     private static readonly FeatureLevel Records = new(0, FeatureLevel.Records);
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Each attempt holds commands back, so a conversion that fails is not tried again soon.</summary>
+    /// <summary>
+    /// The wait before an automatic activation is retried. It is long, because each attempt keeps commands waiting.
+    /// </summary>
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(10);
 
     private readonly INodeState _node;
@@ -42,7 +44,10 @@ internal sealed class Succession : ICaller
     /// <summary>See <see cref="Replica.Holds"/>. Null if this release has only one class.</summary>
     public Func<LogEntry, bool>? Holds => _machine.Known.Count > 1 ? _switch.Holds : null;
 
-    /// <summary>The version that this node needs to start, for its peers; 0 if the machine has no successor.</summary>
+    /// <summary>
+    /// The version of this node's latest snapshot, which is the oldest class that it needs in order to restart. It
+    /// reports this to its peers. 0 if the machine has no successor.
+    /// </summary>
     public int StoredVersion => Newest > 1 ? _machine.VersionAt(_latest()?.Snapshot.Configuration.Level ?? 0) : 0;
 
     private int Newest => _machine.Known[^1];
@@ -52,13 +57,17 @@ internal sealed class Succession : ICaller
     private int LogLevel => Ledger.Configuration.Level;
 
     /// <summary>
-    /// The last index that the release which runs at an entry should not replay, or 0 if the log has none. Entries
-    /// before the activation of its version are of a class that may be deleted, and those before the log recorded
-    /// effects would emit whatever a later handler does. A snapshot drops them, so that no follower gets one.
+    /// The last index that must not be replayed once the log has reached the given entry; or 0. Two kinds of entries
+    /// are unsafe. Those before the current version's activation need a class that the next release may delete. Those
+    /// from before effects were recorded would emit whatever a later handler does. The next snapshot drops them from
+    /// the log and the archive, so that no follower receives them either.
     /// </summary>
     public long EndOfEarlierVersions(long index) => Math.Max(EndOfEarlierClasses(index), EndOfUnrecorded(index));
 
-    /// <summary>Why this release has no class for the log of this node, or null.</summary>
+    /// <summary>
+    /// The reason to refuse to start if the log has commands of a version whose class this release has deleted;
+    /// otherwise null.
+    /// </summary>
     public string? WhyLogIsTooOld()
     {
         var log = Ledger.Log;
@@ -71,7 +80,9 @@ internal sealed class Succession : ICaller
         }
     }
 
-    /// <summary>Whether this release has the classes for the substitute of a damaged image.</summary>
+    /// <summary>
+    /// Whether this release still has the classes to replay the older snapshot, when the latest one is damaged.
+    /// </summary>
     public bool CanReplay(OlderSnapshot older) => older.Snapshot is { Snapshot.Configuration.Level: var level }
         ? level >= _machine.LevelOf(_machine.Known[0])
         : WhyTooOld(0, older.Entries) is null;
@@ -83,7 +94,9 @@ internal sealed class Succession : ICaller
             _stored[received.From] = received.StoredVersion;
     }
 
-    /// <summary>Takes a leader's order to activate a version. Returns a signal for the role, or null.</summary>
+    /// <summary>
+    /// Handles an order to activate a version. Only the leader gets it. Returns a signal for the role, or null.
+    /// </summary>
     public Signal? Order(ActivationOrder order, ICaller caller) => _activation.Begin(order, caller, (Leader)_node.Role);
 
     /// <summary>Returns the refusal of a command, or else the feature level that the log must get before it.</summary>
@@ -129,7 +142,10 @@ internal sealed class Succession : ICaller
     void ICaller.Answer(ClientAnswer answer) => _lookAt = _node.Now
         + (answer is CommandAnswer.Failed or CommandAnswer.StateFull ? PauseAfterFailure : LookInterval);
 
-    /// <summary>Why this release has no class for some entries, which follow a feature level; or null.</summary>
+    /// <summary>
+    /// Checks whether any of these entries is a command of a deleted class, given the feature level before the first of
+    /// them. Returns the explanation, or null.
+    /// </summary>
     private string? WhyTooOld(int level, IEnumerable<LogEntry> entries)
     {
         foreach (var entry in entries.TakeWhile(_ => level < _machine.LevelOf(_machine.Known[0])))
@@ -181,7 +197,10 @@ internal sealed class Succession : ICaller
     private long EndOfUnrecorded(long index) =>
         Ledger.LastIndexBelow(Records) is var end && end < index && HasCommandsUpTo(end) ? end : 0;
 
-    /// <summary>A group that this version has founded has none before it raises the level for records.</summary>
+    /// <summary>
+    /// Whether the log may have a command up to an index. Compacted entries are assumed to. In a group that this
+    /// version has founded, no command precedes the recording of effects.
+    /// </summary>
     private bool HasCommandsUpTo(long end)
     {
         var log = Ledger.Log;
@@ -192,8 +211,9 @@ internal sealed class Succession : ICaller
     }
 
     /// <summary>
-    /// Whether this release has founded the group, which then begins with the newest version. A group without commands
-    /// is not enough: an empty shard of an earlier release must not end the rollback.
+    /// Whether this release has founded the group, which then starts directly with the newest version. It is not enough
+    /// that the group has no commands: an unused shard of an earlier release would be activated unasked, and that would
+    /// rule out a rollback.
     /// </summary>
     private bool IsNewGroup()
     {

@@ -5,9 +5,10 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Takes a node across an activation. Converting a large state takes longer than an election timeout, so the commit
-/// index stops before that entry while another thread converts. The node goes on to append, acknowledge and vote.
-/// Nothing of this is durable: after a crash the node replays the log, and converts again.
+/// Converts a node's state when it reaches the entry that activates a successor. Converting a large state takes longer
+/// than an election timeout, so the commit index stops before that entry while another thread converts. Meanwhile the
+/// node still appends, acknowledges and votes. None of this is durable: after a crash the node replays the log, and
+/// converts again.
 /// </summary>
 internal sealed class VersionSwitch(INodeState node, INodeThread thread, ISuccession machine)
 {
