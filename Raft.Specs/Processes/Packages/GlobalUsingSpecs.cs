@@ -53,6 +53,15 @@ public sealed class GlobalUsingSpecs : IDisposable
             """);
         await _folder.Write("Own.cs", "using Raft.Actors; using Shop.Domain; record Nightly(Backup A, RaftGroup B);");
         Assert.Empty(await Build());
+
+        // An enum value has an old name, and an old program uses a later type. Neither may hide the project's Backup.
+        await _folder.Write("Other.cs", """
+            using Raft.Actors;
+
+            enum Team { Leadership }
+            record Old(RaftGroup Group, RaftClient Client, ChangesMissed Missed);
+            """);
+        Assert.Equal(["using Raft.Actors.Client;"], await Build());
     }
 
     private async Task<IEnumerable<string>> Build() => (await _folder.Dotnet("build", "-v", "m", "-tl:off"))
