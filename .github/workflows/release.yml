@@ -80,7 +80,7 @@ jobs:
       # .ci/with-tools is not written for Arm, so the specs of other programs are skipped there.
       - if: matrix.system != 'linux-x64'
         run: RAFT_PROGRAM=artifacts/raft ./raft test Raft.Specs.Processes
-      - run: tar -czf raft-native-${{ matrix.system }}.tar.gz -C artifacts raft
+      - run: tar -czf raft-native-${{ matrix.system }}.tar.gz -C artifacts raft LICENSE THIRD-PARTY-NOTICES.txt
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: native-${{ matrix.system }}

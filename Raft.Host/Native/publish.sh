@@ -29,4 +29,5 @@ fi
 mkdir -p artifacts
 mv -f "$work/out/Raft.Host" artifacts/raft
 mv -f "$work/out/Raft.Host.dbg" artifacts/Raft.Host.dbg
+mv -f "$work/out/LICENSE" "$work/out/THIRD-PARTY-NOTICES.txt" artifacts/
 echo artifacts/raft

@@ -5,7 +5,7 @@
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends clang && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
-COPY .editorconfig Directory.Build.props Directory.Packages.props global.json ./
+COPY .editorconfig Directory.Build.props Directory.Packages.props global.json LICENSE ./
 COPY Raft.Actors/ Raft.Actors/
 COPY Raft.Host/ Raft.Host/
 COPY hocon/ hocon/
@@ -14,6 +14,7 @@ RUN sh Raft.Host/Native/publish.sh
 # This image has OpenSSL and a user that is not root, and no .NET.
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0 AS node
 COPY --from=build /source/artifacts/raft /usr/local/bin/raft
+COPY --from=build /source/artifacts/LICENSE /source/artifacts/THIRD-PARTY-NOTICES.txt /usr/share/doc/raft/
 COPY hocon/ /etc/raft/
 # The node writes only to /data.
 RUN mkdir /data && chown "$APP_UID" /data

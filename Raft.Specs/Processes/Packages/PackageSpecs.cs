@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text.Json;
 
 namespace Raft.Specs.Processes;
 
@@ -40,6 +41,15 @@ public sealed class PackageSpecs : IDisposable
 
         Assert.Contains("<Command Name=\"raft\" EntryPoint=\"Raft.Host.dll\"", tool, StringComparison.Ordinal);
         Assert.Contains("tools/net10.0/any/hocon/three.conf", NamesIn(package));
+        Assert.Contains("tools/net10.0/any/LICENSE", NamesIn(package));
+        var notices = TextOf(package, "tools/net10.0/any/THIRD-PARTY-NOTICES.txt");
+        using var contents = JsonDocument.Parse(TextOf(package, "tools/net10.0/any/Raft.Host.deps.json"));
+        Assert.All(
+            contents.RootElement.GetProperty("libraries").EnumerateObject()
+                .Where(one => one.Value.GetProperty("type").GetString() == "package"),
+            one => Assert.Contains($"\n{one.Name.Replace('/', ' ')} (", notices, StringComparison.Ordinal));
+        foreach (var text in new[] { "Apache License", "Permission is hereby granted", "Redistribution and use" })
+            Assert.Contains(text, notices, StringComparison.Ordinal);
         Assert.Contains("`Raft.Host/docs/http.md` in the", TextOf(package, "README.md"), StringComparison.Ordinal);
         Assert.DoesNotMatch(RelativeLink, TextOf(package, "README.md"));
     }
