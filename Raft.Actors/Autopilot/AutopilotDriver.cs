@@ -19,13 +19,19 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
 {
     private readonly MemberHealth _health = new(answersWithin, settings.Interval);
     private readonly HashSet<string> _absentSeeds = [.. settings.AwaitedSeeds];
+    private readonly HashSet<string> _joined = [];
     private NodeId? _seenInGroup;
 
     /// <summary>The members of Akka.Cluster with the group's role.</summary>
     public ClusterMembers ClusterMembers { get; } = new();
 
     /// <summary>A member with any role has joined Akka.Cluster.</summary>
-    public void Joined(string member) => _absentSeeds.Remove(member);
+    public void Joined(string member)
+    {
+        _absentSeeds.Remove(member);
+        if (settings.AwaitedContacts > 0)
+            _joined.Add(member);
+    }
 
     /// <summary>A member with the group's role is gone, perhaps before it has said whether it is in a group.</summary>
     public void Left(string member, TimeSpan now)
@@ -33,6 +39,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         if (ClusterMembers.At(member) is { HasGroup: true, Answer: { } answer })
             _seenInGroup = answer.Node;
         _absentSeeds.UnionWith(settings.AwaitedSeeds.Intersect([member]));
+        _joined.Remove(member);
         ClusterMembers.Remove(member, now);
     }
 
@@ -46,6 +53,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
             return new("This node is joining or leaving the cluster");
         if (own.Configuration.Members.IsEmpty)
             return Bootstrap(own);
+        _joined.Clear();        // only a node without a group needs it
         if (own.Role != NodeRole.Leader)
             return own.Leader is { } leader
                 ? AutopilotDecision.Settled($"The leader {leader} manages the members")
@@ -115,11 +123,15 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
             return AutopilotDecision.ForOperator($"{objector.Node} objects to a new group: {objector.Doubt}");
         if (address != settings.Founder)
             return new($"Waits until {settings.Founder} bootstraps the group, or until a leader adds this node");
-        if (_seenInGroup is { } former && settings.AwaitedSeeds.Count > 0)
+        if (_seenInGroup is { } former && (settings.AwaitedSeeds.Count > 0 || settings.AwaitedContacts > 0))
             return new($"Waits until the group of {former} is back and adds this node");
         if (settings.AwaitedSeeds.FirstOrDefault(_absentSeeds.Contains) is { } seed)
             return new($"Waits for the seed node {seed}, which may have the group already. To bootstrap without it, "
                 + "set raft.autopilot.wait-for-seeds = off");
+        if (_joined.Count < settings.AwaitedContacts)
+            return new($"{_joined.Count} of the {settings.AwaitedContacts} members that discovery requires have "
+                + "joined, and the others may have the group already. To bootstrap without them, set "
+                + "raft.autopilot.wait-for-seeds = off");
         var up = nodes.Where(n => n.IsUp).OrderBy(n => n.Address != address).Take(settings.BootstrapExpect).ToList();
         if (up.Count < settings.BootstrapExpect)
             return new($"{up.Count} of {settings.BootstrapExpect} nodes are up to bootstrap the group "

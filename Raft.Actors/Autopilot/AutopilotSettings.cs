@@ -25,6 +25,12 @@ internal sealed record AutopilotSettings
     /// <summary>The seed nodes, as <c>host:port</c>, that must have joined before the group is bootstrapped.</summary>
     public IReadOnlyList<string> AwaitedSeeds { get; init; } = [];
 
+    /// <summary>
+    /// How many members must have joined before the group is bootstrapped. Akka.Management forms a cluster without seed
+    /// nodes, so the number of members that it has to discover stands in for <see cref="AwaitedSeeds"/>.
+    /// </summary>
+    public int AwaitedContacts { get; init; }
+
     /// <summary>The fewest voters after a removal.</summary>
     public int MinQuorum { get; init; } = 3;
 
@@ -63,13 +69,15 @@ internal sealed record AutopilotSettings
         if (!config.GetStringList("akka.cluster.roles").Contains(read.Text("autopilot.role")))
             throw read.Bad("autopilot.role", "it is not in akka.cluster.roles, so this node would not be in the group");
         var most = TimeSpan.FromDays(30);
+        var waits = read.Text(WaitForSeeds) != "auto" && read.Switch(WaitForSeeds);
         var settings = new AutopilotSettings
         {
             Role = read.Text("autopilot.role"),
             BootstrapExpect = read.Count("autopilot.bootstrap-expect", 1, 99),
             Founder = FounderIn(config) ?? throw read.Bad("autopilot.founder", "akka.cluster.seed-nodes is empty, so "
                 + "set the node here, as host:port, that may bootstrap the group"),
-            AwaitedSeeds = read.Text(WaitForSeeds) != "auto" && read.Switch(WaitForSeeds) ? SeedsIn(config) : [],
+            AwaitedSeeds = waits ? SeedsIn(config) : [],
+            AwaitedContacts = waits && SeedsIn(config) is [] ? ContactsIn(config) : 0,
             MinQuorum = read.Count("autopilot.min-quorum", 1, 99),
             MaxVoters = read.Count("autopilot.max-voters", 1, 99),
             Stabilisation = read.Span("autopilot.stabilisation", TimeSpan.Zero, most),
@@ -97,6 +105,16 @@ internal sealed record AutopilotSettings
         if (config.GetString("raft.autopilot.founder", "") is { Length: > 0 } named)
             return HostNames.PlaceOf(named);
         return SeedsIn(config).FirstOrDefault();
+    }
+
+    // Akka.Management has its defaults also in a system that discovers nothing.
+    private static int ContactsIn(Config config)
+    {
+        const string discovery = "akka.management.cluster.bootstrap.contact-point-discovery";
+        var method = config.GetString($"{discovery}.discovery-method", "akka.discovery");
+        if (method == "akka.discovery")
+            method = config.GetString("akka.discovery.method", "");
+        return method is "" or "<method>" ? 0 : config.GetInt($"{discovery}.required-contact-point-nr", 0);
     }
 
     private static string[] SeedsIn(Config config) =>

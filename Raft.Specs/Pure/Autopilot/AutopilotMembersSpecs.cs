@@ -61,6 +61,36 @@ public sealed class AutopilotMembersSpecs
         Assert.StartsWith(reason, driver.Decide(own, Start).Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("config", "on", 2, "2 of the 3 members that discovery requires")]
+    [InlineData("config", "on", 3, "Bootstraps the group")]
+    [InlineData("config", "off", 1, "Bootstraps the group")]
+    [InlineData("<method>", "on", 1, "Bootstraps the group")]
+    public void Without_seed_nodes_an_empty_founder_waits_for_the_members_that_discovery_requires(
+        string method, string waits, int joined, string reason)
+    {
+        var founder = new AutopilotProcess(1, "");
+        var config = Akka.Configuration.ConfigurationFactory.ParseString($$"""
+            akka.cluster.roles = [raft]
+            akka.discovery.method = "{{method}}"
+            akka.management.cluster.bootstrap.contact-point-discovery.required-contact-point-nr = 3
+            raft.autopilot { enabled = on, bootstrap-expect = 1, wait-for-seeds = {{waits}} }
+            raft.autopilot.founder = "{{founder.Address}}"
+            """);
+        var settings = AutopilotSettings.Create(config.WithFallback(Actors.RaftSettings.DefaultConfig()), true)!;
+        var driver = new AutopilotDriver(settings, founder.Address, TimeSpan.FromSeconds(1));
+        var own = AutopilotGroup.WithoutGroup(founder);
+        driver.ClusterMembers.Update(founder.Address, "", isUp: true);
+        driver.ClusterMembers.RecordAnswer(founder.Address, own);
+
+        for (var member = 1; member <= 3; member++)
+            driver.Joined($"host{member}:1");
+        for (var member = joined + 1; member <= 3; member++)
+            driver.Left($"host{member}:1", Start);
+
+        Assert.StartsWith(reason, driver.Decide(own, Start).Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_removed_member_is_known_as_removed_until_it_returns()
     {
