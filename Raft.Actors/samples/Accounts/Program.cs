@@ -58,12 +58,13 @@ builder.Services.AddAkka("accounts", akka =>
 builder.Services.AddSingleton<Statement>().AddHostedService(all => all.GetRequiredService<Statement>());
 var checks = builder.Services.AddHealthChecks();
 if (hasDisk)
-    checks.AddRaftServing("journal").AddRaftServing(lease.Group);
+    checks.AddRaftServing("journal").AddRaftServing(lease.Group).AddRaftLeader("journal");
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
 builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
+builder.AddTelemetry();
 
 var app = builder.Build();
-foreach (var tag in (string[])["live", "ready", "serving"])
+foreach (var tag in (string[])["live", "ready", "serving", "leader"])
     app.MapHealthChecks($"/health/{tag}", new() { Predicate = check => check.Tags.Contains(tag) });
 app.MapPost("/accounts/{id}", async (string id, Deposit deposit) => string.IsNullOrEmpty(deposit.Reference)
     ? Results.BadRequest("A deposit needs a reference.")

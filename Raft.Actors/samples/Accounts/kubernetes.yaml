@@ -1,6 +1,6 @@
 # Three members that keep the journal, with a volume each, for Kubernetes 1.30 or later.
 #
-# 1. Build the image, push it to your registry, and write its name below:
+# 1. Build the image, push it to your registry, and write its name below. Use the Dockerfile of the template, or:
 #      dotnet publish --target:PublishContainer --property:ContainerRepository=accounts --property:ContainerImageTag=1
 # 2. kubectl create secret generic accounts-raft --from-literal=secret="$(openssl rand -hex 32)" \
 #      --from-literal=operator-token="$(openssl rand -hex 32)"
@@ -76,6 +76,9 @@ spec:
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
             - name: operatorToken
               valueFrom: { secretKeyRef: { name: accounts-raft, key: operator-token } }
+            - { name: OTEL_SERVICE_NAME, value: accounts }
+            # Your OpenTelemetry collector, such as http://collector:4317. While it is empty, nothing is exported.
+            - { name: OTEL_EXPORTER_OTLP_ENDPOINT, value: "" }
           ports:
             - { name: http, containerPort: 8080 }
             - { name: peers, containerPort: 9201 }

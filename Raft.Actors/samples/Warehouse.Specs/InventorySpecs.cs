@@ -57,6 +57,7 @@ public sealed class InventorySpecs : TestKit
             state.Orders.Values.Sum(order => order.Amount), state.Products.GetValueOrDefault("tea").Reserved),
         seeds: 10);
 
+#if (!FirstVersion)
     [Fact]
     public void A_cluster_of_version_1_can_be_upgraded() => RaftSimulation.Upgrade(
         () => new Version1.Inventory(_carrier), random => new Version1.AddStock("tea", random.Next(9)),
@@ -92,6 +93,7 @@ public sealed class InventorySpecs : TestKit
         _ => new Version2.Ship($"order-{random.Next(5)}"),
     };
 
+#endif
     private static IAnyRaftCommand AnyCommand(Random random) => random.Next(4) switch
     {
         0 => new AddStock("tea", random.Next(9), random.Next(1, 3)),

@@ -2,7 +2,9 @@ using Raft.Actors.Machines;
 
 namespace Warehouse;
 
+#if (!FirstVersion)
 // Version 2 has added PackSize, and version 3 has changed the reply of StockOf.
+#endif
 [RaftType("add-stock")]
 public sealed record AddStock(string Sku, int Amount, [Since(2)] int PackSize = 1) : IRaftCommand<long>;
 
@@ -21,10 +23,12 @@ public sealed class Inventory : RaftMachine<Stock>
 {
     public Inventory(ICarrier carrier) : base(new([], []))
     {
+#if (!FirstVersion)
         Succeeds(version: 3, new Version2.Inventory(carrier), Convert)
             .Convert((Version2.StockOf old) => new StockOf(old.Sku), (Product product) => product.Free)
             .ActivateAutomatically(after: TimeSpan.FromMinutes(10));
 
+#endif
         Command((AddStock add) => Add(add.Sku, free: Positive(add.Amount) * Positive(add.PackSize)));
         Command((Reserve reserve) =>
         {
@@ -55,6 +59,7 @@ public sealed class Inventory : RaftMachine<Stock>
         });
     }
 
+#if (!FirstVersion)
     // Version 2 had only the free items of a product. The reserved ones follow from its orders.
     private static Stock Convert(Version2.Stock old)
     {
@@ -65,6 +70,7 @@ public sealed class Inventory : RaftMachine<Stock>
                 KeyValuePair.Create(one.Key, new Reservation(one.Value.Sku, one.Value.Amount)))]);
     }
 
+#endif
     private static long Positive(int number) =>
         number > 0 ? number : throw new CommandFailedException("a number is not positive");
 

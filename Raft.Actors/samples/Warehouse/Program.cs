@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Authentication;
+using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -9,6 +11,9 @@ builder.Services.AddRaftGroup<Inventory>("inventory", builder.Configuration.GetS
 builder.Services.AddSingleton<ICarrier, PrintingCarrier>();
 builder.Services.AddSingleton<StockWatcher>().AddHostedService(all => all.GetRequiredService<StockWatcher>());
 builder.Services.AddHealthChecks().AddRaftLeader("inventory");
+builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
+builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
+builder.AddTelemetry();
 // During an upgrade an old node must refuse a request with a new member, and not ignore the member.
 builder.Services.ConfigureHttpJsonOptions(
     json => json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow);
@@ -23,9 +28,11 @@ app.MapGet("/stock/{sku}", async (string sku, IRaftClient<Inventory> inventory) 
 {
     try
     {
+#if (!FirstVersion)
         // Until version 3 is activated, the group answers only the old query.
         if (!await inventory.IsActive(3))
             return Results.Ok(new { Value = await inventory.Read(new Warehouse.Version2.StockOf(sku)) });
+#endif
         var (free, reserved) = await inventory.Read(new StockOf(sku));
         return Results.Ok(new { Value = free, reserved });
     }
@@ -35,6 +42,8 @@ app.MapGet("/stock/{sku}", async (string sku, IRaftClient<Inventory> inventory) 
     }
 });
 app.MapGet("/sold-out", (StockWatcher watcher) => watcher.SoldOut);
+app.MapGet("/leader", (RaftGroup group) => new { Leader = group.Leadership.Leader?.Value });
+app.MapRaft("/raft").RequireAuthorization("operators");
 app.Run();
 
 static async Task<IResult> Execute<T>(T command, IRaftClient<Inventory> inventory)

@@ -184,7 +184,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         await _folder.Pack("Raft.Actors/AspNetCore");
         await _folder.Pack("Raft.Actors/Persistence");
         var samples = Path.Combine(Repository.Root, "Raft.Actors", "samples");
-        foreach (var file in Directory.GetFiles($"{samples}/Accounts").Append($"{samples}/Directory.Build.props"))
+        foreach (var file in Directory.GetFiles($"{samples}/Accounts").Concat(Directory.GetFiles($"{samples}/Shared")))
             File.Copy(file, Path.Combine(_folder.Path, Path.GetFileName(file)));
         await _folder.Dotnet("build", "-o", "app", "-v", "q", $"-p:RestorePackagesPath={_folder.Path}/obj/packages");
     }
@@ -193,7 +193,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         "dotnet",
         [
             $"{_folder.Path}/app/Accounts.dll", $"--contentRoot={_folder.Path}/app", $"--port={_ports[member].Akka}",
-            $"--urls=http://127.0.0.1:{_ports[member].Http}",
+            $"--urls=http://127.0.0.1:{_ports[member].Http}", "--host=127.0.0.1", "--environment=Production",
             $"--seeds={string.Join(',', _ports[..Voters].Select(port => $"127.0.0.1:{port.Akka}"))}",
             "--operatorToken=my-token", "--raft:snapshot:everyEntries=300", "--raft:autopilot:bootstrapExpect=3",
             .. member < Voters ? [$"--raft:dataFolder={_folder.Path}/data/{member}"] : Array.Empty<string>(),

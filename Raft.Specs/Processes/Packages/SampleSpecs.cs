@@ -45,7 +45,7 @@ public sealed class SampleSpecs : IDisposable
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task The_sample_passes_its_specs_and_is_upgraded_node_by_node_under_load()
     {
         await Build();
@@ -84,9 +84,11 @@ public sealed class SampleSpecs : IDisposable
     private async Task Build()
     {
         await _folder.Pack("Raft.Actors");
+        await _folder.Pack("Raft.Actors/AspNetCore");
         await _folder.Pack("Raft.Specs/TestKit");
         const string samples = "Raft.Actors/samples/";
-        foreach (var file in Repository.Files(samples, ".cs", ".csproj", ".props"))
+        foreach (var file in Repository.Files(samples, ".cs", ".csproj", ".props", ".json")
+            .Where(file => !file.Path.EndsWith("packages.lock.json", StringComparison.Ordinal)))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_folder.Path, file.Path[samples.Length..]))!);
             await _folder.Write(file.Path[samples.Length..], string.Join('\n', file.Lines));

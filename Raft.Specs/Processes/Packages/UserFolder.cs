@@ -19,6 +19,7 @@ internal sealed class UserFolder : IDisposable
             <packageSource key="packed"><package pattern="RaftAkka*" /></packageSource>
             <packageSource key="machine"><package pattern="*" /></packageSource>
           </packageSourceMapping>
+          <fallbackPackageFolders>{Fallback}</fallbackPackageFolders>
         </configuration>
         """);
 
@@ -28,8 +29,26 @@ internal sealed class UserFolder : IDisposable
         Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? System.IO.Path.Combine(
             Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
+    // A restore then need not unpack each package again. But it would prefer an older build of ours in that folder.
+    private static string Fallback => Directory.GetDirectories(MachineFolder, "raftakka.*") is []
+        ? $"<add key=\"machine\" value=\"{MachineFolder}\" />"
+        : "";
+
     /// <summary>Packs a project of this repository.</summary>
     public Task Pack(string project) => _packages.Pack(project);
+
+    /// <summary>Packs several projects of this repository with one start of the SDK.</summary>
+    public async Task PackAll(IEnumerable<string> projects)
+    {
+        var solution = System.IO.Path.Combine(_packages.Folder, "packed.slnx");
+        var files = projects.Select(project => System.IO.Path.Combine(Tidy.Repository.Root, project))
+            .Select(folder => $"<Project Path=\"{Directory.GetFiles(folder, "*.csproj").Single()}\" />");
+        await File.WriteAllTextAsync(solution, $"<Solution>{string.Concat(files)}</Solution>");
+        await _packages.Pack(solution, "-m:1");
+    }
+
+    /// <summary>The file of a package that has been packed.</summary>
+    public string PackageOf(string id) => Directory.GetFiles(_packages.Folder, $"{id}.*.nupkg").Single();
 
     /// <summary>Runs a command of the .NET SDK in the folder. Returns its output.</summary>
     public Task<string> Dotnet(params string[] arguments) => PackedBuild.Dotnet(Path, arguments);

@@ -5,13 +5,11 @@ using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.Extensions.Options;
 
-namespace Accounts;
-
 /// <summary>
 /// Signs in whoever sends the setting <c>operatorToken</c> as a bearer token, and nobody without that setting. With an
 /// identity provider, use <c>AddJwtBearer</c> instead.
 /// </summary>
-public sealed class OperatorToken(
+internal sealed class OperatorToken(
     IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logs, UrlEncoder encoder,
     IConfiguration settings) : AuthenticationHandler<AuthenticationSchemeOptions>(options, logs, encoder)
 {
