@@ -20,7 +20,7 @@ set "ABOUT=%VERB%"
 if /i "%VERB%"=="help" set "ABOUT=%~2"
 set "PROJECT=Raft.Host"
 for %%v in (test trace) do if /i "%ABOUT%"=="%%v" set "PROJECT=Raft.Specs"
-for %%v in (simulate chaos fuzz check-history measure) do if /i "%ABOUT%"=="%%v" set "PROJECT=Raft.Specs\Tools"
+for %%v in (simulate chaos fuzz check-history measure docs) do if /i "%ABOUT%"=="%%v" set "PROJECT=Raft.Specs\Tools"
 set "ASSEMBLY=%HERE%%PROJECT%\bin\Release\net10.0\%PROJECT:\=.%.dll"
 if /i "%~2"=="--help" goto help_verb
 if /i "%VERB%"=="build" goto build_verb

@@ -6,6 +6,7 @@ using Raft.Specs.Chaos.Power;
 using Raft.Specs.Measure;
 using Raft.Specs.Released;
 using Raft.Specs.Simulation.Linearizability;
+using Raft.Specs.Site;
 using Raft.Specs.Verbs;
 
 namespace Raft.Specs.Tools;
@@ -14,7 +15,10 @@ namespace Raft.Specs.Tools;
 internal static class Program
 {
     public static Verb[] Verbs() =>
-        [SimulateVerb.Create(), ChaosVerb.Create(), FuzzVerb.Create(), CheckHistory.Create(), Measurements.Create()];
+    [
+        SimulateVerb.Create(), ChaosVerb.Create(), FuzzVerb.Create(), CheckHistory.Create(), Measurements.Create(),
+        DocsVerb.Create(),
+    ];
 
     // The first cases are no commands for people: they are the child processes that the tools start.
     private static async Task<int> Main(string[] args) => args switch

@@ -25,6 +25,7 @@ internal sealed class CloneVerb : Verb
         {
             new Option<bool>("--check") { Description = "Change nothing; exit code 2 if a file differs" },
         },
+        new CloneVerb("docs", "Build artifacts/site: the manual and the API reference as a web site."),
         new CloneVerb("simulate", "Run simulated clusters, each from a seed. Prints how to repeat a seed that fails."),
         new CloneVerb("chaos", "Kill, pause and isolate real nodes, and check the clients' history."),
         new CloneVerb("fuzz", "Send broken and hostile input to real nodes."),
