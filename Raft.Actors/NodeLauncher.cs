@@ -16,6 +16,9 @@ namespace Raft.Actors;
 /// <summary>Creates the actors of a node, and the client that the nodes of its group share.</summary>
 internal sealed class NodeLauncher(ExtendedActorSystem system)
 {
+    private static readonly Lazy<long?> DefaultMaxStateBytes =
+        new(() => SettingsReader.Defaults().GetByteSize("raft.max-state-size"));
+
     private readonly ConcurrentDictionary<string, (RaftClient Client, StrongBox<OwnNode> Latest)> _clients =
         new(StringComparer.Ordinal);
 
@@ -62,6 +65,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Work = work,
             Shard = setup.Settings.Shard,
         };
+        link.Health.HasCaughtUp = _clients.ContainsKey(setup.Group);     // its process is not starting
         setup = setup with { Link = link, Machine = link.Create, Background = work.Counting(setup.Background) };
         var guardian = system.ActorOf(RaftGuardian.Props(setup, stopped), name);
         var own = new OwnNode(settings.Node, guardian, link, setup.Peers, stopped.Task) { Neighbours = neighbours };
@@ -108,8 +112,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         if (machine is IObjectMachine typed)
         {
             typed.Start(problem => system.Log.Warning("The state machine of group {0}: {1}", group, problem));
-            if (settings.MaxStateBytes < SettingsReader.Defaults().GetByteSize("raft.max-state-size")
-                && !typed.HasSize && machine.StateBytes == 0)
+            if (settings.MaxStateBytes < DefaultMaxStateBytes.Value && !typed.HasSize && machine.StateBytes == 0)
                 system.Log.Warning(
                     "raft.max-state-size has no effect on group {0}, because {1} does not report the size of its "
                     + "state. Override EstimatedBytes", group, machine.GetType().Name);

@@ -44,6 +44,7 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly NodeLauncher _launcher;
     private readonly ShardCounts _counts;
     private readonly Lazy<ShardKeeper> _keeper;
+    private readonly DestroyedGroups _destroyed = new();
     private readonly Lazy<IReadOnlyList<NodeCertificate>> _certificates;
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
@@ -100,7 +101,11 @@ public sealed class RaftGroupsExtension : IExtension
         [.. All.Where(group => group.Link.Shard?.Name == name).OrderBy(group => group.Link.Shard!.Index)];
 
     /// <summary>The way of a typed client to a group that has been started.</summary>
-    internal ClientRoute RouteTo(string group) => ClientRoute.To(() => _groups[group].Client);
+    internal ClientRoute RouteTo(string group)
+    {
+        var first = _groups[group];
+        return ClientRoute.To(() => (Latest(group) ?? first).Client);
+    }
 
     /// <summary>Waits until this process's node of a group runs, and returns it.</summary>
     /// <param name="group">The group's name.</param>
@@ -368,14 +373,20 @@ public sealed class RaftGroupsExtension : IExtension
         try
         {
             var last = Latest(group);
-            settings ??= last?.Settings ?? Settings();
+            settings ??= last?.Settings ?? _destroyed.SettingsOf(group) ?? Settings();
             var tombstone = await new ReplicaDeletion(_system, group, settings).Run(last?.Link.Work, ask, cancel)
                 .ConfigureAwait(false);
             if (tombstone is not null && last?.Settings.Node == settings.Node)
                 last.Link.WasDeleted(tombstone);
             // A host goes on serving the keys of a shard that it does not have.
             if (ask is null && last is { Link.Shard: null })
+            {
                 _launcher.EndClient(group);
+                // A group that a host has added stays, because its clients and health checks look it up.
+                if (last.Link is { IsDeleted: true, Release: null } && _groups.TryRemove(group, out _))
+                    _destroyed.Add(group, last.Settings);
+            }
+
             return tombstone is not null;
         }
         finally

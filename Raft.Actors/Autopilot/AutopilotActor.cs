@@ -29,6 +29,8 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     private readonly AutopilotDriver _driver;
     private readonly string _address;
     private readonly AutopilotMetrics _metrics;
+    private readonly HostLoad _load = HostLoad.Of(Context.System);
+    private readonly Bundles _bundles = Bundles.Of(Context.System);
     private bool _isOrdering;
     private bool _needsOperator;
 
@@ -61,14 +63,15 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     {
         Context.Watch(_node);
         _cluster.Subscribe(Self, InitialStateAsEvents, typeof(IMemberEvent));
-        Context.System.EventStream.Subscribe(Self, typeof(LeadershipChanged));
+        GroupEvents.Of(Context.System).Subscribe(_group, Self);
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
-        Timers.StartPeriodicTimer("check", CheckNow.Instance, TimeSpan.Zero, _settings.Interval);
+        Timers.StartSingleTimer(nameof(CheckNow), CheckNow.Instance, TimeSpan.Zero);
     }
 
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
+        GroupEvents.Of(Context.System).Unsubscribe(_group, Self);
         Context.System.EventStream.Unsubscribe(Self);
         _metrics.End();
     }
@@ -80,8 +83,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
             case IMemberEvent happened: OnMember(happened.Member); break;
             case CheckNow: RequestStatus(); break;
             // At once, so that a new leader does not report its last reason as a follower.
-            case LeadershipChanged changed when changed.Group == _group: RequestOwnStatus(); break;
-            case LeadershipChanged: break;
+            case LeadershipChanged: RequestOwnStatus(); break;
             case ThisActorSystemQuarantinedEvent by when _members.ContainsKey(PlaceOf(by.RemoteAddress)):
                 _log.Warning("Group {0}: the cluster has removed this node. Start it again to return", _group);
                 _cluster.Down(_cluster.SelfAddress);
@@ -126,14 +128,20 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
 
     private void RequestStatus()
     {
+        var (interval, wait) = (_settings.Interval, _settings.Interval);
+        // Many groups check at the same multiples of the interval, so that each host gets their requests together.
+        if (_load.Crowd.IsMany)
+            wait = (interval * (Math.Round(Now / interval) + 1)) - Now;
+        Timers.StartSingleTimer(nameof(CheckNow), CheckNow.Instance, wait);
         _driver.ClusterMembers.RequestSent();
         RequestOwnStatus();
         var provider = ((ExtendedActorSystem)Context.System).Provider;
         foreach (var (place, member) in _members)
         {
             if (place != _address)
-                provider.ResolveActorRef(member.Address + RemotePeers.LocalPath(_group))
-                    .Tell(GetStatus.Instance, Self);
+                _bundles.SendWithin(
+                    interval / 10, _group, provider.ResolveActorRef(member.Address + RemotePeers.LocalPath(_group)),
+                    GetStatus.Instance, Self);
         }
     }
 

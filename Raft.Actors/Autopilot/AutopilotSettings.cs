@@ -60,7 +60,7 @@ internal sealed record AutopilotSettings
     /// <exception cref="RaftConfigException">A setting is not valid.</exception>
     public static AutopilotSettings? Create(Config config, bool hasCluster = false)
     {
-        var read = new SettingsReader(config.GetConfig("raft"), "raft");
+        var read = new SettingsReader(config.Section("raft")!, "raft");
         if (!read.Switch("autopilot.enabled"))
             return null;
         if (!hasCluster

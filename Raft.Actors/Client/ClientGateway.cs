@@ -88,7 +88,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
 
     protected override void PreStart()
     {
-        Context.System.EventStream.Subscribe(Self, typeof(LeadershipChanged));
+        if (_detour is not null)
+            GroupEvents.Of(Context.System).Subscribe(_setup.Group, Self);
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(BytesMoving));
         if (_setup.Remote is not null)
@@ -97,6 +98,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
 
     protected override void PostStop()
     {
+        GroupEvents.Of(Context.System).Unsubscribe(_setup.Group, Self);
         Context.System.EventStream.Unsubscribe(Self);
         var reason = _setup.Ended.Task.IsCompleted
             ? _setup.Ended.Task.Result
@@ -132,11 +134,10 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers, IClientEffects,
             case AnswerPart part: _calls.Receive(part, Sender, now); break;
             case SendShared: _sent.Send(); break;
             case Cancel cancel: _calls.Cancel(cancel.Submitted.Number); break;
-            case LeadershipChanged changed when _detour is not null && changed.Group == _setup.Group:
+            case LeadershipChanged changed:
                 Look(now);
                 _calls.LeaderChanged(changed.Leader is not null, now);
                 break;
-            case LeadershipChanged: break;
             case DisassociatedEvent gone: ConnectionLost(gone.RemoteAddress, now); break;
             case BytesMoving: _calls.LinkIsSlow(now); break;
             case Tick: _calls.Tick(now); break;

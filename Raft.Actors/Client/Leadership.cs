@@ -272,13 +272,14 @@ public sealed class Leadership
         protected override void PreStart()
         {
             Context.Watch(guardian);
-            Context.System.EventStream.Subscribe(Self, typeof(LeadershipChanged));
+            GroupEvents.Of(Context.System).Subscribe(view._now.Group, Self);
             Context.System.EventStream.Subscribe(Self, typeof(NodeSuspended));
             guardian.Tell(GetStatus.Instance, Self);        // the node may be the leader already
         }
 
         protected override void PostStop()
         {
+            GroupEvents.Of(Context.System).Unsubscribe(view._now.Group, Self);
             Context.System.EventStream.Unsubscribe(Self);
             _follower = null;                       // it has stopped with the node
             LoseLeadership();

@@ -35,12 +35,12 @@ internal sealed class Candidate : Role
     {
         _votes = votes;
         IsPreVote = isPreVote;
-        _deadline = now + replica.DrawElectionTimeout();
+        _deadline = now + (replica.DrawElectionTimeout() * replica.Crowd.Backoff(replica.TimedOutElections));
     }
 
     public override NodeRole Kind => NodeRole.Candidate;
 
-    public override (Signal Signal, TimeSpan At) Wake => (ElectionTimeout.Instance, _deadline);
+    public override (Signal Signal, TimeSpan At) Wake => (ElectionTimeout.Instance, _deadline + Replica.Crowd.Patience);
 
     protected override TimeSpan? Deadline => _deadline;
 
@@ -133,6 +133,7 @@ internal sealed class Candidate : Role
     /// <summary>No node has won the election: starts another one, with another random election timeout.</summary>
     private void OnElectionTimeout(Turn turn)
     {
+        Replica.TimedOutElections += IsPreVote ? 0 : 1;
         Replica.Founding.Forget();
         if (Replica.MayLead)
             StartPreVote(Replica, $"no node won the election for term {_votes.Term} in time", turn);

@@ -37,7 +37,7 @@ internal sealed class Follower : Role
 
     public override NodeRole Kind => NodeRole.Follower;
 
-    public override (Signal Signal, TimeSpan At) Wake => (ElectionTimeout.Instance, _deadline);
+    public override (Signal Signal, TimeSpan At) Wake => (ElectionTimeout.Instance, _deadline + Replica.Crowd.Patience);
 
     protected override TimeSpan? Deadline => _deadline;
 
@@ -183,7 +183,7 @@ internal sealed class Follower : Role
         Campaign("it bootstraps the group", ElectionOrder.None, turn);
     }
 
-    /// <summary>The connection to the leader broke: starts a pre-vote at once.</summary>
+    /// <summary>The connection to the leader broke: starts a pre-vote at once, or soon among many groups.</summary>
     private void OnPeerLost(NodeId peer, Turn turn)
     {
         if (Replica.Leader != peer)
@@ -199,7 +199,7 @@ internal sealed class Follower : Role
         Replica.LeaderContactAt = null;
         // An election without pre-vote would end the term of a leader that still works.
         if (Settings.PreVote)
-            _deadline = turn.Now;
+            _deadline = turn.Now + Replica.DrawDelay();
     }
 
     /// <summary>
@@ -236,6 +236,7 @@ internal sealed class Follower : Role
         Replica.LeaderContactAt = turn.Now;
         Replica.LeaseSince = turn.Now;
         Replica.LeaderPause = pause;
+        Replica.TimedOutElections = 0;
         RestartElectionTimer(turn.Now + pause);
     }
 

@@ -8,12 +8,6 @@ namespace Raft.Actors.Consensus;
 /// </summary>
 internal sealed partial class Leader : Role
 {
-    /// <summary>
-    /// How long a follower may wait for a new commit index. Under load the next batch has it earlier, which saves a
-    /// message and an answer for each write.
-    /// </summary>
-    private static readonly TimeSpan CommitIndexDelay = TimeSpan.FromMilliseconds(10);
-
     private readonly SortedList<NodeId, Progress> _peers = [];
     private readonly HeartbeatPace _pace;
     private readonly Rounds _rounds;
@@ -42,7 +36,7 @@ internal sealed partial class Leader : Role
         _proposals = new ProposalQueue(replica.Settings, distance);
         _reads = new ReadIndexQueue(replica, _rounds, _noOpIndex, distance);
         _change = new MembershipChange(replica, _peers, _noOpIndex, now, _clock.Ms);
-        _transfer = new LeadershipTransfer(replica, _pace);
+        _transfer = new LeadershipTransfer(replica, _pace, now);
     }
 
     public override NodeRole Kind => NodeRole.Leader;
@@ -70,6 +64,12 @@ internal sealed partial class Leader : Role
     private TimeSpan BatchAt =>
         Replica.History.IsFounding || Replica.HoldsCommands ? TimeSpan.MaxValue
         : _transfer.IsInProgress ? TimeSpan.MaxValue : _proposals.BatchAt;
+
+    /// <summary>
+    /// How long a follower may wait for a new commit index. Under load the next batch has it earlier, which saves a
+    /// message and an answer for each write.
+    /// </summary>
+    private TimeSpan CommitIndexDelay => TimeSpan.FromMilliseconds(10) + Replica.Crowd.CommitIndexDelay(Settings);
 
     /// <summary>The progress of each follower.</summary>
     public IReadOnlyDictionary<NodeId, Progress> Peers => _peers;
@@ -113,6 +113,7 @@ internal sealed partial class Leader : Role
         var leader = new Leader(replica, turn.Now);
         turn.Become(leader);
         replica.Leader = replica.Self;
+        replica.TimedOutElections = 0;
         turn.Note(new Decision.Elected(replica.Ledger.Term, leader.Log.LastIndex));
         leader.Append(replica.History.FirstEntries(leader._clock.NewEntry(EntryKind.NoOp, turn.Now)), turn);
         leader.Heartbeat(turn);
@@ -158,7 +159,7 @@ internal sealed partial class Leader : Role
     }
 
     internal override bool HasOtherLeader(NodeId candidate, TimeSpan now) =>
-        now - Later(_rounds.MajorityAt, _pace.ExpectsAnswersSince(now)) < Settings.ElectionTimeoutMin;
+        now - Later(_rounds.MajorityAt, _pace.ExpectsAnswersSince(now)) < Settings.ElectionTimeoutMin + _pace.Delay;
 
     internal override bool IsCutOff(TimeSpan now) => SilenceOfMajority(now) > Contact.CutOffAfter(Settings);
 
@@ -270,7 +271,7 @@ internal sealed partial class Leader : Role
     private void OnHeartbeatDue(Turn turn)
     {
         var silence = SilenceOfMajority(turn.Now);
-        if (Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax
+        if (Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax + Replica.Crowd.Spread
             && !_replication.HasMovedSince(turn.Now - Settings.ElectionTimeoutMax))
         {
             StepDown(Ledger.Term, null, $"no majority has responded for {silence.TotalMilliseconds:0} ms", turn);
@@ -293,7 +294,7 @@ internal sealed partial class Leader : Role
     private void Heartbeat(Turn turn)
     {
         Replica.IdleClock.Heard(Ledger.Term, ClockMs(turn.Now));
-        _pace.Plan(turn.Now, HasWork(turn.Now));
+        _pace.Plan(turn.Now, HasWork(turn.Now), Replica.Crowd.HeartbeatDelay(Settings));
         BeginRound(turn);
     }
 

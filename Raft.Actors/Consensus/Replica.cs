@@ -170,6 +170,12 @@ internal sealed class Replica
     /// </summary>
     internal TimeSpan LeaderPause { get; set; }
 
+    /// <summary>The groups of this node's process. The driver keeps it up to date.</summary>
+    internal Crowd Crowd { get; set; }
+
+    /// <summary>The elections of this node that have timed out since it last followed a leader or led.</summary>
+    internal int TimedOutElections { get; set; }
+
     /// <summary>Whether this node stops soon, so that it must not become the leader.</summary>
     internal bool IsStopping { get; set; }
 
@@ -244,10 +250,13 @@ internal sealed class Replica
     /// </summary>
     internal TimeSpan DrawElectionTimeout()
     {
-        var span = Settings.ElectionTimeoutMax - Settings.ElectionTimeoutMin;
+        var span = Settings.ElectionTimeoutMax - Settings.ElectionTimeoutMin + Crowd.Spread;
         var drawn = Settings.ElectionTimeoutMin + TimeSpan.FromTicks(_random.NextInt64(span.Ticks + 1));
         return HasLowerPriority() ? drawn + span : drawn;
     }
+
+    /// <summary>A random delay within <see cref="Crowd.Spread"/>; zero in a process with few groups.</summary>
+    internal TimeSpan DrawDelay() => Crowd.IsMany ? Crowd.Spread * _random.NextDouble() : TimeSpan.Zero;
 
     /// <summary>
     /// Whether a leader may still have a lease. Only time ends a lease: a new term, another role or a broken connection

@@ -24,6 +24,9 @@ internal interface INodeEffects
     /// <summary>What the node's process has observed outside of its turns, for its status.</summary>
     IEnumerable<Symptom> Symptoms => [];
 
+    /// <summary>The groups of the node's process, and its load.</summary>
+    Crowd Crowd => default;
+
     /// <summary>
     /// How long the application's thread pool has kept a trivial probe task waiting. Each call queues a new probe
     /// unless one is waiting.
@@ -95,6 +98,9 @@ internal interface INodeEffects
     /// <param name="reason">The reason, as a sentence.</param>
     /// <param name="cause">The exception, or null.</param>
     void Stop(string reason, Exception? cause);
+
+    /// <summary>Stops the node because its storage has failed or hangs, which a restart can cure.</summary>
+    void StopForStorage(string reason, Exception? cause) => Stop(reason, cause);
 }
 
 /// <summary>Saves the high-water marks of several nodes with one write.</summary>

@@ -43,4 +43,7 @@ internal interface INodeThread
 
     /// <summary>Stops the node. See <see cref="INodeEffects.Stop"/>.</summary>
     void Stop(string reason, Exception? cause);
+
+    /// <summary>Stops the node. See <see cref="INodeEffects.StopForStorage"/>.</summary>
+    void StopForStorage(string reason);
 }

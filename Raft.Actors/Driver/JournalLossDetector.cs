@@ -106,7 +106,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         (_isSaving, _next) = (true, now + pause);
         // The first mark, and one with a changed standing, is saved on its own. It must not wait, and that path also
         // writes the spare copy.
-        if (sharing is not null && _latest is not null && Standing.Of(_latest) == standing)
+        if (sharing is not null && Standing.Of(_latest ?? _found) == standing)
             sharing.Share(mark, pause, thread.Then(Saved));
         else
             thread.Background(() => images.SaveMark(mark), Saved);

@@ -105,6 +105,7 @@ internal sealed partial class NodeDriver
             HasWrongClock = member => Abilities.Agenda is not null && WallClock.IsWrong(member),
             WantedLibraryLevel = Abilities.Agenda is null ? 0 : FeatureLevel.Records,
             Holds = Succession?.Holds,
+            Crowd = _effects.Crowd,
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };

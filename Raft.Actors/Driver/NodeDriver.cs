@@ -134,6 +134,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             return;
         _wakeAt = TimeSpan.MaxValue;
         var now = Now;
+        Role?.Replica.Crowd = _effects.Crowd;
         _snapshots.CheckDeadline(now);
         _mark.SaveIfDue(now);
         if (!_isSuspended)
@@ -142,7 +143,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         if (!_isSuspended)
             _timers.Fire(Receive);
         if (_writingSince is not null && _writeDeadline.HasPassed(now))
-            Stop($"the journal has not responded to a write for {Settings.JournalDeadline.TotalSeconds:0.#} s", null);
+            StopForStorage(
+                $"the journal has not responded to a write for {Settings.JournalDeadline.TotalSeconds:0.#} s");
         else if (_writing is null && !_isSuspended && Role is { } role && role.Wake.At <= now)
             Take(NodeInput.Of(role.Wake.Signal));
         Arm();
@@ -294,6 +296,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _observer.Begins(signal, Role);
         if (signal is Received received)
             Comparison.Heard(received);
+        Role.Replica.Crowd = _effects.Crowd;
         var turn = Role.On(signal, Now);
         UpdateMembers();
         Send(turn.Requests);
@@ -445,5 +448,11 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     {
         _isStopped = true;
         _effects.Stop(reason, cause);
+    }
+
+    public void StopForStorage(string reason)
+    {
+        _isStopped = true;
+        _effects.StopForStorage(reason, null);
     }
 }

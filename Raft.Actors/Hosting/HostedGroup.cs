@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,6 +21,9 @@ internal sealed class HostedGroup(
     string name, RaftGroupOptions options, Func<ActorSystem, IServiceProvider> services,
     Func<IServiceProvider, ActorSystem, IStateMachine> machine)
 {
+    // The shards of a set have the same options, and reading these takes longer than starting a node.
+    private static readonly ConditionalWeakTable<RaftGroupOptions, Prepared> OfShards = [];
+
     private readonly Lock _gate = new();
     private volatile RaftGroup? _group;
     private IStateMachine? _machine;
@@ -68,6 +73,16 @@ internal sealed class HostedGroup(
 
     private RaftGroup Start(ActorSystem system)
     {
+        var (settings, config) = Shard is null ? Prepare(system) : OfShards.GetValue(options, _ => Prepare(system));
+        var group = RaftGroups.Get(system).Start(name, settings, () => Create(system), setup => setup, config, Shard);
+        group.Link.Release = () => Replace(null, system);
+        group.ShutdownTransferLimit = options.TransferTimeout;
+        return group;
+    }
+
+    /// <summary>Reads and checks the settings.</summary>
+    private Prepared Prepare(ActorSystem system)
+    {
         // A group without a folder uses that of the system's default group, which may start later.
         if (options.DataFolder is null
             && Neighbours?.FirstOrDefault(one => one.IsDefaultOfSystem)?.DataFolder is { } shared)
@@ -82,12 +97,8 @@ internal sealed class HostedGroup(
             && settings.Consensus.IdlePause == TimeSpan.Zero)
             settings = settings with { Consensus = settings.Consensus with { IdlePause = TimeSpan.FromSeconds(2) } };
         RemotingAdvice.Give(system);
-        if (Shard is not { Index: > 0 })
-            CheckPort(system);
-        var group = groups.Start(name, settings, () => Create(system), setup => setup, config, Shard);
-        group.Link.Release = () => Replace(null, system);
-        group.ShutdownTransferLimit = options.TransferTimeout;
-        return group;
+        CheckPort(system);
+        return new Prepared(settings, config);
     }
 
     private IStateMachine Create(ActorSystem system)
@@ -150,4 +161,6 @@ internal sealed class HostedGroup(
                 "The members of group {0} have {1} at {2}, but this actor system has the address {3}. The others "
                 + "cannot reach it there: use the port of WithRemoting in the members", name, node, member, listens);
     }
+
+    private sealed record Prepared(RaftSettings Settings, Config Config);
 }

@@ -76,7 +76,7 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    private static RaftGroup Latest(RaftGroup first) => RaftGroups.Get(first.System).Latest(first.Name)!;
+    private static RaftGroup Latest(RaftGroup first) => RaftGroups.Get(first.System).Latest(first.Name) ?? first;
 
     /// <summary>A node whose disk or state machine hangs must not keep the process from ending.</summary>
     private static async Task Stop(RaftGroup group)

@@ -1,14 +1,19 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// The health of all shards as one result. A shard without a running member here only degrades it: a command that
-/// throws stops its shard on each host, and the other shards must not be restarted or lose their traffic for that.
+/// The health of all shards as one result. A problem of some shards only degrades it: a command that throws or blocks
+/// does so on each host, and the other shards must not be restarted or lose their traffic for that. It is unhealthy if
+/// no shard works, if the shared storage has failed, and while the shards catch up after the start.
 /// </summary>
 internal static class ShardsHealth
 {
     private const int MostNamed = 3;
+
+    /// <summary>How long a starting host waits for a shard that gets no data, for example without a leader.</summary>
+    private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(1);
 
     /// <summary>Whether the members in this process run. There are no shards before their start.</summary>
     public static HealthCheckResult Live(IReadOnlyList<RaftGroup> shards) => Combine(
@@ -29,15 +34,28 @@ internal static class ShardsHealth
         : await ServingHealth.ReachesMajority(shard).ConfigureAwait(false) ? HealthCheckResult.Healthy()
         : HealthCheckResult.Unhealthy("this host is no member, and reaches none that has a leader");
 
+    /// <summary>Whether a starting host waits for a node that has never been ready.</summary>
+    /// <param name="serving">What keeps the node from serving.</param>
+    /// <param name="age">The time since its start.</param>
+    internal static bool IsCatchingUp(Serving serving, TimeSpan age) =>
+        !serving.Has(Hindrances.Diverged | Hindrances.Repairing)
+        && (age < LongestStart || (serving.Has(Hindrances.Behind) && !serving.IsStalled));
+
+    /// <summary>Whether the failure of this shard is one of its whole host.</summary>
+    private static bool FailsHost(RaftGroup shard) => shard.Stopped.IsCompleted
+        ? shard.Link.Health.HasLostStorage
+        : !shard.Own.IsElsewhere && !shard.Link.Health.HasCaughtUp
+            && IsCatchingUp(shard.Link.Serving, shard.Link.Health.Age);
+
     private static HealthCheckResult Combine(IReadOnlyList<RaftGroup> shards, IEnumerable<HealthCheckResult> results)
     {
         if (shards.Count == 0)
             return NodeChecks.Live(null);
         var problems = shards.Zip(results, (shard, result) => (Shard: shard, Result: result))
-            .Where(one => one.Result.Status != HealthStatus.Healthy).OrderBy(one => one.Result.Status).ToList();
+            .Where(one => one.Result.Status != HealthStatus.Healthy)
+            .OrderBy(one => one.Result.Status).ThenBy(one => !FailsHost(one.Shard)).ToList();
         var failed = problems.FindAll(one => one.Result.Status == HealthStatus.Unhealthy);
-        var isUnhealthy = failed.Count == shards.Count
-            || failed.Exists(one => one.Shard.Own is { IsElsewhere: false, Stopped.IsCompleted: false });
+        var isUnhealthy = failed.Count == shards.Count || failed.Exists(one => FailsHost(one.Shard));
         var named = problems.Take(MostNamed).Select(one => $"{one.Shard.Name}: {one.Result.Description}");
         return new HealthCheckResult(
             isUnhealthy ? HealthStatus.Unhealthy : problems.Count > 0 ? HealthStatus.Degraded : HealthStatus.Healthy,

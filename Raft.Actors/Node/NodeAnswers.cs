@@ -13,15 +13,17 @@ internal sealed class NodeAnswers
     private readonly IActorRef _node;
     private readonly Func<TimeSpan> _clock;
     private readonly Func<object, int> _envelopeBytes;
+    private readonly Action<IActorRef, object> _tell;
     private readonly OutgoingAnswers _outgoing;
     private readonly SharedMessages<IActorRef, ClientReturn> _shared;
 
-    public NodeAnswers(IActorRef node, NodeSetup setup, Transport transport)
+    public NodeAnswers(IActorRef node, NodeSetup setup, Transport transport, Bundles bundles)
     {
         (_node, _clock) = (node, setup.Clock);
         _envelopeBytes = caller => transport.EnvelopeBytes(node, (IActorRef)caller);
         _outgoing = new OutgoingAnswers(transport.Outgoing, transport.FrameBytes, setup.Random);
-        _shared = new((to, answers) => to.Tell(ReturnBatch.Of(answers), node));
+        _tell = (to, answer) => bundles.Send(setup.Group, to, answer, node);
+        _shared = new((to, answers) => _tell(to, ReturnBatch.Of(answers)));
     }
 
     /// <summary>The time to call <see cref="Expire"/>, or null.</summary>
@@ -52,7 +54,7 @@ internal sealed class NodeAnswers
     {
         if (call.Call == 0)
         {
-            who.Tell(answer, _node);
+            _tell(who, answer);
             return;
         }
 

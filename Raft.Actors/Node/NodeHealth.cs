@@ -12,6 +12,8 @@ internal sealed class NodeHealth(TimeProvider time)
     // Longer than any pause between two turns of a node that works.
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(10);
 
+    private readonly long _startedAt = time.GetTimestamp();
+    private volatile bool _hasLostStorage, _hasCaughtUp;
     private volatile Shown? _shown;
     private volatile string? _snapshotProblem;
     private volatile Symptom? _effects;
@@ -37,6 +39,23 @@ internal sealed class NodeHealth(TimeProvider time)
         get => _servedBy;
         set => _servedBy = value;
     }
+
+    /// <summary>Whether the node has stopped because its storage failed, which a restart can cure.</summary>
+    public bool HasLostStorage
+    {
+        get => _hasLostStorage;
+        set => _hasLostStorage = value;
+    }
+
+    /// <summary>Whether the node has been ready since its process started, or replaces an earlier node there.</summary>
+    public bool HasCaughtUp
+    {
+        get => _hasCaughtUp;
+        set => _hasCaughtUp = value;
+    }
+
+    /// <summary>The time since the node started.</summary>
+    public TimeSpan Age => time.GetElapsedTime(_startedAt);
 
     /// <summary>Returns the node's certificates. The node's thread calls it too, so it must not read a file.</summary>
     public Func<IReadOnlyList<NodeCertificate>> Certificates { get; set; } = () => [];

@@ -19,6 +19,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
     private static readonly TimeSpan StatusInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly EventStream _events = actor.System.EventStream;
+    private readonly GroupEvents _groupEvents = GroupEvents.Of(actor.System);
     private readonly NodeLink _link = setup.Link;
     private MachineOutlet? _machine;
     private NodeDriver _driver = null!;
@@ -94,10 +95,11 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
 
     private void ShowStatus()
     {
-        (_shown, _statusDueAt) = (_driver.Serving, _driver.Now + StatusInterval);
+        var delay = _driver.Role.Replica.Crowd.HeartbeatDelay(setup.Settings.Consensus);
+        (_shown, _statusDueAt) = (_driver.Serving, _driver.Now + StatusInterval + delay);
         _link.Health.Show(NodeReport.Status(_driver));
         if (_shown.IsReady)
-            _link.Health.ServedBy = null;
+            (_link.Health.ServedBy, _link.Health.HasCaughtUp) = (null, true);
     }
 
     private void Publish()
@@ -131,6 +133,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
             IsMember = isMember,
         };
         _link.Role.Show(changed);
+        _groupEvents.Publish(changed);
         _events.Publish(changed);
     }
 }

@@ -48,6 +48,7 @@ internal sealed class RaftGuardian : UntypedActor
 
     protected override void PreStart()
     {
+        HostLoad.Of(Context.System).Join();
         var props = RaftNode.Props(_setup).WithDispatcher(NodeThreads.DispatcherOf(Context.System));
         _node = Context.Watch(Context.ActorOf(props, NodeName));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
@@ -57,6 +58,7 @@ internal sealed class RaftGuardian : UntypedActor
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
+        HostLoad.Of(Context.System).Leave();
         _stopped.TrySetResult();
         _setup.Link.HasStopped();
     }

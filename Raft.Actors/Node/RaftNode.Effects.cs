@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Raft.Actors.Configuration;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
@@ -31,12 +32,14 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     public DateTimeOffset UtcNow => _time.GetUtcNow();
 
+    public Crowd Crowd => _load.Crowd;
+
     public IMarkSharing? MarkSharing => _marks is { HasSeveralNodes: true } ? this : null;
 
     public IEnumerable<Symptom> Symptoms => _setup.Link.Health.Symptoms(_setup.Settings.Node, _setup.Link.CannotServe);
 
     private string? SnapshotFile =>
-        SqliteSnapshotStore.FileOf(Context.System.Settings.Config.GetConfig(SnapshotPluginId));
+        SqliteSnapshotStore.FileOf(Context.System.Settings.Config.Section(SnapshotPluginId)!);
 
     public TimeSpan PoolDelay() => _setup.PoolDelay();
 
@@ -45,6 +48,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         var envelope = _driver.Gate.Envelope(to, message);
         if (_telemetry.Sends(to, message) is { } traceParent)
             envelope = envelope with { TraceParent = traceParent };
+        _waits.Sends(message);
         _setup.Peers.Send(to, envelope, Self);
     }
 
@@ -82,12 +86,14 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     public void Write(IReadOnlyList<RaftEvent> events)
     {
         var left = events.Count;
+        _waits.Writes();
         _pendingEffects++;
         PersistAllAsync(events, _ =>
         {
             if (--left > 0)
                 return;
             _pendingEffects--;
+            _waits.Wrote();
             _driver.Written();
         });
     }
@@ -127,6 +133,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     public void WakeAt(TimeSpan at)
     {
         var delay = at - Now;
+        _waits.TimerSet(delay > TimeSpan.Zero ? at : null);
         if (delay <= TimeSpan.Zero)
             Self.Tell(Due.Instance);
         else if (delay <= SchedulerStep)
@@ -145,6 +152,12 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     {
         Context.Parent.Tell(new NodeFailed(reason, cause));
         Context.Stop(Self);
+    }
+
+    public void StopForStorage(string reason, Exception? cause)
+    {
+        _setup.Link.Health.HasLostStorage = true;
+        Stop(reason, cause);
     }
 
     private SecondCopy? FindSecondCopy()

@@ -25,6 +25,9 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly NodeTelemetry _telemetry;
     private readonly NodeOutlet _outlet;
     private readonly Transport _transport = Transport.Of(Context.System);
+    private readonly Bundles _bundles = Bundles.Of(Context.System);
+    private readonly HostLoad _load = HostLoad.Of(Context.System);
+    private readonly NodeWaits _waits;
     private readonly NodeAnswers _answers;
     private readonly AnswerRelays _relays;
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
@@ -36,11 +39,11 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
 
     public RaftNode(NodeSetup setup)
     {
-        _setup = setup;
+        (_setup, _waits) = (setup, new(_load, setup.Clock, SchedulerStep));
         JournalPluginId = setup.Settings.JournalPluginId;
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
         (_telemetry, _outlet) = (new(setup, Context.GetLogger()), new(setup, Context, BecomeRole));
-        (_answers, _relays) = (new(Self, setup, _transport), new(Context, setup.Clock));
+        (_answers, _relays) = (new(Self, setup, _transport, _bundles), new(Context, setup.Clock));
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
         _shortTimer = (_ownTimers ?? setup.ShortTimers).CreateTimer(
             self => ((IActorRef)self!).Tell(Due.Instance, ActorRefs.NoSender), Self, Never, Never);
@@ -69,6 +72,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     /// <summary>Sends the answers to all requests that a message completes at once.</summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        if (message is Due)
+            _waits.TimerFired();
         var isHandled = base.AroundReceive(receive, message);
         _answers.SendShared();
         if (!_isExpiryTimed && _answers.DueAt is { } at)
@@ -169,10 +174,11 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     }
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Stop($"the journal could not write event {sequenceNr} ({@event.GetType().Name}): {cause.Message}", cause);
+        StopForStorage(
+            $"the journal could not write event {sequenceNr} ({@event.GetType().Name}): {cause.Message}", cause);
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
-        Stop($"the journal rejected event {sequenceNr} ({@event.GetType().Name}): {cause.Message}", cause);
+        StopForStorage($"the journal rejected event {sequenceNr} ({@event.GetType().Name}): {cause.Message}", cause);
 
     /// <summary>
     /// Handles a peer's message. The node ignores messages from another cluster and for another node.
@@ -185,6 +191,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             return;
         }
 
+        _bundles.Heard(Sender, envelope);
+        _waits.Received(envelope.Message);
         _driver.Receive(Received.Of(envelope, Sender));
     }
 

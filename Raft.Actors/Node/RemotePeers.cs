@@ -19,6 +19,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
     private const int MaxSenders = 64;
 
     private readonly Unreachable _unreachable = Unreachable.Of(system);
+    private readonly Bundles _bundles = Bundles.Of(system);
 
     // Never changed, only replaced: the guardian reads it on another thread.
     private volatile Dictionary<NodeId, (Member Member, IActorRef Ref)> _peers = [];
@@ -87,7 +88,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
         if (!isMember || (isElsewhere && message is not PeerEnvelope))
             return;
         if (!_unreachable.Has(peer.Ref.Path.Address))
-            peer.Ref.Tell(message, sender);
+            _bundles.Send(group, peer.Ref, message, sender);
         else if (message is PeerEnvelope lost)
             NodeMetrics.Dropped(group, lost.From);
     }

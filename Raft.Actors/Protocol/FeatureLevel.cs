@@ -27,6 +27,9 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// <summary>The library's level from which a level of the state machine can activate a successor.</summary>
     public const int Successors = 2;
 
+    /// <summary>The library's level from which a host reads a <see cref="Bundle"/>. No log needs it for that.</summary>
+    public const int Bundles = 2;
+
     /// <summary>The highest level of the library that this version knows.</summary>
     public const int KnownLibrary = Jumps;
 

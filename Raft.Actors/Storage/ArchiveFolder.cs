@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Security;
 
@@ -15,7 +16,7 @@ internal sealed class ArchiveFolder(string database, string owner) : IArchiveSto
 
     /// <summary>Creates the store of a node. Returns null if its snapshot plug-in has no file.</summary>
     public static ArchiveFolder? Of(ActorSystem system, string owner, NodeSettings settings) =>
-        SqliteSnapshotStore.FileOf(system.Settings.Config.GetConfig(settings.SnapshotPluginId)) is { } file
+        SqliteSnapshotStore.FileOf(system.Settings.Config.Section(settings.SnapshotPluginId)!) is { } file
             ? new ArchiveFolder(file, owner)
             : null;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 
 namespace Raft.Actors.Storage;
@@ -37,7 +38,7 @@ internal sealed class NodeLock : IDisposable
         ActorSystem system, NodeSettings settings, string node, out ConfigurationException? refusal)
     {
         refusal = null;
-        if (system.Settings.Config.GetConfig(settings.JournalPluginId) is not { } journal
+        if (system.Settings.Config.Section(settings.JournalPluginId) is not { } journal
             || !journal.GetString("class", "").StartsWith(typeof(SqliteJournal).FullName!, StringComparison.Ordinal))
             return null;
         try

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;
@@ -45,7 +46,7 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
     {
         var patience = settings.SnapshotDeadline;
         var store = Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId);
-        var config = system.Settings.Config.GetConfig(settings.SnapshotPluginId);
+        var config = system.Settings.Config.Section(settings.SnapshotPluginId)!;
         return SqliteSnapshotStore.FileOf(config) is { } file
             ? new ImageFolder(file, system, store, owner, patience) { Journal = settings.JournalPluginId }
             : new PluginImages(system, store, owner, patience) { Journal = settings.JournalPluginId };

@@ -15,10 +15,14 @@ public sealed partial class SqliteSnapshotStore
     private static bool IsMark(string owner) => owner.EndsWith(PluginImages.MarkEnding, StringComparison.Ordinal);
 
     private LoadSnapshotResult Check(CheckLatest request) =>
-        Load(new LoadSnapshot(request.Owner, SnapshotSelectionCriteria.Latest, long.MaxValue), Copy);
+        Load(new LoadSnapshot(request.Owner, SnapshotSelectionCriteria.Latest, long.MaxValue), row =>
+        {
+            if (Copy(row))
+                Review();
+        });
 
-    /// <summary>Copies a node's latest record. The database has it, so the request succeeds without it.</summary>
-    private void Copy(SnapshotRow row)
+    /// <summary>Copies a node's latest record, or returns false. The request succeeds without the copy.</summary>
+    private bool Copy(SnapshotRow row)
     {
         try
         {
@@ -30,11 +34,20 @@ public sealed partial class SqliteSnapshotStore
                 "The second copy of the snapshot of {0} was not written. The next snapshot writes it: {1}", row.Owner,
                 e.Message);
             Review(outdated: row.Owner);
-            return;
+            return false;
         }
 
-        Review();
+        return true;
     }
+
+    /// <summary>Complete copies stay complete with a new one, so this need not list those of other groups.</summary>
+    private void CopySaved(SnapshotRow row)
+    {
+        if (Copy(row) && (Copies is not { AreComplete: true } || IsShared()))
+            Review();
+    }
+
+    private bool IsShared() => Texts("SELECT name FROM sqlite_master WHERE type = 'table'").Count > 1;
 
     /// <summary>
     /// Deletes an outdated copy, and records whether the others are complete. A copy without a row stays: the database
@@ -46,7 +59,7 @@ public sealed partial class SqliteSnapshotStore
         if (Copies is not { } copies)
             return;
         var owners = Texts(Names.In("SELECT DISTINCT persistence_id FROM snapshot")).FindAll(owner => !IsMark(owner));
-        var isShared = Texts("SELECT name FROM sqlite_master WHERE type = 'table'").Count > 1;
+        var isShared = IsShared();
         try
         {
             if (outdated is not null)

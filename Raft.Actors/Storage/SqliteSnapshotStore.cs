@@ -196,7 +196,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
             copies.AreComplete = false;
         Insert(file, row);
         if (request.Snapshot is LedgerSnapshot)
-            Copy(row);
+            CopySaved(row);
         return new SaveSnapshotSuccess(metadata);
     }
 

@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using System.Text;
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
@@ -50,7 +51,7 @@ internal sealed class StoredNodes
         return tables.OfType<RecordTable>().ToList() is [_, ..] ours ? new StoredNodes(ours) : null;
 
         RecordTable? Table<TPlugin>(string id, Func<string, Config, RecordTable> create) =>
-            all.GetConfig(id) is { } plugin
+            all.Section(id) is { } plugin
             && plugin.GetString("class", "").StartsWith(typeof(TPlugin).FullName!, StringComparison.Ordinal)
             && SqliteFile.FullPathOf(plugin, id) is { } file
                 ? create(file, plugin)

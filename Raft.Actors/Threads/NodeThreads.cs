@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Dispatch;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Threads;
 
@@ -16,9 +17,9 @@ internal static class NodeThreads
     public static string DispatcherOf(ActorSystem system)
     {
         var config = system.Settings.Config;
-        if (config.GetConfig("raft")?.GetString("use-dispatcher", null) is not (null or "auto") and var chosen)
+        if (config.Section("raft")?.GetString("use-dispatcher", null) is not (null or "auto") and var chosen)
             return chosen;
-        var shared = config.GetConfig(Dispatchers.DefaultDispatcherId);
+        var shared = config.Section(Dispatchers.DefaultDispatcherId)!;
         return system.Scheduler is HashedWheelTimerScheduler && shared.GetString("type") == "Dispatcher"
             && shared.GetString("executor") == "default-executor"
             ? Own

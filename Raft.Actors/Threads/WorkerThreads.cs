@@ -11,7 +11,10 @@ internal sealed class WorkerThreads
     /// <summary>With this many blocked tasks the others wait.</summary>
     private const int MostThreads = 1024;
 
-    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(5);
+    /// <summary>How often a moment is extended. After that, a blocked task among quick ones is replaced too.</summary>
+    private const int MostExtensions = 9;
+
+    private static readonly TimeSpan ShortestMoment = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(20);
 
     private readonly Lock _gate = new();
@@ -23,6 +26,8 @@ internal sealed class WorkerThreads
     private long _moment;
     private int _running;
     private int _fresh;                         // the running tasks that began in this moment
+    private long _ended;                        // the tasks that have ended since the timer was set
+    private int _extensions;
     private bool _isTimed;
 
     /// <param name="name">The name of the threads.</param>
@@ -40,6 +45,9 @@ internal sealed class WorkerThreads
 
     /// <summary>For users' callbacks that must not wait for the thread pool.</summary>
     public static WorkerThreads Callbacks { get; } = new("raft-callbacks", 2, TimerThread.Shared);
+
+    // Without enough processor time every task is slow, and each new thread makes the others slower still.
+    private TimeSpan Moment => ShortestMoment * Math.Max(1, _running / _width);
 
     // If many tasks are slow, more of the waiting ones probably are.
     private bool MayBegin =>
@@ -59,7 +67,13 @@ internal sealed class WorkerThreads
     private void NextMoment()
     {
         lock (_gate)
-            (_moment, _fresh, _isTimed) = (_moment + 1, 0, false);
+        {
+            // While the tasks keep ending, the queue waits for the processor, and more threads would only share it.
+            if (_ended <= _running || ++_extensions > MostExtensions)
+                (_moment, _fresh, _extensions) = (_moment + 1, 0, 0);
+            _isTimed = false;
+        }
+
         Dispatch();
     }
 
@@ -94,7 +108,7 @@ internal sealed class WorkerThreads
     private void WatchQueue()
     {
         if (_tasks.Count > 0 && !_isTimed)
-            _isTimed = _timer.Change(Moment, Timeout.InfiniteTimeSpan);
+            (_isTimed, _ended) = (_timer.Change(Moment, Timeout.InfiniteTimeSpan), 0);
     }
 
     private Worker Begin(Worker worker)
@@ -146,6 +160,7 @@ internal sealed class WorkerThreads
         lock (_gate)
         {
             End(worker);
+            _ended++;
             if (MayBegin)
             {
                 Begin(worker);

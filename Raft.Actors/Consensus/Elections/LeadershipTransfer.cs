@@ -8,8 +8,11 @@ namespace Raft.Actors.Consensus;
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
 /// <param name="pace">Shows which followers answer.</param>
-internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
+/// <param name="electedAt">The time of the leader's election.</param>
+internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, TimeSpan electedAt)
 {
+    // Among many groups, the first elections go before those that only spread the leaders.
+    private readonly TimeSpan _offersFrom = electedAt + replica.DrawDelay();
     private NodeId? _transferee;
     private long _ticket;
     private TimeSpan _until;
@@ -56,6 +59,8 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
     {
         if (IsInProgress
             || !replica.Offers.MayOffer(turn.Now) || !Configuration.Members.TryGetValue(replica.Self, out var me))
+            return;
+        if (turn.Now < _offersFrom + replica.Crowd.Patience)
             return;
         var differs = replica.Diverged.Contains(replica.Self);      // it leads only to pass on its last entries
         foreach (var (peer, progress) in peers)
@@ -125,7 +130,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace)
     {
         turn.Note(new Decision.TransferStarted(transferee, replica.Ledger.Term, reason));
         (_transferee, _ticket, _term) = (transferee, ticket, replica.Ledger.Term);
-        _until = turn.Now + Settings.ElectionTimeoutMax;
+        _until = turn.Now + Settings.ElectionTimeoutMax + replica.Crowd.Patience;
         Continue(transferee, progress, turn);
     }
 

@@ -19,6 +19,12 @@ internal sealed class HeartbeatPace(ConsensusSettings settings, TimeSpan elected
     /// </summary>
     public TimeSpan Pause { get; private set; }
 
+    /// <summary>What a leader among many groups adds to its interval while it is not idle.</summary>
+    public TimeSpan Delay { get; private set; }
+
+    /// <summary>The additional time that followers are told to wait, for either reason.</summary>
+    public TimeSpan Announced => Pause > Delay ? Pause : Delay;
+
     /// <summary>
     /// The time from which followers' silence counts against them. It does not count during an idle pause. But the
     /// pause ends when the next heartbeat is due, even if the leader's machine was suspended for longer.
@@ -32,7 +38,7 @@ internal sealed class HeartbeatPace(ConsensusSettings settings, TimeSpan elected
 
     /// <summary>Whether a follower has answered recently. During a pause its last answer may be older.</summary>
     public bool IsAnswered(Progress peer, TimeSpan now) =>
-        peer.AnsweredAt is { } answered && now - answered < settings.ElectionTimeoutMin + Pause;
+        peer.AnsweredAt is { } answered && now - answered < settings.ElectionTimeoutMin + Announced;
 
     /// <summary>A request arrived. It ends the pause.</summary>
     public void Resume(TimeSpan now)
@@ -47,13 +53,15 @@ internal sealed class HeartbeatPace(ConsensusSettings settings, TimeSpan elected
     /// <summary>Plans the heartbeat after the one that is due now.</summary>
     /// <param name="now">The time.</param>
     /// <param name="hasWork">Whether entries, reads or followers still need this leader's messages.</param>
-    public void Plan(TimeSpan now, bool hasWork)
+    /// <param name="delay">The new <see cref="Delay"/>.</param>
+    public void Plan(TimeSpan now, bool hasWork, TimeSpan delay = default)
     {
+        Delay = delay;
         _pausedUntil = ExpectsAnswersSince(now);
         Pause = hasWork || now - _requestAt < settings.ElectionTimeoutMax
             ? TimeSpan.Zero
             : settings.IdlePause;
-        var interval = settings.HeartbeatInterval + Pause;
+        var interval = settings.HeartbeatInterval + Announced;
         NextAt = now + interval;
         // Align the heartbeat to a multiple of the interval, so that all idle groups of a process wake together. That
         // costs less CPU than waking for each one.

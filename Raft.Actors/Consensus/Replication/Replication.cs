@@ -135,7 +135,7 @@ internal sealed class Replication
             return null;
         if (progress.Contact.IsCutOff(now, _replica.Settings))
             _pace.Resume(now);                  // it is not ready until the next heartbeat
-        progress.Answered(now, _replica.Settings.ElectionTimeoutMin);
+        progress.Answered(now, _replica.Settings.ElectionTimeoutMin + _pace.Delay);
         _rounds.Answered(from, round, Configuration);
         return progress;
     }
@@ -337,7 +337,7 @@ internal sealed class Replication
         progress.Contact.Asked(turn.Now);
         turn.Request(peer, new AppendEntries(
             _replica.Ledger.Term, prev, Archived.TermAt(prev) ?? 0, entries, _replica.CommitIndex, _rounds.Latest,
-            request, (long)_pace.Pause.TotalMilliseconds)
+            request, (long)_pace.Announced.TotalMilliseconds)
         {
             IsCutOff = progress.Contact.IsCutOff(turn.Now, _replica.Settings),
             LeaseMs = _replica.Settings.LeaseMs,

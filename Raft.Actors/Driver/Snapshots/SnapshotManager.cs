@@ -232,9 +232,8 @@ internal sealed class SnapshotManager
         if (_stage != SnapshotStage.Saving)
             Advance();
         else if (_saveDeadline.HasPassed(now))
-            _thread.Stop(
-                $"the snapshot store has not responded for {_node.Settings.SnapshotDeadline.TotalSeconds:0.#} s",
-                null);
+            _thread.StopForStorage(
+                $"the snapshot store has not responded for {_node.Settings.SnapshotDeadline.TotalSeconds:0.#} s");
     }
 
     /// <summary>Begins the next work if the node is idle: a leader's snapshot, its own one, or disk space.</summary>

@@ -36,7 +36,7 @@ internal static class RaftCodec
 
     private static readonly Format[] Formats =
         [.. PeerCodec.Formats, .. EventCodec.Formats, .. ClientCodec.Formats, .. AdminCodec.Formats,
-            .. StatusCodec.Formats, .. PartCodec.Formats];
+            .. StatusCodec.Formats, .. PartCodec.Formats, BundleCodec.Format];
 
     private static readonly FrozenDictionary<Type, Format> ByType = Formats.ToFrozenDictionary(f => f.Type);
     private static readonly FrozenDictionary<string, Format> ByManifest = Formats.ToFrozenDictionary(f => f.Manifest);

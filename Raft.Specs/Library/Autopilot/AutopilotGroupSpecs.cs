@@ -64,7 +64,7 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
         system.ActorOf(AutopilotActor.Props("kv", new NodeId("n1"), node, null!, MaxWait, seldom, _ => { }));
         Assert.True(await looks.WaitAsync(MaxWait), "it did not look at its start");
 
-        system.EventStream.Publish(
+        GroupEvents.Of(system).Publish(
             new LeadershipChanged("kv", new NodeId("n1"), NodeRole.Leader, 1, new NodeId("n1")));
 
         Assert.True(await looks.WaitAsync(MaxWait), "it did not look again");

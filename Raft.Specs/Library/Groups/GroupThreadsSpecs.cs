@@ -113,6 +113,35 @@ public sealed class GroupThreadsSpecs
         }
     }
 
+    [Fact]
+    public async Task A_destroyed_group_leaves_nothing_in_memory_and_the_call_can_be_repeated()
+    {
+        await using var hosts = new GroupHosts();
+        var settings = RaftSettings.Create(hosts.Systems[0].Settings.Config.GetConfig("raft"))
+            with { Node = new NodeId("other") };
+        var node = await StartAndDestroy("g");
+
+        await StartAndDestroy("next");          // a shared actor refers to the sender of its last message
+
+        await Wait.Until("the node is collected", IsCollected, limit: MaxWait / 3);
+        Assert.True(await hosts[0].Destroy("g"));
+
+        async Task<WeakReference> StartAndDestroy(string name)
+        {
+            var group = hosts[0].Start(name, settings, Ballast.Create);
+            await group.Link.Started.WaitAsync(MaxWait);
+            await group.Stop();
+            Assert.True(await hosts[0].Destroy(name));
+            return new WeakReference(group.Link);
+        }
+
+        bool IsCollected()
+        {
+            GC.Collect();
+            return !node.IsAlive;
+        }
+    }
+
     private static (RaftGroup, WeakReference) StartWithOneMachine(RaftGroupsExtension groups)
     {
         var machine = new Ballast();

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -8,6 +9,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Specs.Host;
 using Shop;
@@ -89,6 +91,58 @@ public sealed class HostedShardsSpecs : IDisposable
                 checks.Values, one => Assert.Equal((status, text), (one.Status, one.Description![..text.Length])));
         }
     }
+
+    [Fact]
+    public async Task A_shard_that_cannot_serve_degrades_its_host_and_a_failed_journal_fails_it()
+    {
+        using var host = await Start<Bank>(3);
+        var groups = (await host.Services.GetRequiredService<IRequiredActor<Bank>>().GetRaftShards()).Groups;
+        await Becomes(host, HealthStatus.Healthy);
+
+        groups[0].Suspend();
+        await Becomes(host, HealthStatus.Degraded);
+        await using (var journal = new SqliteConnection($"Data Source={_folder}/0/journal.db;Pooling=False"))
+        {
+            await journal.OpenAsync();
+            await using var refuse = new SqliteCommand(
+                "CREATE TRIGGER full BEFORE INSERT ON event_journal WHEN NEW.persistence_id = 'raft-bank-2-h0' "
+                + "BEGIN SELECT RAISE(ABORT, 'the disk is full'); END", journal);
+            await refuse.ExecuteNonQueryAsync();
+        }
+
+        await groups[1].Client.For<Bank>().TrySend(new Deposit("ana", 1));
+        await Assert.ThrowsAsync<RaftNodeFailedException>(() => groups[1].Stopped.WaitAsync(MaxWait));
+
+        var checks = (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries;
+        Assert.All(checks.Values, check => Assert.Equal(HealthStatus.Unhealthy, check.Status));
+        Assert.Contains("the disk is full", checks["raft-bank-live"].Description);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_starting_host_is_not_ready_while_one_shard_has_not_caught_up()
+    {
+        using var host = await Start<Bank>(2);
+        var shard = (await host.Services.GetRequiredService<IRequiredActor<Bank>>().GetRaftShards()).Groups[0];
+        await Becomes(host, HealthStatus.Healthy);
+        shard.Suspend();
+        await Becomes(host, HealthStatus.Degraded);
+
+        shard.Link.Health.HasCaughtUp = false;
+
+        await Becomes(host, HealthStatus.Unhealthy);
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData((int)Hindrances.NoLeader, 59, true)]
+    [InlineData((int)Hindrances.NoLeader, 61, false)]
+    [InlineData((int)(Hindrances.NotReplayed | Hindrances.Behind), 3600, true)]
+    [InlineData((int)(Hindrances.OtherDisk | Hindrances.Behind), 61, false)]
+    [InlineData((int)Hindrances.Repairing, 0, false)]
+    public void It_waits_for_a_shard_that_gets_data_and_only_for_a_minute_for_others(
+        int hindrances, int seconds, bool waits) =>
+        Assert.Equal(waits, ShardsHealth.IsCatchingUp(new((Hindrances)hindrances), TimeSpan.FromSeconds(seconds)));
 
     [Fact]
     public Task Both_hosts_serve_all_keys_at_each_step_of_a_move() => Move<Bank>(async (bank, account) =>

@@ -11,7 +11,7 @@ public class RoundTripSpecs
     private static readonly Type[] Parts =
     [
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
-        typeof(Divergence), typeof(HashReport), typeof(LostState),
+        typeof(Divergence), typeof(HashReport), typeof(LostState), typeof(BundleItem),
         typeof(HistoryClaim), typeof(JoinedHistory), typeof(Symptom),
     ];
 

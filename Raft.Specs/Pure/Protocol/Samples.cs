@@ -26,6 +26,8 @@ internal sealed class Samples(int seed)
             StoredVersion = s._random.Next(5),
             History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },
+        [typeof(Bundle)] = s => new Bundle(
+            [new(s.Text(), s.Text(), s.Text(), s.Bytes()), new(s.Text(), "", "PE", s.Bytes())]),
         [typeof(OtherHistory)] = s => new OtherHistory(s.Number()),
         [typeof(RequestVote)] = s => new RequestVote(s.Number(), s.Number(), s.Number(), s.Coin(), s.Coin())
         {

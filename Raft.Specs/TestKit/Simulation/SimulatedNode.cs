@@ -24,6 +24,9 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>The index of the node in the tables of the cluster.</summary>
     public int Ordinal => ordinal;
 
+    /// <summary>The groups and the load of the node's process.</summary>
+    public Crowd Crowd { get; set; }
+
     public SimulatedDisk Disk { get; } = new();
 
     public SimulatedClock Clock { get; } = new();
