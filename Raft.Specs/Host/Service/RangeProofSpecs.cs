@@ -1,5 +1,5 @@
 using Raft.Actors.Store;
-using Raft.Host.Store.Watches;
+using Raft.Host.Store;
 
 namespace Raft.Specs.Host.Service;
 

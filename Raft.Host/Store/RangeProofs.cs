@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Raft.Actors.Store;
 
-namespace Raft.Host.Store.Watches;
+namespace Raft.Host.Store;
 
 /// <summary>
 /// Shares the proofs that a range of keys has not changed during a gap in the history. A proof visits all keys of the
