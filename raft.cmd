@@ -68,7 +68,7 @@ exit /b %ERRORLEVEL%
 rem A build applies the rules of the analyzers too, and needs a fifth of the time of dotnet format.
 :check_format
 dotnet build "%HERE%RaftAkka.sln" -c Release -p:RunAnalyzers=true --no-incremental -v q 1>&2 || exit /b 2
-dotnet format whitespace "%HERE%RaftAkka.sln" --no-restore --verify-no-changes
+dotnet format whitespace --folder "%HERE%." --verify-no-changes
 exit /b %ERRORLEVEL%
 
 rem The stamp has the start time of the last successful build. If a source is newer, the project is built again.

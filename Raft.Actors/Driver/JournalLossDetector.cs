@@ -104,8 +104,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         var sharing = effects.MarkSharing;
         var pause = node.Settings.MarkInterval / (sharing is null ? 1 : 2);
         (_isSaving, _next) = (true, now + pause);
-        // The first mark, and one with a changed standing, is saved on its own. It must not wait, and that path also
-        // writes the spare copy.
+        // A mark with a changed standing is saved on its own. It must not wait, and that path also writes the spare.
         if (sharing is not null && Standing.Of(_latest ?? _found) == standing)
             sharing.Share(mark, pause, thread.Then(Saved));
         else

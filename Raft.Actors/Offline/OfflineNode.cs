@@ -181,6 +181,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     internal long OutvotedAt(Ledger ledger) =>
         _images.LoadMark() is { } mark && JournalLossDetector.BelongsTo(mark, ledger) ? mark.DivergedAt : 0;
 
+    /// <summary>Says which entries the journal once had and now lacks, or returns null. This method blocks.</summary>
+    internal string? LostEntries(Ledger ledger) => JournalLossDetector.LostEntries(_images.LoadMark(), ledger);
+
     /// <summary>Restores a state to an empty disk.</summary>
     /// <param name="snapshot">The result of <see cref="RecoveryEvents.Restore"/>.</param>
     /// <param name="write">Writes the image for the header of that snapshot.</param>

@@ -91,6 +91,8 @@ internal sealed class RecoverVerb : Verb
         var (before, now) = (report.Ledger.Configuration, DateTimeOffset.UtcNow);
         var numbering = _numbering.Of(line, plan, before, now);
         Warn(line, plan, report.Ledger, members);
+        if (offline.Node.LostEntries(report.Ledger) is { } lost)
+            WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error, lost));
         if (offline.Node.OutvotedAt(report.Ledger) is > 0 and var outvoted)
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
                 $"the state of {plan.Name} differs from the majority at index {outvoted}, and the new cluster "

@@ -82,6 +82,7 @@ internal sealed class SetRecovery(
             : log.LastIndex == 0 ? "has no data here"
             : node.OutvotedAt(ledger) is > 0 and var index
                 ? $"differs from the majority at index {index}. If it is right, use --group {place.Group}"
+            : node.LostEntries(ledger) is { } lost ? $"{lost}. If there is none, use --group {place.Group}"
             : RecoveryEvents.EndsWithRecovery(ledger) ? Recovered
             : Recoverable;
         await Error.WriteLineAsync($"{place.Group}\tterm {log.LastTerm}\tindex {log.LastIndex}\t{state}");
