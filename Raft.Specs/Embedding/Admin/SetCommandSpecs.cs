@@ -1,5 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Raft.Actors;
+using Raft.Actors.Protocol;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Embedding.Admin;
@@ -62,6 +64,38 @@ public sealed class SetCommandSpecs
     }
 
     [Fact]
+    public async Task An_interrupted_restore_of_one_shard_founds_nothing_and_can_be_repeated()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0);
+        await bank.Deposit(5);
+        await bank.Online(0, "backup", bank.File, "--group", "bank-2");
+        await bank.Deposit(100);
+        string[] restore = ["restore", bank.File, "--yes", "--group"];
+
+        Assert.Equal(("", ""), (await Order(ShardStep.Stop, 1), await Order(ShardStep.Stop, 2)));
+        Assert.Contains("another restore has taken the shard over", await Order(ShardStep.SetAside, 1));
+        Assert.Equal("", await Order(ShardStep.SetAside, 2));
+        await bank.Shop.Stop(0);
+        await bank.Start(0);
+
+        Assert.Equal(105, await bank.Balance(0));
+        Assert.Contains("has an unfinished restore", (await bank.Online(1, "status")).Error);
+        Assert.Contains("and not of bank-3", (await bank.Online(2, [.. restore, "bank-3"])).Error);
+        await bank.Online(0, [.. restore, "bank-2"]);
+        Assert.Equal((long[])[105, 5, 105], await bank.Balances());
+        Assert.Single(Directory.GetDirectories(Path.Combine(bank.Shop.Data(0), "set-aside")));
+        Assert.Empty(Directory.GetFiles(bank.Shop.Data(0), "*.restoring"));
+
+        async Task<string> Order(ShardStep step, long restoreNumber)
+        {
+            var shard = bank.Groups(0)[1];
+            return (await RaftGroups.Get(shard.System).Keeper
+                .Serve(new(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, step, restoreNumber))).Problem;
+        }
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task One_command_replaces_a_disk_or_a_host_with_its_priorities()
     {
         await using var bank = await new BankHosts().Start(0, 1, 2);
@@ -94,6 +128,7 @@ public sealed class SetCommandSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Recover_lists_all_shards_and_changes_only_the_confirmed_ones()
     {
         await using var bank = await new BankHosts().Start(0, 1, 2);
@@ -138,7 +173,7 @@ public sealed class SetCommandSpecs
         Assert.Equal(HttpStatusCode.BadRequest, wrong.StatusCode);
 
         var plain = bank.Groups(0)[0];
-        Actors.RaftGroups.Get(plain.System).Start("bank", plain.Settings, () => new Shop.Bank());
+        RaftGroups.Get(plain.System).Start("bank", plain.Settings, () => new Shop.Bank());
         await Wait.For(
             "the group", () => bank.Raft("status", "--group", "bank"),
             one => one.Output.Contains("\tleader\t", StringComparison.Ordinal));

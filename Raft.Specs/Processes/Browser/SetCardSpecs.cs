@@ -1,0 +1,46 @@
+using Microsoft.Playwright;
+using Raft.Specs.Embedding.Admin;
+using static Microsoft.Playwright.Assertions;
+
+namespace Raft.Specs.Processes.Browser;
+
+/// <summary>The card of a set of shards, in a real browser.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class SetCardSpecs
+{
+    [BrowserFact]
+    public async Task An_operator_downloads_a_backup_restores_one_shard_and_changes_the_hosts()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0, 1);
+        await bank.Deposit(5);
+        SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await playwright.Chromium.LaunchAsync(
+            new() { ExecutablePath = BrowserFactAttribute.Path, Args = DemoPage.Switches });
+        var page = await browser.NewPageAsync(
+            new() { ExtraHTTPHeaders = [KeyValuePair.Create("Authorization", "Bearer admin")] });
+        page.Dialog += (_, question) => question.AcceptAsync();
+        await page.GotoAsync($"{bank.Shop.Root()}/");
+        var card = page.Locator(".set");
+        await Expect(card).ToContainTextAsync("bank: 3 of 3 shards have a leader");
+
+        await (await page.RunAndWaitForDownloadAsync(() => Click("Download a backup"))).SaveAsAsync(bank.File);
+        await bank.Deposit(100);
+        await card.GetByLabel("Number of a shard").FillAsync("2");
+        await card.GetByLabel("Backup of the shard").SetInputFilesAsync(bank.File);
+        await Click("Restore this shard");
+        await Expect(card).ToContainTextAsync("bank-2 is restored");
+        Assert.Equal((long[])[105, 5, 105], await bank.Balances());
+
+        await card.GetByLabel("Host to add").FillAsync("n1");
+        await card.GetByLabel("Its address").FillAsync(bank.AddressOf(1));
+        await Click("Add");
+        await Expect(card).ToContainTextAsync("n1 is added to 3 of 3 shards");
+        await page.ScreenshotAsync(new() { Path = "/tmp/lab-a/card.png" });
+        await card.GetByLabel("Host to remove").FillAsync("n1");
+        await Click("Remove");
+        await Expect(card).ToContainTextAsync("n1 is removed from 3 of 3 shards");
+
+        Task Click(string name) => card.GetByRole(AriaRole.Button, new() { Name = name, Exact = true }).ClickAsync();
+    }
+}
