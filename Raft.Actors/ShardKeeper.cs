@@ -9,7 +9,7 @@ using Raft.Actors.Storage;
 namespace Raft.Actors;
 
 /// <summary>
-/// Carries out a host's part when one shard is restored: see <see cref="ShardRestore"/>. It has an actor of its own,
+/// Carries out a host's part when one shard is restored: see <c>ShardRestore</c>. It has an actor of its own,
 /// because the node of a spoiled shard has often stopped.
 /// </summary>
 internal sealed class ShardKeeper

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Raft.Actors;
 using Raft.Actors.Client;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;
 using Raft.Actors.Storage;

@@ -36,7 +36,6 @@ public sealed class SetCardSpecs
         await card.GetByLabel("Its address").FillAsync(bank.AddressOf(1));
         await Click("Add");
         await Expect(card).ToContainTextAsync("n1 is added to 3 of 3 shards");
-        await page.ScreenshotAsync(new() { Path = "/tmp/lab-a/card.png" });
         await card.GetByLabel("Host to remove").FillAsync("n1");
         await Click("Remove");
         await Expect(card).ToContainTextAsync("n1 is removed from 3 of 3 shards");

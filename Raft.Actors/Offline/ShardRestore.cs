@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Raft.Actors.Client;
 using Raft.Actors.Node;
-using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
-namespace Raft.Actors;
+namespace Raft.Actors.Offline;
 
 /// <summary>
 /// Restores one shard while its hosts serve the others. All members stop before any sets its data aside, and all are
