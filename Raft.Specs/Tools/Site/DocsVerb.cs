@@ -37,8 +37,8 @@ internal static class DocsVerb
         foreach (var image in pages.SelectMany(page => SitePages.ImagesOf(page.Key, page.Value)).Distinct())
             File.Copy(Path.Combine(Repository.Root, image), Place(image));
         File.Copy(Path.Combine(Repository.Root, "Raft.Actors", "icon.png"), Place("icon.png"));
-        foreach (var file in Directory.GetFiles(Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Site", "Files")))
-            File.Copy(file, Place(Path.GetExtension(file) == ".css" ? "theme/public/main.css" : Path.GetFileName(file)));
+        foreach (var path in new[] { "docfx.json", "toc.yml", "theme/public/main.css" })
+            File.Copy($"{Repository.Root}/Raft.Specs/Tools/Site/Files/{Path.GetFileName(path)}", Place(path));
         foreach (var file in Release.Packages.Select(name => $"{name}.xml"))
             File.Copy(Path.Combine(built, file), Place($"libraries/{file}"));
         // DocFX finds the assemblies of .NET itself, and looks for all others beside the libraries.
