@@ -71,7 +71,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         var members = ledger.Configuration.Members.Keys;
         if (isNewLeader && members.Except([self, .. _heard.Keys]).ToList() is [var silent, ..])
             return new CommandAnswer.NotCommitted($"{silent} has not told its version yet");
-        var behind = members.Where(member => !Of(member).Covers(needed.Beyond(OfLog)) && !IsUnstarted(member)).ToList();
+        var behind = Behind(needed);
         if (behind.Count == 0)
             return null;
         return behind.Exists(HasAnswered) ? CommandAnswer.NeedsUpgrade.Of(behind) : new CommandAnswer.NeedsUpgrade(
@@ -107,6 +107,20 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
 
     /// <summary>Whether this is the first time that a node cannot read the log, so that it is logged once.</summary>
     public bool IsFirstTooOld(NodeId node) => _heard.ContainsKey(node) && _tooOld.Add(node);
+
+    /// <summary>
+    /// The members that keep the log from a level. A voter that has never started does not delay the record of effects,
+    /// because it could then start with a later release, and replay commands that have none.
+    /// </summary>
+    public List<NodeId> Behind(FeatureLevel level)
+    {
+        var missing = level.Beyond(OfLog);
+        return
+        [
+            .. ledger.Configuration.Members.Keys.Where(member => !Of(member).Covers(missing) && !IsUnstarted(member)
+                && (HasAnswered(member) || missing != new FeatureLevel(0, FeatureLevel.Records))),
+        ];
+    }
 
     private bool HasAnswered(NodeId member) =>
         member == self || _heard.ContainsKey(member) || ledger.Configuration.Members[member].Incarnation != 0;

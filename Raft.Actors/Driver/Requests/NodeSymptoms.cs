@@ -10,7 +10,8 @@ internal static class NodeSymptoms
     public static IEnumerable<Symptom> Of(INodeState node) => OfMembers(node).Concat(OfClocks(node))
         .Concat(node.HasState && node.Abilities.Agenda?.Failures is { Count: > 0 } failures
             ? [Unhandled(failures)]
-            : []);
+            : [])
+        .Concat(node.Succession?.WithoutRecords() is [_, ..] old ? [Unrecorded(old)] : []);
 
     private static IEnumerable<Symptom> OfMembers(INodeState node)
     {
@@ -46,6 +47,10 @@ internal static class NodeSymptoms
                 $"The group's stored time is {Duration(clocks.StoredAheadMs)} ahead of its clocks, so Context.UtcNow "
                 + "stands still.");
     }
+
+    private static Symptom Unrecorded(List<NodeId> old) => new(
+        ProblemCode.EffectsUnrecorded, null,
+        $"The log does not record effects yet, because the library of {string.Join(", ", old)} is older than 0.5.0.");
 
     private static Symptom Unhandled(Machines.FailureList failures) => new(
         ProblemCode.FailuresUnhandled, null,

@@ -57,7 +57,7 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
     {
         if (store is null)
             return (() => { }, () => { });
-        var earlier = node.Succession?.EndOfEarlierVersions(index) ?? 0;
+        var earlier = node.Succession?.LastDroppedAt(index) ?? 0;
         if (Log.Parts is [var first, ..] && first.After < earlier)
             Log.Parts = [];
         var wanted = (long)(stateBytes * node.Settings.ArchiveShare);

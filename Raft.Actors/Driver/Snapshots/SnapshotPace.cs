@@ -107,7 +107,7 @@ internal sealed class SnapshotPace(INodeState node)
                 from = sent.Index;
         }
 
-        return Math.Max(from, node.Succession?.EndOfEarlierVersions(index) ?? 0);
+        return Math.Max(from, node.Succession?.LastDroppedAt(index) ?? 0);
     }
 
     /// <summary>The size of the state. A state machine need not tell it, so the latest image counts too.</summary>

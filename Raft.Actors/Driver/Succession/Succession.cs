@@ -59,10 +59,21 @@ internal sealed class Succession : ICaller
     /// <summary>
     /// The last index that must not be replayed once the log has reached the given entry; or 0. Two kinds of entries
     /// are unsafe. Those before the current version's activation need a class that the next release may delete. Those
-    /// from before effects were recorded would emit whatever a later handler does. The next snapshot drops them from
-    /// the log and the archive, so that no follower receives them either.
+    /// from before effects were recorded would emit whatever a later handler does.
     /// </summary>
     public long EndOfEarlierVersions(long index) => Math.Max(EndOfEarlierClasses(index), EndOfUnrecorded(index));
+
+    /// <summary>
+    /// The last index that a snapshot drops from the log and the archive because of those entries; or 0. It includes
+    /// the entry that ended them. So a follower that was away then gets the leader's state, whatever it has replayed.
+    /// </summary>
+    public long LastDroppedAt(long index) =>
+        EndOfEarlierVersions(index) is > 0 and var end ? Math.Min(end + 1, index) : 0;
+
+    /// <summary>The members whose version keeps the log from recording the effects of its commands.</summary>
+    public List<NodeId> WithoutRecords() =>
+        Ledger.Configuration.Levels.Covers(Records) || _node.Settings.LibraryLevel < Records.Library
+        || !HasCommandsUpTo(Ledger.Log.LastIndex) ? [] : _node.Role.Replica.Levels.Behind(Records);
 
     /// <summary>
     /// The reason to refuse to start if the log has commands of a version whose class this release has deleted;
@@ -81,11 +92,15 @@ internal sealed class Succession : ICaller
     }
 
     /// <summary>
-    /// Whether this release still has the classes to replay the older snapshot, when the latest one is damaged.
+    /// Whether the older snapshot may replace a damaged latest one. This release must still have the classes for its
+    /// entries. And if these have no record of their effects, a peer's state is safer, because a handler may have
+    /// changed since.
     /// </summary>
-    public bool CanReplay(OlderSnapshot older) => older.Snapshot is { Snapshot.Configuration.Level: var level }
-        ? level >= _machine.LevelOf(_machine.Known[0])
-        : WhyTooOld(0, older.Entries) is null;
+    public bool CanReplay(OlderSnapshot older) =>
+        !(Ledger.Configuration.Voters.Any(voter => voter != _node.Settings.Node) && EndsUnrecorded(older))
+        && (older.Snapshot is { Snapshot.Configuration.Level: var level }
+            ? level >= _machine.LevelOf(_machine.Known[0])
+            : WhyTooOld(0, older.Entries) is null);
 
     /// <summary>Records the version that a member needs to start.</summary>
     public void Heard(Received received)
@@ -157,6 +172,12 @@ internal sealed class Succession : ICaller
 
         return null;
     }
+
+    /// <summary>Whether the entries have commands without a record, and then the level that ends those.</summary>
+    private static bool EndsUnrecorded(OlderSnapshot older) =>
+        older.Snapshot?.Snapshot.Configuration.Levels.Covers(Records) != true
+        && older.Entries.TakeWhile(entry => entry.Configuration?.Levels.Covers(Records) != true).ToList() is var before
+        && before.Count < older.Entries.Count && before.Exists(entry => entry.Kind == EntryKind.Command);
 
     private List<NodeId> NotUpgraded() => Newest == 1 ? [] :
     [

@@ -34,6 +34,7 @@ internal enum ProblemCode
     SnapshotsFailing,
     EffectsFailing,
     EffectsHeld,
+    EffectsUnrecorded,
     FailuresUnhandled,
     ClockDiffers,
     TimeAhead,

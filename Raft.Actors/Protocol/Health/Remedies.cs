@@ -79,6 +79,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             null),
         ProblemCode.EffectsHeld => (
             "That is right for a drill. In production, restart the nodes without that setting.", null),
+        ProblemCode.EffectsUnrecorded => (
+            "Finish the upgrade of the library. Until then, deploy no release that changes a command's effects.", null),
         ProblemCode.FailuresUnhandled => (
             "See what is left undone on the group's page, or with raft failures, and make up for it. Then:",
             "failures --dismiss"),

@@ -39,11 +39,7 @@ public sealed class ChangedEffectSpecs
     [InlineData(3, false)]
     public void Entries_from_before_the_log_recorded_effects_are_not_replayed_by_a_later_release(int nodes, bool isUsed)
     {
-        using var cluster = new RaftTestCluster(
-            node => RaftGroups.Get(node.System).Start(
-                "till", RaftSettings.Create(node.System.Settings.Config.GetConfig("raft")) with { LibraryLevel = 1 },
-                () => new Till("", Run)),
-            nodes: nodes);
+        using var cluster = new RaftTestCluster(StartOld, nodes);
         Send(cluster, new Buy("ana"));
         foreach (var upgraded in cluster.Nodes)
         {
@@ -64,6 +60,44 @@ public sealed class ChangedEffectSpecs
         cluster.Pass(20);
 
         Assert.Empty(_calls);
+    }
+
+    [Theory]
+    [InlineData("was removed")]
+    [InlineData("has a damaged image")]
+    public void A_member_that_would_replay_unrecorded_entries_gets_the_state_of_the_leader(string past)
+    {
+        using var cluster = new RaftTestCluster(StartOld);
+        Send(cluster, new Buy("ana"));
+        var (late, isRemoved) = (cluster.Nodes[2], past == "was removed");
+        var (member, others) = (Problems.Ward.MemberOf(late), cluster.Nodes[0]);
+        late.ImagesOf("till").SmallBytes = 1;
+        foreach (var upgraded in cluster.Nodes.Take(isRemoved ? 2 : 3))
+            cluster.Restart(upgraded, node => node.Start("till", () => new Till("", Run)));
+        cluster.Pass(5);
+        if (isRemoved)
+            cluster.Wait(cluster.Start(() => others.Group().Client.Members.Remove(member.Node, DiaryCluster.Limit)));
+        cluster.Pass(5);
+
+        cluster.Crash(late);
+        late.ImagesOf("till").Damage();
+        cluster.Restart(late, node => node.Start("till", () => new Till("m", Run)));
+        cluster.Wait(cluster.Start(() => others.Group().Client.Members.AddVoter(member, DiaryCluster.Limit)));
+
+        AssertNoEffectUnder(cluster, late);
+    }
+
+    [Fact]
+    public void A_voter_that_has_never_started_does_not_keep_effects_unrecorded()
+    {
+        using var cluster = Start(_ => new Till("", Run));
+        cluster.Crash(cluster.Nodes[2]);
+        Send(cluster, new Buy("ana"));
+        cluster.Pass(5);
+
+        cluster.Restart(cluster.Nodes[2], node => node.Start("till", () => new Till("m", Run)));
+
+        AssertNoEffectUnder(cluster, cluster.Nodes[2]);
     }
 
     [Fact]
@@ -146,6 +180,20 @@ public sealed class ChangedEffectSpecs
 
     private static int LibraryLevelOf(RaftTestCluster cluster) =>
         cluster.Wait(cluster.WaitForLeader().Group().Client.Status(DiaryCluster.Limit)).Configuration.LibraryLevel;
+
+    private void StartOld(TestNode node) => RaftGroups.Get(node.System).Start(
+        "till", RaftSettings.Create(node.System.Settings.Config.GetConfig("raft")) with { LibraryLevel = 1 },
+        () => new Till("", Run));
+
+    private void AssertNoEffectUnder(RaftTestCluster cluster, TestNode leader)
+    {
+        cluster.Pass(10);
+        cluster.Wait(leader.Group().Client.TransferLeadership(leader.Group().Settings.Node, DiaryCluster.Limit));
+        cluster.Pass(20);
+
+        Assert.True(leader == cluster.WaitForLeader(), string.Join('\n', cluster.Log));
+        Assert.Empty(_calls);
+    }
 
     private void Run(string call) => _calls.Add(_isOpen ? call : throw new IOException("closed"));
 

@@ -54,6 +54,7 @@ internal static class Faults
         ProblemCode.SnapshotsFailing => BreakSnapshots(ward),
         ProblemCode.EffectsFailing => BreakEffects(ward),
         ProblemCode.EffectsHeld => HoldEffects(ward),
+        ProblemCode.EffectsUnrecorded => KeepOldLibrary(ward),
         ProblemCode.FailuresUnhandled => DropTimer(ward),
         ProblemCode.ClockDiffers => SetOneClock(ward),
         ProblemCode.TimeAhead => SetAllClocks(ward),
@@ -284,6 +285,15 @@ internal static class Faults
         var node = ward.Start(nodes: 1, hocon: "raft.hold-effects = on", machine: _ => new Diary());
         ward.Cluster.Send(new Diary.Post("invoice"));
         return new(node, null, _ => ward.Restart(node, settings => settings with { HoldsEffects = false }));
+    }
+
+    private static Fault KeepOldLibrary(Ward ward)
+    {
+        ward.Start(machine: _ => new Diary());
+        ward.Restart(ward.Follower, settings => settings with { LibraryLevel = 1 });
+        ward.Pass(5);
+        ward.Cluster.Send(new Diary.Write("a"));
+        return new(ward.Leader, null, _ => ward.Restart(ward.Follower));
     }
 
     private static Fault DropTimer(Ward ward)
