@@ -419,11 +419,15 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         // A timer can be several milliseconds late, and a batch that is due should not wait for it.
         if (at > TimeSpan.Zero && at <= Now)
             at = TimeSpan.Zero;
-        if (at >= _wakeAt || _isStopped)
+        if ((at >= _wakeAt && !MovesTimerTo(at)) || _isStopped)
             return;
         _wakeAt = at;
         _effects.WakeAt(at);
     }
+
+    // Letting a timer fire too early is cheaper than moving it, except among many idle followers.
+    private bool MovesTimerTo(TimeSpan at) => Role is Follower { Replica.Crowd.IsMany: true } && at == Role.Wake.At
+        && at - _wakeAt > Settings.Consensus.ElectionTimeoutMin && _wakeAt > TimeSpan.Zero;
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 

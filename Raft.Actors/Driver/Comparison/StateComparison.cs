@@ -12,7 +12,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
 {
     private readonly Differences _differences = new();
     private readonly StateSampler? _sampler = node.Abilities.Immutable is { } all ? new(node, thread, all) : null;
-    private readonly Dictionary<NodeId, TimeSpan> _sentAt = [];
+    private readonly Dictionary<NodeId, (TimeSpan At, long Index)> _sentAt = [];
     private readonly Dictionary<NodeId, (HashReport Report, TimeSpan At)> _heard = [];
     private (int Restores, long Number)? _life;
     private HashReport? _own;
@@ -178,12 +178,14 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
 
     private bool IsDue(NodeId to)
     {
-        var now = node.Now;
-        if (_sentAt.TryGetValue(to, out var at) && now - at < Interval)
+        var (now, index) = (node.Now, node.Applier.AppliedIndex);
+        // Among many groups, an idle one repeats its report less often.
+        var delay = 2 * node.Role.Replica.Crowd.HeartbeatDelay(node.Settings.Consensus);
+        if (_sentAt.TryGetValue(to, out var last) && now - last.At < Interval + (last.Index == index ? delay : default))
             return false;
         if (_sentAt.Count > MemberRules.MaxMembers)
             _sentAt.Clear();
-        _sentAt[to] = now;
+        _sentAt[to] = (now, index);
         return true;
     }
 
