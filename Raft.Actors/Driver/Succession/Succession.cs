@@ -219,8 +219,8 @@ internal sealed class Succession : ICaller
         Ledger.LastIndexBelow(Records) is var end && end < index && HasCommandsUpTo(end) ? end : 0;
 
     /// <summary>
-    /// Whether the log may have a command up to an index. Compacted entries are assumed to. In a group that this
-    /// version has founded, no command precedes the recording of effects.
+    /// Whether the log may have a command up to an index. Compacted entries are assumed to. A group that this
+    /// version has founded usually has none before it records effects, and then needs no snapshot.
     /// </summary>
     private bool HasCommandsUpTo(long end)
     {

@@ -10,8 +10,9 @@ internal static class BackupFit
 {
     /// <summary>The advice for a backup whose state may act on the world.</summary>
     public const string HoldEffects = "the state may have timers and effects, and a restored node runs those that are "
-        + "due. In a drill, start it with raft.hold-effects = on, or it repeats production's payments and mails. "
-        + "That setting needs RaftAkka 0.5.0 in the application: check that the node logs \"runs no effects\"";
+        + "due. In a drill, start it with --raft:holdEffects=true (raft.hold-effects = on in HOCON), or it repeats "
+        + "production's payments and mails. That setting needs RaftAkka 0.5.0 in the application: check that the node "
+        + "logs \"runs no effects\"";
 
     /// <summary>Why the node certainly cannot open the backup, or null. It prints what it cannot know.</summary>
     /// <exception cref="InvalidDataException">

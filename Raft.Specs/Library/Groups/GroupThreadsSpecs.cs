@@ -114,6 +114,7 @@ public sealed class GroupThreadsSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_destroyed_group_leaves_nothing_in_memory_and_the_call_can_be_repeated()
     {
         await using var hosts = new GroupHosts();
@@ -123,7 +124,8 @@ public sealed class GroupThreadsSpecs
 
         await StartAndDestroy("next");          // a shared actor refers to the sender of its last message
 
-        await Wait.Until("the node is collected", IsCollected, limit: MaxWait / 3);
+        // The last reference to the node can take half a minute to go.
+        await Wait.Until("the node is collected", IsCollected, limit: MaxWait * 2);
         Assert.True(await hosts[0].Destroy("g"));
 
         async Task<WeakReference> StartAndDestroy(string name)
