@@ -8,10 +8,10 @@ namespace Raft.Host.Top;
 /// <param name="Node">Its name.</param>
 /// <param name="WritesPerSecond">The entries that it has applied in all shards; absent without two answers.</param>
 /// <param name="Busiest">The shard in which it has applied the most; absent if it has applied none.</param>
-internal sealed record HostWrites(string Node, double? WritesPerSecond, string? Busiest);
+internal sealed record HostRate(string Node, double? WritesPerSecond, string? Busiest);
 
 /// <summary>One refresh of <c>raft top --json</c> for a set.</summary>
-internal sealed record SetTopBody(DateTimeOffset At, SetStatusBody? Set, IReadOnlyList<HostWrites> Load, string? Error);
+internal sealed record SetTopBody(DateTimeOffset At, SetStatusBody? Set, IReadOnlyList<HostRate> Load, string? Error);
 
 /// <summary>Samples all shards of a set repeatedly, and computes the differences between two samples.</summary>
 internal sealed class SetWatch(EmbeddedSet set, ClusterClient cluster)
@@ -36,7 +36,7 @@ internal sealed class SetWatch(EmbeddedSet set, ClusterClient cluster)
             one => one.Key.Node, one => (one.Key.Shard, Entries: Math.Max(0, one.Value - _before[one.Key])));
         _before = now;
         _sinceLast.Restart();
-        var load = status?.Hosts.Select(host => !steps.Contains(host.Node) ? new HostWrites(host.Node, null, null) : new(
+        var load = status?.Hosts.Select(host => !steps.Contains(host.Node) ? new HostRate(host.Node, null, null) : new(
             host.Node, Math.Round(steps[host.Node].Sum(step => step.Entries) / seconds, 1),
             steps[host.Node].MaxBy(step => step.Entries) is { Entries: > 0 } most ? most.Shard : null));
         return new SetTopBody(DateTimeOffset.UtcNow, status, [.. load ?? []], Refusal?.Problem.Detail);
