@@ -118,8 +118,8 @@ public sealed class GroupThreadsSpecs
     public async Task A_destroyed_group_leaves_nothing_in_memory_and_the_call_can_be_repeated()
     {
         await using var hosts = new GroupHosts();
-        var settings = RaftSettings.Create(hosts.Systems[0].Settings.Config.GetConfig("raft"))
-            with { Node = new NodeId("other") };
+        var section = hosts.Systems[0].Settings.Config.GetConfig("raft");
+        var settings = RaftSettings.Create(section) with { Node = new NodeId("other") };
         var node = await StartAndDestroy("g");
 
         await StartAndDestroy("next");          // a shared actor refers to the sender of its last message
