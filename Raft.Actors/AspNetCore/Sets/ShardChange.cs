@@ -16,6 +16,7 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
 
     // The leader removes a member with a new disk before it adds it, so a later try may not find it.
     private (int Priority, bool Votes)? _place;
+    private bool _removalFollows;
 
     /// <summary>The request for the present members, or null if the shard is not concerned.</summary>
     public ChangeMembership? Next(ClusterConfiguration now)
@@ -29,9 +30,11 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
             return null;
         var member = new Member(node, wanted.Address, wanted.Priority ?? _place?.Priority ?? Member.DefaultPriority);
         var votes = wanted.Role is { } role ? role != "learner" : wanted.Replaces is null || _place!.Value.Votes;
-        return former == node
+        var change = former == node
             ? Reconfiguration.With(now, member, votes)
             : Reconfiguration.Replace(now, former, member, votes);
+        _removalFollows = former != node && change.ChangedNode == node;
+        return change;
     }
 
     /// <summary>Carries out the change, through any member of the shard.</summary>
@@ -44,11 +47,14 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
             var isOnlyListed = answer is CommandAnswer.Committed done
                 && MemberEvidence.In(done) is MemberEvidence.Moved or MemberEvidence.Changed;
             // A host that has just started has not answered in every shard yet. A replacement needs its data.
-            if ((answer is CommandAnswer.NotCommitted || (isOnlyListed && wanted?.Replaces is not null))
+            if ((answer is CommandAnswer.NotCommitted || (isOnlyListed && wanted?.Replaces is not null)
+                    || (answer is CommandAnswer.Committed && _removalFollows))
                 && shard.Time.GetElapsedTime(begun) + (2 * Pause) < timeout)
                 continue;
             return answer switch
             {
+                CommandAnswer.Committed when _removalFollows =>
+                    new(shard.Name, ShardChangeBody.Failed, $"{wanted!.Replaces} has not been removed yet."),
                 CommandAnswer.Committed when isOnlyListed => new(shard.Name, ShardChangeBody.Changed),
                 CommandAnswer.Committed => new(shard.Name, ShardChangeBody.Done),
                 CommandAnswer.Refused when members is null => new(shard.Name, ShardChangeBody.Skipped),

@@ -42,12 +42,12 @@ internal static class Reconfiguration
         };
     }
 
-    /// <summary>Puts one member in the place of another, which votes until the new one has caught up.</summary>
-    public static ChangeMembership Replace(ClusterConfiguration now, NodeId former, Member next, bool votes)
-    {
-        var added = With(now, next, votes);
-        return new([.. added.Members.Where(m => m.Node != former)], [.. added.Voters.Where(node => node != former)]);
-    }
+    /// <summary>
+    /// The next of two changes that put a node in the place of a member: its addition, and then the member's removal.
+    /// As one change, the removal would stay planned if the operator gave up on the new node and removed it.
+    /// </summary>
+    public static ChangeMembership Replace(ClusterConfiguration now, NodeId former, Member next, bool votes) =>
+        With(now, next, votes) is var adding && IsDone(now, adding) ? Without(now, former)! : adding;
 
     /// <summary>Aborts a change that waits for a learner. The voters and learners stay the same.</summary>
     public static ChangeMembership Abort(ClusterConfiguration now) => new([.. now.Members.Values], [.. now.Voters]);

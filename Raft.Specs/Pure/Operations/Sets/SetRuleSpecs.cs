@@ -105,8 +105,13 @@ public sealed class SetRuleSpecs
         var begun = Reconfiguration.Begin(Four, Reconfiguration.Replace(Four, B, next, votes: true));
 
         Assert.Equal([A, B, C], begun.Voters);
-        Assert.Equal([A, C, next.Node], begun.Target!);
+        Assert.Equal([A, B, C, next.Node], begun.Target!);
         Assert.Equal(begun, Reconfiguration.Begin(begun, Reconfiguration.Replace(begun, B, next, votes: true)));
+        // The operator gives up, because the new one never starts.
+        Assert.Equal([A, B, C], Reconfiguration.Without(begun, next.Node)!.Voters);
+
+        var joined = ClusterConfiguration.Create(begun.Members.Values, begun.Target!);
+        Assert.Equal([A, C, next.Node], Reconfiguration.Replace(joined, B, next, votes: true).Voters);
     }
 
     private static Dictionary<NodeId, ShardReport> Reports() =>
