@@ -46,7 +46,7 @@ public static class RaftShardsHosting
         RaftShards? shards = null;
         return HostedNodes.Add(akka, name, nodes[0], system => Start(system).ToRoute())
             .WithActors((system, registry) => registry.TryRegister<TMachine>(Start(system).Router))
-            .AddStartup((_, _) => Task.WhenAll(nodes.Select(node => node.WhenRecovered())))
+            .AddStartup((_, _) => WhenRecovered(nodes))
             .WithChecks(
                 name, () => ShardsHealth.Live(shards?.Groups ?? []), () => ShardsHealth.Ready(shards?.Groups ?? []));
 
@@ -86,5 +86,17 @@ public static class RaftShardsHosting
         {
             Proxy = ShardRouter.Props(shards),
         };
+    }
+
+    /// <summary>
+    /// Waits until the shards have read their disk. A damaged one only degrades its host, so that the others serve and
+    /// it can be restored. Wrong settings or an unreadable database stop all of them, and then the start fails.
+    /// </summary>
+    private static async Task WhenRecovered(List<HostedGroup> nodes)
+    {
+        Task all = Task.WhenAll(nodes.Select(node => node.WhenRecovered()));
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (nodes.TrueForAll(node => node.Group!.Stopped.IsCompleted))
+            await all.ConfigureAwait(false);
     }
 }

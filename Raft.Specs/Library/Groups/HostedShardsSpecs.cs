@@ -93,6 +93,27 @@ public sealed class HostedShardsSpecs : IDisposable
     }
 
     [Fact]
+    public async Task A_host_starts_with_a_damaged_shard_and_is_degraded()
+    {
+        var first = await Start<Bank>(3);
+        await Becomes(first, HealthStatus.Healthy);
+        await End(first);
+        await using (var journal = new SqliteConnection($"Data Source={_folder}/0/journal.db;Pooling=False"))
+        {
+            await journal.OpenAsync();
+            await using var damage = new SqliteCommand(
+                "UPDATE event_journal SET payload = x'00ff00ff' WHERE persistence_id = 'raft-bank-2-h0'", journal);
+            Assert.NotEqual(0, await damage.ExecuteNonQueryAsync());
+        }
+
+        using var host = await Start<Bank>(3);
+
+        var groups = (await host.Services.GetRequiredService<IRequiredActor<Bank>>().GetRaftShards()).Groups;
+        Assert.Equal([false, true, false], groups.Select(group => group.Stopped.IsFaulted));
+        await Becomes(host, HealthStatus.Degraded);
+    }
+
+    [Fact]
     public async Task A_shard_that_cannot_serve_degrades_its_host_and_a_failed_journal_fails_it()
     {
         using var host = await Start<Bank>(3);
