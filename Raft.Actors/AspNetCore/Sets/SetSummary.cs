@@ -1,6 +1,4 @@
 using Raft.Actors.Driver;
-using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 
@@ -20,7 +18,7 @@ internal static class SetSummary
         var problems = from shard in shards
                        from problem in shard.Problems
                        group (Shard: shard.Name, Problem: problem) by (problem.Code, problem.Member) into same
-                       select ProblemOf(set, shards, [.. same]);
+                       select SetProblems.Of(set, shards, [.. same]);
         var led = shards.Count(one => one.Leader is not null);
         var troubled = shards.Count(one => one.Problems.Count > 0);
         return new SetStatusBody(
@@ -48,7 +46,10 @@ internal static class SetSummary
             : $"{node} is added to {done}",
         ];
         Add(ShardChangeBody.Changed, names => $"In {names}, only its address or its priority has changed");
-        Add(ShardChangeBody.Skipped, names => $"{wanted?.Replaces ?? node} is no member of {names}");
+        // The leader removes a member with a new disk before it adds it, and may have failed in between.
+        Add(ShardChangeBody.Skipped, names => $"{wanted?.Replaces ?? node} is no member of {names}"
+            + (wanted?.Replaces == node
+                ? ". If it belongs there, an interrupted replacement has removed it: add it without --replace" : ""));
         Add(ShardChangeBody.Failed, names => $"The change is not complete in {names}, so repeat it. "
             + $"{of[ShardChangeBody.Failed].First().Name}: {of[ShardChangeBody.Failed].First().Detail?.TrimEnd('.')}");
         return new SetChangeBody(string.Join(". ", sentences), shards);
@@ -65,24 +66,4 @@ internal static class SetSummary
         places.Count(one => one.Member.Role != "learner"), places.Count(one => one.Member.Role == "learner"),
         places.Count(one => one.Shard.Leader == one.Member.Node), places.Count(one => one.Member.AppliedIndex is null),
         places.Sum(one => Math.Max(0, one.Shard.CommitIndex - one.Member.AppliedIndex ?? 0)));
-
-    private static SetProblemBody ProblemOf(
-        SetBody set, IReadOnlyList<ShardBody> shards, List<(string Shard, GroupProblemBody Problem)> same)
-    {
-        var first = same[0].Problem;
-        var places = shards.SelectMany(shard => shard.Members).Where(member => member.Node == first.Member).ToList();
-        // Only these commands mean the same for the whole set. Any other one must be repeated for each shard.
-        var command = same.Count == 1 || first.Command is null ? first.Command : ProblemCodes.Find(first.Code) switch
-        {
-            ProblemCode.DiskLost or ProblemCode.OtherHistory when places is [var member, ..] =>
-                $"raft add {member.Node} {member.Address} --replace {member.Node} --group {set.Name}",
-            ProblemCode.MemberSilent or ProblemCode.MemberTooOld
-                when places.Count == same.Count && shards.Count == set.Shards =>
-                $"raft remove {first.Member} --group {set.Name}",
-            _ => first.Command,
-        };
-        return new SetProblemBody(
-            first.Code, first.Severity, first.Member, ShardPlace.Names(same.Select(one => one.Shard)), first.Message,
-            first.Remedy, command);
-    }
 }
