@@ -18,6 +18,8 @@ public sealed partial class DeployedFilesSpecs : IDisposable
     private static readonly Dictionary<string, string> KubernetesPaths = new(StringComparer.Ordinal)
     {
         ["Service"] = "api/v1/namespaces/default/services",
+        ["Pod"] = "api/v1/namespaces/default/pods",
+        ["PersistentVolumeClaim"] = "api/v1/namespaces/default/persistentvolumeclaims",
         ["PodDisruptionBudget"] = "apis/policy/v1/namespaces/default/poddisruptionbudgets",
         ["StatefulSet"] = "apis/apps/v1/namespaces/default/statefulsets",
     };
@@ -90,6 +92,8 @@ public sealed partial class DeployedFilesSpecs : IDisposable
                 created.Add(await server.TryCreate(KubernetesPaths[Kind().Match(one).Groups[1].Value], one));
             Assert.True(created[^4].GetProperty("spec").GetProperty("publishNotReadyAddresses").GetBoolean());
             Assert.Equal("Parallel", created[^1].GetProperty("spec").GetProperty("podManagementPolicy").GetString());
+            foreach (var one in OfSample(sample, "restore.yaml").Split("\n---\n"))
+                await server.TryCreate(KubernetesPaths[Kind().Match(one).Groups[1].Value], one);
         }
     }
 
@@ -112,6 +116,27 @@ public sealed partial class DeployedFilesSpecs : IDisposable
         Assert.Contains($"{host}:", given["seeds"] ?? options.Members["node-2"], StringComparison.Ordinal);
         Assert.Contains($"serviceName: {host.Split('.')[1]}\n", text, StringComparison.Ordinal);
         Assert.All(Regex.Matches(text, @"/health/(\w+)"), path => Assert.Contains($"\"{path.Groups[1]}\"", program));
+    }
+
+    [Theory]
+    [InlineData("Warehouse")]
+    [InlineData("Accounts")]
+    public void The_restore_of_a_sample_has_the_settings_and_the_volume_of_its_first_node(string sample)
+    {
+        var nodes = OfSample(sample).Replace("$(INDEX)", "1", StringComparison.Ordinal);
+        var restore = OfSample(sample, "restore.yaml");
+        string[] line =
+        [
+            .. Regex.Matches(restore.Split("args:")[1].Split("env:")[0], "- (.+)").Select(one => one.Groups[1].Value),
+        ];
+
+        Assert.Empty(Raft.Host.Cli.CommandLine.Root().Parse(line).Errors);
+        Assert.Equal(
+            Regex.Matches(nodes, "- --(raft:(?:node|members|autopilot).+)").Select(one => $"--set={one.Groups[1]}"),
+            line.Where(word => word.StartsWith("--set=", StringComparison.Ordinal)));
+        Assert.Contains(Regex.Match(nodes, @"storage: \w+").Value, restore, StringComparison.Ordinal);
+        var claim = $"claimName: data-{Regex.Match(nodes, @"app: (\w+)").Groups[1]}-1 ";
+        Assert.Contains(claim, restore, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -143,8 +168,8 @@ public sealed partial class DeployedFilesSpecs : IDisposable
     private static string Kubernetes() =>
         File.ReadAllText(Path.Combine(Hocon, "kubernetes", "raft.yaml")).ReplaceLineEndings("\n");
 
-    private static string OfSample(string name) =>
-        File.ReadAllText(Path.Combine(Samples, name, "kubernetes.yaml")).ReplaceLineEndings("\n");
+    private static string OfSample(string name, string file = "kubernetes.yaml") =>
+        File.ReadAllText(Path.Combine(Samples, name, file)).ReplaceLineEndings("\n");
 
     private static string? NameOf(JsonElement one) => one.GetProperty("metadata").GetProperty("name").GetString();
 
