@@ -77,10 +77,10 @@ public sealed partial class OldProgramSpecs
     [GeneratedRegex(@" Raft\.Actors\.([A-Z]\w+\.)?(?=[A-Z])")]
     private static partial Regex AnyNamespace();
 
-    /// <summary>The package adds these lines to each project that uses it.</summary>
+    /// <summary>The lines that the package adds to a project that needs all old names.</summary>
     private static string UsingsOfThePackage() => string.Concat(
         Using().Matches(File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "RaftAkka.Actors.props")))
-            .Select(match => $"global using {match.Groups[1].Value};\n"));
+            .SelectMany(match => match.Groups[1].Value.Split(';')).Select(name => $"global using {name};\n"));
 
     [GeneratedRegex("<_RaftUsing Include=\"(.+?)\"")]
     private static partial Regex Using();

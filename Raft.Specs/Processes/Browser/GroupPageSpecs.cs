@@ -93,7 +93,8 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
         await Expect(page.Locator("#contents")).ToContainTextAsync("51 to 100 of 120");
         await page.ClickAsync("#views [href='#commands']");
         await Expect(page.Locator("#contents")).ToContainTextAsync("orders {\"Count\":120}");
-        await page.Locator("#contents tbody button").First.ClickAsync();
+        // The leader may record a member's disk after the last command.
+        await page.Locator("#contents tbody tr:has-text('xxxxx') button").First.ClickAsync();
         await Expect(page.Locator("#entry-text")).ToContainTextAsync("x ends here\", \"Seats\": 60,");
         await page.Keyboard.PressAsync("Escape");
         await page.ClickAsync("#views [href='#ring']");

@@ -200,7 +200,7 @@ internal static partial class MutantList
         new("never raises the feature level of the log", nameof(FeatureLevels),
             "=> !OfLog.Covers(needed);", "=> needed.Machine > 99;") { Seed = 9 },
         new("raises the library's level above a member's", nameof(FeatureLevels),
-            "Covers(needed.Beyond(OfLog))", "Covers(needed.Beyond(OfLog) with { Library = 0 })"),
+            "missing = level.Beyond(OfLog);", "missing = level.Beyond(OfLog) with { Library = 0 };"),
         new("appends a time of day before the library's level", nameof(BatchRehearsal),
             "if (level > node.Ledger.Configuration.LibraryLevel)", "if (level < 0)"),
         new("lowers the library's level when it raises the machine's", nameof(Leader),
