@@ -3,6 +3,7 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Driver;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
@@ -36,10 +37,6 @@ internal sealed class ShardKeeper
         system.ActorOf(Props.Create(() => new Receiver(keeper)), ActorName);
     }
 
-    /// <summary>The members that a node has known last, or else those of its settings.</summary>
-    public static ClusterConfiguration MembersOf(RaftGroup shard) =>
-        shard.Link.Members is { Members.IsEmpty: false } known ? known : shard.Settings.ListedMembers;
-
     /// <summary>Carries out an order. A failure is in the report.</summary>
     /// <param name="order">The order.</param>
     /// <param name="first">What to do before the step, if this restore may still change the replica; or null.</param>
@@ -50,6 +47,8 @@ internal sealed class ShardKeeper
             return ShardReport.Failed($"the process at its address has no such node of the shard {order.Group}");
         if (StoredNodes.Of(_system.Settings.Config, shard.Settings) is not { IsComplete: true } folder)
             return ShardReport.Failed("only the library's own plug-ins can set the data of one shard aside");
+        if (order.Step == ShardStep.Check && shard.Link.Members is null && !shard.Stopped.IsCompleted)
+            return ShardReport.Failed("it is still reading its disk, so try again when it has started");
         if (!_busy.TryAdd(order.Group, true))
             return ShardReport.Failed("it still carries out an earlier step of a restore");
         try
@@ -61,7 +60,12 @@ internal sealed class ShardKeeper
             await (first?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
             var aside = await Do(order.Step, shard, folder).ConfigureAwait(false);
             var last = shard.Link.Health.Known(shard.Settings, cannotServe: false).LastIndex;
-            return new ShardReport("", MembersOf(shard), last, aside);
+            var members = shard.Link.Members is { Members.IsEmpty: false } known
+                ? known
+                : ShardRestorePlan.MembersLike(shard.Own.Neighbours, order.To, shard.Link.Shard!.Index);
+            // An address from the log of a shard is more recent than one from the settings.
+            var hosts = shard.Own.Known.SelectMany(one => one.Members.Values).Reverse().DistinctBy(one => one.Node);
+            return new ShardReport("", members, last, aside) { Hosts = ClusterConfiguration.Of(hosts) };
         }
         catch (Exception failure)
         {

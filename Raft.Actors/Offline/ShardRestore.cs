@@ -37,7 +37,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         {
             foreach (var (node, report) in await Ask(asked, ShardStep.Check).ConfigureAwait(false))
                 reports[node] = report;
-            asked = [.. ShardRestorePlan.Latest(reports.Values).Members.Values
+            asked = [.. ShardRestorePlan.MustAnswer(reports.Values)
                 .Where(member => !reports.ContainsKey(member.Node) && !without.Contains(member.Node))];
         }
 
@@ -122,7 +122,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         if (member.Node == Self)
             return await _groups.Keeper.Serve(OrderFor(Self, step)).ConfigureAwait(false);
         if (IsOlder(member.Node))
-            return ShardReport.Failed("it needs RaftAkka 0.5.0 or later");
+            return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
         var here = ((ExtendedActorSystem)shard.System).Provider.DefaultAddress;
         var keeper = shard.System.ActorSelection(
             $"{RemotePeers.RootOf(member.Address, here)}/user/{ShardKeeper.ActorName}");

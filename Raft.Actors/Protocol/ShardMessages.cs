@@ -29,11 +29,14 @@ internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, Sha
 
 /// <summary>The answer to a <see cref="ShardOrder"/>.</summary>
 /// <param name="Problem">Why the step has failed, or an empty text.</param>
-/// <param name="Members">The members that the replica has known last, or else those of its settings.</param>
+/// <param name="Members">The members that the replica has known last, or else those that it would expect.</param>
 /// <param name="LastIndex">The end of its log at that time.</param>
 /// <param name="Folder">The folder in which it has set data aside in this step, or an empty text.</param>
 internal sealed record ShardReport(string Problem, ClusterConfiguration Members, long LastIndex = 0, string Folder = "")
 {
+    /// <summary>All hosts of the set that this one knows, from its settings and from its other shards.</summary>
+    public ClusterConfiguration Hosts { get; init; } = ClusterConfiguration.Empty;
+
     /// <summary>The report of a step that has failed.</summary>
     public static ShardReport Failed(string problem) => new(problem, ClusterConfiguration.Empty);
 }

@@ -21,7 +21,8 @@ internal sealed class MemberClients
     private MemberClients(RaftGroup group) => _group = group;
 
     /// <summary>The members as this node knows them. One without data has only those of its settings.</summary>
-    public ClusterConfiguration Members => (_group.Own.IsElsewhere ? Heard : null) ?? ShardKeeper.MembersOf(_group);
+    public ClusterConfiguration Members => (_group.Own.IsElsewhere ? Heard : null)
+        ?? (_group.Link.Members is { Members.IsEmpty: false } known ? known : _group.Settings.ListedMembers);
 
     /// <summary>For a node that is no member: the members according to one of them, or null.</summary>
     public ClusterConfiguration? Heard { get; set; }

@@ -30,7 +30,7 @@ internal static class RestoreApi
             await Problems.BadRequest(context, "dryRun must be true or false, and without a list of members.");
         else if (context.Request.ContentLength is not (> 0 and <= MostBytes))
             await Problems.BadRequest(context, "The body must be a backup of at most 1 TiB, with a Content-Length.");
-        else if (!ShardKeeper.MembersOf(shard).IsVoter(site.Self))
+        else if (shard.Link.Members is { Members.IsEmpty: false } known && !known.IsVoter(site.Self))
             await SetsApi.NoReplica(context, $"{shard.Name} with a vote");
         else
             await Restore(shard, context, new(shard, [.. without.Select(name => new NodeId(name))]), timeout);

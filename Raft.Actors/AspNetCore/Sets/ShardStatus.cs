@@ -46,7 +46,7 @@ internal static class ShardStatus
     [
         new GroupProblemBody(
             ProblemCode.NoLeader.Name(), "critical", null, "This process is no member of the shard, and reaches none.",
-            "Start the hosts that have it, and ask one of them."),
+            $"Start the hosts that have it, and ask one of them. If none has it: raft restore FILE --group {name}."),
     ]);
 
     private static async Task FindMembers(RaftGroup guest, CancellationToken cancel)

@@ -47,11 +47,13 @@ internal static class ShardCodec
         LogCodec.Write(to, 2, report.Members);
         to.Number(3, report.LastIndex);
         to.Text(4, report.Folder);
+        LogCodec.Write(to, 5, report.Hosts);
     }
 
     private static ShardReport ReadReport(WireReader from)
     {
         var (problem, members, lastIndex, folder) = ("", ClusterConfiguration.Empty, 0L, "");
+        var hosts = ClusterConfiguration.Empty;
         while (from.Next())
         {
             switch (from.Field)
@@ -60,10 +62,11 @@ internal static class ShardCodec
                 case 2: members = LogCodec.ReadConfiguration(from.Message()); break;
                 case 3: lastIndex = from.Number(); break;
                 case 4: folder = from.Text(); break;
+                case 5: hosts = LogCodec.ReadConfiguration(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new ShardReport(problem, members, lastIndex, folder);
+        return new ShardReport(problem, members, lastIndex, folder) { Hosts = hosts };
     }
 }

@@ -70,7 +70,8 @@ internal sealed class Samples(int seed)
         [typeof(ReplicaDeleted)] = s => new ReplicaDeleted(s.Configuration()),
         [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
         [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number()),
-        [typeof(ShardReport)] = s => new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text()),
+        [typeof(ShardReport)] = s =>
+            new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text()) { Hosts = s.Configuration() },
         [typeof(TermStarted)] = s => new TermStarted(s.Number()),
         [typeof(VoteCast)] = s => new VoteCast(s.Number(), s.Node()),
         [typeof(EntriesAppended)] = s => new EntriesAppended(s.Number(), s.Entries())
