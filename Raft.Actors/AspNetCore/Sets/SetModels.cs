@@ -64,6 +64,9 @@ internal sealed record ShardChangeBody(string Name, string Outcome, string? Deta
 
     /// <summary>The change has failed, or is still in progress.</summary>
     public const string Failed = "failed";
+
+    /// <summary>The number of voters after a change that is done.</summary>
+    public int? Voters { get; init; }
 }
 
 /// <summary>The outcome of a membership change in a set. A failure has these fields too.</summary>

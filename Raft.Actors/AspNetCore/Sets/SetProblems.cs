@@ -20,7 +20,8 @@ internal static class SetProblems
         var (shard, first) = same[0];
         var places = shards.SelectMany(one => one.Members).Where(member => member.Node == first.Member).ToList();
         var isMember = shards.First(one => one.Name == shard).Members.Any(member => member.Node == first.Member);
-        var restore = "If the shard's data is spoiled on all hosts, or its restore was interrupted, restore it: "
+        var restore = "If only this host's copy is damaged, move its folder aside, and replace its disk with raft add "
+            + "--replace. If the data is spoiled on all hosts, or a restore was interrupted, restore the shard: "
             + $"raft restore FILE --group {shard}, with the same --nodes.";
         var (remedy, command) = (ProblemCodes.Find(first.Code), places) switch
         {

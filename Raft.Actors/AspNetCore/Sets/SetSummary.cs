@@ -8,6 +8,9 @@ namespace Raft.AspNetCore;
 /// </summary>
 internal static class SetSummary
 {
+    // The least number of voters that survives the failure of one.
+    private const int SafeVoters = 3;
+
     /// <summary>The status of a set.</summary>
     public static SetStatusBody Of(SetBody set, IReadOnlyList<ShardBody> shards)
     {
@@ -21,10 +24,14 @@ internal static class SetSummary
                        select SetProblems.Of(set, shards, [.. same]);
         var led = shards.Count(one => one.Leader is not null);
         var troubled = shards.Count(one => one.Problems.Count > 0);
+        // A set of one or two hosts has no spare voter by design.
+        var byVoters = shards.Where(one => one.Members.Count > 0)
+            .ToLookup(one => one.Members.Count(member => member.Role != "learner") >= SafeVoters, one => one.Name);
         return new SetStatusBody(
             set.Name, set.Shards,
             $"{set.Name}: {led} of {shards.Count} shards have a leader, and "
-                + (troubled > 1 ? $"{troubled} have problems" : $"{(troubled == 0 ? "none" : "1")} has a problem"),
+                + (troubled > 1 ? $"{troubled} have problems" : $"{(troubled == 0 ? "none" : "1")} has a problem")
+                + (byVoters.Count > 1 ? $". {TooFewVoters(byVoters[false])}" : ""),
             [.. hosts.OrderBy(host => host.Node, StringComparer.Ordinal)],
             [.. problems.OrderBy(problem => problem.Severity != "critical")], shards);
     }
@@ -52,6 +59,9 @@ internal static class SetSummary
                 ? ". If it belongs there, an interrupted replacement has removed it: add it without --replace" : ""));
         Add(ShardChangeBody.Failed, names => $"The change is not complete in {names}, so repeat it. "
             + $"{of[ShardChangeBody.Failed].First().Name}: {of[ShardChangeBody.Failed].First().Detail?.TrimEnd('.')}");
+        var isRemoval = wanted is null || (wanted.Replaces is not null && wanted.Replaces != node);
+        if (isRemoval && shards.Where(shard => shard.Voters < SafeVoters).ToList() is [_, ..] bare)
+            sentences.Add(TooFewVoters(bare.Select(shard => shard.Name)));
         return new SetChangeBody(string.Join(". ", sentences), shards);
 
         void Add(string outcome, Func<string, string> sentence)
@@ -60,6 +70,9 @@ internal static class SetSummary
                 sentences.Add(sentence(ShardPlace.Names(of[outcome].Select(shard => shard.Name))));
         }
     }
+
+    private static string TooFewVoters(IEnumerable<string> shards) =>
+        $"With fewer than three voters, one failure stops {ShardPlace.Names(shards)}: add a host there";
 
     private static HostBody HostOf(List<(ShardBody Shard, ShardMemberBody Member)> places) => new(
         places[0].Member.Node, places[0].Member.Address,

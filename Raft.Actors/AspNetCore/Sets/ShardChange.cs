@@ -6,7 +6,7 @@ namespace Raft.AspNetCore;
 
 /// <summary>
 /// The membership change of a set, in one of its shards. What it asks for follows from the shard's present members, so
-/// repeating it continues an interrupted change, and confirms a finished one.
+/// repeating it continues an interrupted change.
 /// </summary>
 /// <param name="node">The member to add or to remove.</param>
 /// <param name="wanted">How to add it; null to remove it.</param>
@@ -17,23 +17,25 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
     // The leader removes a member with a new disk before it adds it, so a later try may not find it.
     private (int Priority, bool Votes)? _place;
     private bool _removalFollows;
+    private bool _hasData;
 
     /// <summary>The request for the present members, or null if the shard is not concerned.</summary>
     public ChangeMembership? Next(ClusterConfiguration now)
     {
         if (wanted is null)
             return Reconfiguration.Without(now, node);
-        var former = wanted.Replaces is { } name && now.IsMember(new NodeId(name)) ? new NodeId(name) : node;
+        var former = wanted.Replaces is { } name ? new NodeId(name) : node;
         if (now.Members.TryGetValue(former, out var known))
             _place = (known.Priority, now.IsVoter(former) || now.Target?.Contains(former) == true);
         if (_place is null && wanted.Replaces is not null)
             return null;
         var member = new Member(node, wanted.Address, wanted.Priority ?? _place?.Priority ?? Member.DefaultPriority);
         var votes = wanted.Role is { } role ? role != "learner" : wanted.Replaces is null || _place!.Value.Votes;
-        var change = former == node
-            ? Reconfiguration.With(now, member, votes)
-            : Reconfiguration.Replace(now, former, member, votes);
-        _removalFollows = former != node && change.ChangedNode == node;
+        var replaces = former != node && now.IsMember(former);
+        var change = replaces
+            ? Reconfiguration.Replace(now, former, member, votes, _hasData)
+            : Reconfiguration.With(now, member, votes);
+        _removalFollows = replaces && change.ChangedNode == node;
         return change;
     }
 
@@ -43,7 +45,13 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
         for (var begun = shard.Time.GetTimestamp(); ; await Task.Delay(Pause, shard.Time, cancel))
         {
             var (answer, members) = await shard.Client.AnyMember.Members.Change(
-                Next, timeout - shard.Time.GetElapsedTime(begun), cancel: cancel);
+                now => Next(MemberClients.Of(shard).Heard = now), timeout - shard.Time.GetElapsedTime(begun),
+                cancel: cancel);
+            // A node passes a barrier only if it has applied all that is committed.
+            _hasData = _removalFollows && answer is CommandAnswer.Committed
+                && timeout - shard.Time.GetElapsedTime(begun) - (2 * Pause) is var left && left > TimeSpan.Zero
+                && MemberClients.Of(shard).Find(node) is { } next
+                && await next.Barrier(left, cancel) is ReadAnswer.Value;
             var isOnlyListed = answer is CommandAnswer.Committed done
                 && MemberEvidence.In(done) is MemberEvidence.Moved or MemberEvidence.Changed;
             // A host that has just started has not answered in every shard yet. A replacement needs its data.
@@ -53,10 +61,10 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
                 continue;
             return answer switch
             {
-                CommandAnswer.Committed when _removalFollows =>
-                    new(shard.Name, ShardChangeBody.Failed, $"{wanted!.Replaces} has not been removed yet."),
+                CommandAnswer.Committed when _removalFollows => new(
+                    shard.Name, ShardChangeBody.Failed, $"{wanted!.Replaces} stays until {node} has caught up."),
                 CommandAnswer.Committed when isOnlyListed => new(shard.Name, ShardChangeBody.Changed),
-                CommandAnswer.Committed => new(shard.Name, ShardChangeBody.Done),
+                CommandAnswer.Committed => new(shard.Name, ShardChangeBody.Done) { Voters = members?.Voters.Count },
                 CommandAnswer.Refused when members is null => new(shard.Name, ShardChangeBody.Skipped),
                 _ => new(shard.Name, ShardChangeBody.Failed, Problems.BodyOf(answer).Detail),
             };

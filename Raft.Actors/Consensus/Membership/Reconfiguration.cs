@@ -46,8 +46,14 @@ internal static class Reconfiguration
     /// The next of two changes that put a node in the place of a member: its addition, and then the member's removal.
     /// As one change, the removal would stay planned if the operator gave up on the new node and removed it.
     /// </summary>
-    public static ChangeMembership Replace(ClusterConfiguration now, NodeId former, Member next, bool votes) =>
-        With(now, next, votes) is var adding && IsDone(now, adding) ? Without(now, former)! : adding;
+    /// <param name="now">The present members.</param>
+    /// <param name="former">The member that leaves.</param>
+    /// <param name="next">The node that takes its place.</param>
+    /// <param name="votes">Whether that node is to vote.</param>
+    /// <param name="hasData">Whether it has shown that it has the log. A learner is listed before it has any.</param>
+    public static ChangeMembership Replace(
+        ClusterConfiguration now, NodeId former, Member next, bool votes, bool hasData) =>
+        With(now, next, votes) is var adding && hasData && IsDone(now, adding) ? Without(now, former)! : adding;
 
     /// <summary>Aborts a change that waits for a learner. The voters and learners stay the same.</summary>
     public static ChangeMembership Abort(ClusterConfiguration now) => new([.. now.Members.Values], [.. now.Voters]);

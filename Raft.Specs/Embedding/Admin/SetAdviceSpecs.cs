@@ -41,6 +41,16 @@ public sealed class SetAdviceSpecs
             "bank", "b", new("b", "b:1", Replaces: "b"),
             [new("bank-1", ShardChangeBody.Done), new("bank-2", ShardChangeBody.Skipped)]).Summary);
 
+    [Fact]
+    public void Shards_that_lack_a_third_voter_are_named_if_the_others_have_one()
+    {
+        var bare = new ShardBody("bank-1", "a", 1, 9, [A, B], []);
+        var whole = new ShardBody("bank-2", "a", 1, 9, [A, B, A with { Node = "c" }], []);
+
+        Assert.Contains("one failure stops bank-1:", SetSummary.Of(new("bank", 2), [bare, whole]).Summary);
+        Assert.EndsWith("none has a problem", SetSummary.Of(new("bank", 1), [bare]).Summary);
+    }
+
     private static SetProblemBody ProblemOf(ShardMemberBody[] members, GroupProblemBody problem)
     {
         ShardBody[] shards = [new("bank-1", "a", 1, 9, [A, B], []), new("bank-2", "a", 1, 9, members, [problem])];

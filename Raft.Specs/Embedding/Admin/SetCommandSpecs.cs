@@ -111,18 +111,21 @@ public sealed class SetCommandSpecs
         await bank.Online(0, cure.Split(' '));
         await bank.Settled(0, 1, 2);
 
+        await bank.Online(4, [.. replace, "--learner", "--timeout", "3s"]);
         var early = await bank.Online(4, [.. replace, "--timeout", "3s"]);
         Assert.Contains("not complete in bank-1 to bank-3", early.Error);
         await bank.Start(3);
         Assert.Equal("n3 has the place of n1 in 3 of 3 shards of bank\n", (await bank.Online(0, replace)).Output);
-        await bank.Online(0, replace);
+        Assert.Contains("n1 is no member of bank-1 to bank-3", (await bank.Online(1, replace)).Error);
         await bank.Settled(0, 2, 3);
         using var ofGuest = await bank.Shop.Send("GET", "/sets/bank/v1/status", "viewer", node: 1);
         Assert.Contains("3 of 3 shards have a leader", await ofGuest.Content.ReadAsStringAsync());
         await Cli.Run("backup", bank.File, "--nodes", $"{bank.Shop.Root(1)},{bank.Shop.Root(3)}", "--token", "admin");
         Assert.True(File.Exists(bank.File));
 
-        Assert.Equal("n2 is removed from 3 of 3 shards of bank\n", (await bank.Online(0, "remove", "n2")).Output);
+        Assert.StartsWith(
+            "n2 is removed from 3 of 3 shards of bank. With fewer than three voters, one failure stops bank-1",
+            (await bank.Online(0, "remove", "n2")).Output);
         await bank.Online(1, "remove", "n2");
         Assert.Equal((long[])[5, 5, 5], await bank.Balances(host: 3));
     }

@@ -102,16 +102,54 @@ public sealed class SetRuleSpecs
     {
         var next = new Member(new NodeId("e"), "e:1", Priority: 2);
 
-        var begun = Reconfiguration.Begin(Four, Reconfiguration.Replace(Four, B, next, votes: true));
+        var begun = Reconfiguration.Begin(Four, Replace(Four));
 
         Assert.Equal([A, B, C], begun.Voters);
         Assert.Equal([A, B, C, next.Node], begun.Target!);
-        Assert.Equal(begun, Reconfiguration.Begin(begun, Reconfiguration.Replace(begun, B, next, votes: true)));
+        Assert.Equal(begun, Reconfiguration.Begin(begun, Replace(begun)));
         // The operator gives up, because the new one never starts.
         Assert.Equal([A, B, C], Reconfiguration.Without(begun, next.Node)!.Voters);
 
         var joined = ClusterConfiguration.Create(begun.Members.Values, begun.Target!);
-        Assert.Equal([A, C, next.Node], Reconfiguration.Replace(joined, B, next, votes: true).Voters);
+        Assert.Equal([A, C, next.Node], Replace(joined).Voters);
+
+        ChangeMembership Replace(ClusterConfiguration now) =>
+            Reconfiguration.Replace(now, B, next, votes: true, hasData: true);
+    }
+
+    [Fact]
+    public void A_replaced_member_stays_until_a_new_learner_has_shown_its_data()
+    {
+        var learner = Four.Members[D];
+
+        Assert.Equal(D, Reconfiguration.Replace(Four, B, learner, votes: false, hasData: false).ChangedNode);
+        Assert.Equal(B, Reconfiguration.Replace(Four, B, learner, votes: false, hasData: true).ChangedNode);
+    }
+
+    [Fact]
+    public void A_host_without_the_shard_asks_all_hosts_before_it_takes_the_shard_for_missing()
+    {
+        var (e, own) = (new NodeId("e"), ClusterConfiguration.Of(new(D, "d:1"), new Member(new("e"), "e:1")));
+        var empty = new ShardReport("", own) { Hosts = own };
+        Dictionary<NodeId, ShardReport> reports = new() { [e] = empty, [D] = empty with { Hosts = Four } };
+        Assert.Equal([D, e, A, B, C], ShardRestorePlan.MustAnswer(reports.Values).Select(member => member.Node));
+
+        reports[A] = reports[B] = reports[C] = ShardReport.Failed("it does not respond");
+        Assert.Contains("a cannot take part", Refusal());
+        reports[B] = new ShardReport("", Four, LastIndex: 9);
+        Assert.Contains("Send the backup to a host that is: a, b, c", Refusal());
+        reports[A] = reports[B] = reports[C] = empty;
+        Assert.Equal([D, e], ShardRestorePlan.Of(e, reports, []).Voters.Select(member => member.Node));
+
+        string Refusal() => Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(e, reports, [])).Message;
+    }
+
+    [Fact]
+    public void A_missing_shard_gets_the_voters_of_a_neighbour_and_its_own_preferred_leader()
+    {
+        var members = ShardRestorePlan.MembersLike([ClusterConfiguration.Empty, Four], A, 2).Members.Values;
+
+        Assert.Equal([new(A, "a:1"), new(B, "b:1"), new(C, "c:1", Priority: 2)], members);
     }
 
     private static Dictionary<NodeId, ShardReport> Reports() =>
