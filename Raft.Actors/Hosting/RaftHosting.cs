@@ -103,7 +103,10 @@ public static class RaftHosting
     /// 2 s.
     /// </summary>
     /// <param name="checks">The health checks.</param>
-    /// <param name="group">The name of a group, shards or a journal with a node in this process.</param>
+    /// <param name="group">
+    /// The name of a group or shards with a node in this process, or of a journal. A client of a journal is Healthy
+    /// while a majority responds.
+    /// </param>
     public static IHealthChecksBuilder AddRaftServing(this IHealthChecksBuilder checks, string group) => checks.Add(new(
         $"raft-{group}-serving", provider => new NodeCheck(() => ServingHealth.Of(GroupsOf(provider, group), group)),
         null, ["serving"]));

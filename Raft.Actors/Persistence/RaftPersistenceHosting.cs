@@ -6,6 +6,7 @@ using Akka.Persistence;
 using Akka.Persistence.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 
@@ -48,10 +49,18 @@ public static class RaftPersistenceHosting
             .AddHocon(queries.MoveTo(options.QueryPluginId), HoconAddMode.Append);
         return HostedNodes.Configure(akka, node, isFirst: false)
             // The actors that are added later start when the node has read its disk, which can outlast their timeouts.
-            .WithActors((system, _) => RaftPersistence.Get(system, id).Node?.WhenRecovered() ?? Task.CompletedTask)
+            .WithActors((system, _) => Start(system, id, options.Group))
             .WithHealthCheck($"raft-{options.Group}-live", (system, _, _) => Live(system, id), tags: ["live"])
             .WithHealthCheck(
                 $"raft-{options.Group}-ready", (system, _, cancel) => Ready(system, id, cancel), tags: ["ready"]);
+    }
+
+    private static Task Start(ActorSystem system, string id, string group)
+    {
+        if (RaftPersistence.Get(system, id).Node is { } node)
+            return node.WhenRecovered();
+        ServingHealth.AddClient(RaftGroups.Get(system), group, () => Ready(system, id, default));
+        return Task.CompletedTask;
     }
 
     private static Task<HealthCheckResult> Live(ActorSystem system, string id) =>

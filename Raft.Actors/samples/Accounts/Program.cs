@@ -56,9 +56,9 @@ builder.Services.AddAkka("accounts", akka =>
             "auditor", Props.Create<Auditor>(), new ClusterSingletonOptions { LeaseImplementation = lease });
 });
 builder.Services.AddSingleton<Statement>().AddHostedService(all => all.GetRequiredService<Statement>());
-var checks = builder.Services.AddHealthChecks();
+var checks = builder.Services.AddHealthChecks().AddRaftServing("journal").AddRaftLeader("journal");
 if (hasDisk)
-    checks.AddRaftServing("journal").AddRaftServing(lease.Group).AddRaftLeader("journal");
+    checks.AddRaftServing(lease.Group);
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
 builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
 builder.AddTelemetry();

@@ -9,7 +9,9 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Raft.Actors;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Persistence;
 using Raft.Specs.Host;
@@ -84,6 +86,7 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         var first = await Member(Settings("a", "autopilot:stabilisation=0s"), seed, seed, "raft");
         var client = await Member(Settings(null), FreePort.Next(), seed);
         await client.Write("a", 2, "client");
+        Assert.Equal(HealthStatus.Healthy, (await ServingHealth.Of(RaftGroups.Get(client.System), "journal")).Status);
         await Member(Settings("b"), FreePort.Next(), seed, "raft");
         await Member(Settings("c"), FreePort.Next(), seed, "raft");
         var group = RaftPersistence.Get(first.System).Group!;
