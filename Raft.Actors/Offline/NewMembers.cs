@@ -38,7 +38,8 @@ internal sealed record NewMembers(IReadOnlyList<Member> Members, int AwaitedVote
             ? new([.. listed.Values])
             : throw new InvalidDataException(
                 $"raft.members names no other node, so {node.Node} would be a cluster of its own. List all members "
-                + "there, with --environment or with --set. For a drill, tell the command that it runs alone");
+                + "there, with --environment or with --set. If the application's code turns autopilot on, add --set "
+                + "raft:autopilot:enabled=on. For a drill, tell the command that it runs alone");
     }
 
     /// <summary>

@@ -50,6 +50,14 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
     public List<StoredNode> StoredShards(string set) =>
         (Embedded is null ? null : StoredNodes.Of(Embedded, Raft))?.ListShards(set) ?? [];
 
+    /// <summary>The other groups and sets with data in an application's folder. This changes nothing.</summary>
+    public List<string> OtherGroups() =>
+    [
+        .. ((Embedded is null ? null : StoredNodes.Of(Embedded, Raft))?.List() ?? []).Select(one => one.Group)
+            .OfType<string>().Where(group => group != Group).Select(group => ShardPlace.Of(group)?.Name ?? group)
+            .Distinct(),
+    ];
+
     /// <summary>Whether its folder has its data. This changes nothing.</summary>
     public bool HasData() =>
         Stored().Exists(one =>

@@ -45,7 +45,11 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
             // Without a leader nobody watches the members, and nobody can remove one.
             const string advice = $"Start it, or check its log, its machine and the network. {Remedies.NoMajority}";
             return Sorted(all.Select(problem => problem.Symptom.Sentence == ServingSymptoms.NoLeader
-                    ? problem with { Symptom = problem.Symptom with { Member = null } }
+                    ? problem with
+                    {
+                        Symptom = problem.Symptom with { Member = null },
+                        Remedy = $"{problem.Remedy} {Remedies.NoMajority}",
+                    }
                     : problem)
                 .Concat(unanswered.Select(symptom => remedies.For(symptom with { Advice = advice }))));
         }

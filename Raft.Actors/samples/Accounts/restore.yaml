@@ -1,5 +1,6 @@
 # Restores a backup into the volume of accounts-1. The other two pods start empty, and get the data from it.
-# All writes after the backup are lost.
+# All writes after the backup are lost. The group leases is founded anew, so its fencing tokens start again. If you use
+# them, repeat steps 2 and 3 with its backup, --group=leases and --set=raft:autopilot:enabled=on before the nodes start.
 #
 # 1. Stop the nodes, and delete their volumes. Take snapshots of them first if you may need their data.
 #      kubectl scale statefulset accounts --replicas 0

@@ -166,6 +166,9 @@ internal sealed class RecoverVerb : Verb
                     + $"log up to {done.Ledger.Log.LastIndex}. Start it.");
             if (OfflineOptions.NextStep(offline.Plan, next) is { } step)
                 WriteError(line, step);
+            if (offline.Plan.OtherGroups() is [_, ..] others)
+                WriteError(line, $"the folder also has {string.Join(", ", others)}. Before you start {node}, recover "
+                    + "each group that has lost its majority too");
             return ExitCode.Done;
         }
         catch (InvalidDataException refused)

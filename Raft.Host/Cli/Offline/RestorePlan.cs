@@ -74,6 +74,10 @@ internal sealed record RestorePlan(
             && Backup.Snapshot.Configuration.LibraryLevel < FeatureLevel.Jumps)
             yield return "the restored data needs RaftAkka 0.5.0 or later. For an application with an earlier version, "
                 + "use the raft command of that version";
+        if ((Node.Store is null || Node.Raft.HasAutopilot) && Members is { Members.Count: 1, AwaitedVoters: 0 }
+            && Backup.Snapshot.Configuration.Members.Count > 1)
+            yield return "if this is a drill and the node uses Akka.Cluster, make it its own only seed node. With "
+                + "production's seeds it joins that cluster, and takes over some of its actors";
         foreach (var warning in NumberingOptions.Warnings(Numbering, First, Now))
             yield return warning;
     }
