@@ -31,6 +31,10 @@ internal sealed class HealthCalls(NodeMonitor monitor, StoreService service) : H
                 await responseStream.WriteAsync(new HealthCheckResponse { Status = last = now });
             await Task.Delay(CheckInterval, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        // The node stops, and a client takes the last status for the present one.
+        if (!context.CancellationToken.IsCancellationRequested && request.Service.Length == 0)
+            await responseStream.WriteAsync(new HealthCheckResponse { Status = Serving.NotServing });
     }
 
     private async Task<Serving> Now(CancellationToken cancel) =>
