@@ -32,6 +32,9 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>See <see cref="PeerEnvelope.StoredVersion"/>.</summary>
     public int StoredVersion { get; init; }
 
+    /// <summary>See <see cref="PeerEnvelope.NextClass"/>.</summary>
+    public int NextClass { get; init; }
+
     /// <summary>
     /// An opaque handle for the sender's connection. Only the actor, or the simulation, interprets it.
     /// </summary>
@@ -51,6 +54,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
             History = envelope.History,
             Shortage = envelope.Shortage,
             StoredVersion = envelope.StoredVersion,
+            NextClass = envelope.NextClass,
             Origin = origin,
             TraceParent = envelope.TraceParent,
         };

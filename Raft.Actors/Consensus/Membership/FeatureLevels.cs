@@ -24,24 +24,33 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     private const int MaxHeard = 256;
 
     private readonly Dictionary<NodeId, FeatureLevel> _heard = [];
+    private readonly Dictionary<NodeId, int> _nextClasses = [];
     private readonly HashSet<NodeId> _tooOld = [];
 
     /// <summary>The level of the log.</summary>
     public FeatureLevel OfLog => ledger.Configuration.Levels;
 
+    /// <summary>Returns this node's <see cref="Received.NextClass"/>.</summary>
+    public Func<int> NextClass { get; set; } = () => 0;
+
     /// <summary>Records the feature levels that a peer reports in a message.</summary>
     public void Heard(Received received)
     {
         if (_heard.Count >= MaxHeard && !_heard.ContainsKey(received.From))
-            _heard.Clear();
+            Forget();
         _heard[received.From] = new(LevelOf(received), received.LibraryLevel);
+        _nextClasses[received.From] = received.NextClass;
     }
 
     /// <summary>
     /// Forgets the reported levels before an election. A follower hears only from its leader, so what it remembers of
     /// the other members may date from before their last upgrade or downgrade.
     /// </summary>
-    public void Forget() => _heard.Clear();
+    public void Forget()
+    {
+        _heard.Clear();
+        _nextClasses.Clear();
+    }
 
     /// <summary>
     /// A node's level: the one that it last reported, or else the one in the configuration, or else 0.
@@ -53,6 +62,19 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         return _heard.TryGetValue(node, out var heard) ? heard
             : ledger.Configuration.Members.TryGetValue(node, out var member) ? member.Levels
             : default;
+    }
+
+    /// <summary>
+    /// Whether a node knows a level, and means the same by it as this one. After a successor was withdrawn, its level
+    /// activates a class in one release, and nothing or an added command in the next.
+    /// </summary>
+    public bool Knows(NodeId node, FeatureLevel level)
+    {
+        // A follower that lacks the latest activation still reports that one.
+        return Of(node).Covers(level) && (!_nextClasses.TryGetValue(node, out var next)
+            || (next > 0 && next <= OfLog.Machine) || Reached(next) == Reached(NextClass()));
+
+        int Reached(int successor) => successor <= level.Machine ? successor : 0;
     }
 
     /// <summary>The reason why the leader must not append a command, or null.</summary>
@@ -117,7 +139,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         var missing = level.Beyond(OfLog);
         return
         [
-            .. ledger.Configuration.Members.Keys.Where(member => !Of(member).Covers(missing) && !IsUnstarted(member)
+            .. ledger.Configuration.Members.Keys.Where(member => !Knows(member, missing) && !IsUnstarted(member)
                 && (HasAnswered(member) || missing != new FeatureLevel(0, FeatureLevel.Records))),
         ];
     }

@@ -11,7 +11,8 @@ internal static class NodeSymptoms
         .Concat(node.HasState && node.Abilities.Agenda?.Failures is { Count: > 0 } failures
             ? [Unhandled(failures)]
             : [])
-        .Concat(node.Succession?.WithoutRecords() is [_, ..] old ? [Unrecorded(old)] : []);
+        .Concat(node.Succession?.WithoutRecords() is [_, ..] old ? [Unrecorded(old)] : [])
+        .Concat(node.Succession?.WouldReplayUnrecorded == true ? [WithoutSnapshot(node.Settings.Node)] : []);
 
     private static IEnumerable<Symptom> OfMembers(INodeState node)
     {
@@ -51,6 +52,12 @@ internal static class NodeSymptoms
     private static Symptom Unrecorded(List<NodeId> old) => new(
         ProblemCode.EffectsUnrecorded, null,
         $"The log does not record effects yet, because the library of {string.Join(", ", old)} is older than 0.5.0.");
+
+    private static Symptom WithoutSnapshot(NodeId node) => new(
+        ProblemCode.EffectsUnrecorded, node, "The node has no snapshot yet of the commands from before 0.5.0.")
+    {
+        Advice = "It takes one by itself. Until then, deploy no release that changes a command's effects.",
+    };
 
     private static Symptom Unhandled(Machines.FailureList failures) => new(
         ProblemCode.FailuresUnhandled, null,

@@ -50,6 +50,17 @@ internal sealed class Succession : ICaller
     /// </summary>
     public int StoredVersion => Newest > 1 ? _machine.VersionAt(_latest()?.Snapshot.Configuration.Level ?? 0) : 0;
 
+    /// <summary>See <see cref="PeerEnvelope.NextClass"/>.</summary>
+    public int NextClass => Newest > 1 && _machine.VersionAt(LogLevel) is var now && now < Newest
+        ? _machine.LevelOf(_machine.Known.First(version => version > now))
+        : 0;
+
+    /// <summary>
+    /// Whether a restart would replay commands without a record of their effects, although the log has records now. The
+    /// snapshot that ends this can take minutes.
+    /// </summary>
+    public bool WouldReplayUnrecorded => EndOfUnrecorded(Ledger.Log.LastIndex) > (_latest()?.Snapshot.Index ?? 0);
+
     private int Newest => _machine.Known[^1];
 
     private Ledger Ledger => _node.Ledger;
@@ -182,7 +193,7 @@ internal sealed class Succession : ICaller
     private List<NodeId> NotUpgraded() => Newest == 1 ? [] :
     [
         .. Ledger.Configuration.Members.Keys
-            .Where(member => !_node.Role.Replica.Levels.Of(member).Covers(_activation.LevelOf(Newest))),
+            .Where(member => !_node.Role.Replica.Levels.Knows(member, _activation.LevelOf(Newest))),
     ];
 
     private void ActivateIfDue()

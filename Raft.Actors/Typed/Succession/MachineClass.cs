@@ -40,7 +40,7 @@ internal sealed class MachineClass
         if (Format != Previous.Format)
             throw new InvalidOperationException(
                 $"{Name} and its predecessor must have the same JsonSerializerOptions, because a client writes the "
-                + "types of both. Add the new converters to those of the predecessor");
+                + "types of both. Pass one instance to both classes, with the converters of both");
         for (var earlier = Previous; earlier is not null; earlier = earlier.Previous)
             CheckSharedNames(earlier);
         foreach (var converter in succession.Close().Values)

@@ -97,10 +97,19 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     }
 
     /// <summary>Activates the version of a feature level. That is slow unless <see cref="Prepare"/> has run.</summary>
-    /// <exception cref="InvalidOperationException">The conversion has failed, and nothing has changed.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The conversion has failed, or no class has that level. Nothing has changed.
+    /// </exception>
     public void Reach(int level)
     {
-        if (_active == _all[^1] || At(level) is var next && next.Number <= Active)
+        if (_active == _all[^1])
+            return;
+        var next = At(level);
+        if (next != _all[^1] && level - TypedBytes.LevelBase is var version && version > next.HighestNumber)
+            throw new InvalidOperationException(
+                $"the group has reached version {version} of {Name}, which this release skips. The data is not "
+                + $"damaged: start the release that has version {version}, and make that class the predecessor");
+        if (next.Number <= Active)
             return;
         if (!IsPrepared(next.Number))
             Prepare(next.Number, isRehearsal: false)()();

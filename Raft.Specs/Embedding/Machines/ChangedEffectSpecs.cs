@@ -62,6 +62,24 @@ public sealed class ChangedEffectSpecs
         Assert.Empty(_calls);
     }
 
+    [Fact]
+    public void A_node_reports_unrecorded_effects_until_its_snapshot_is_complete()
+    {
+        using var cluster = new RaftTestCluster(StartOld, 1);
+        Send(cluster, new Buy("ana"));
+        var only = cluster.Nodes[0];
+        only.BackgroundDelay = TimeSpan.FromSeconds(20);
+        cluster.Restart(only, node => node.Start("till", () => new Till("", Run)));
+
+        cluster.Pass(10);
+        Assert.Equal((FeatureLevel.Records, true), (LibraryLevelOf(cluster), IsReported()));
+        cluster.Pass(90);
+        Assert.False(IsReported());
+
+        bool IsReported() => cluster.Wait(only.Group().Client.Status(DiaryCluster.Limit)).Symptoms
+            .Any(one => one.Code == ProblemCode.EffectsUnrecorded);
+    }
+
     [Theory]
     [InlineData("was removed")]
     [InlineData("has a damaged image")]

@@ -283,6 +283,49 @@ public sealed class ActivationSpecs
         });
     }
 
+    [Theory]
+    [InlineData(2, 3)]
+    [InlineData(2, null)]
+    [InlineData(null, 2)]
+    public void A_level_is_not_raised_while_it_means_something_else_to_a_member(int? ofLeader, int? ofFollower)
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("big", () => new Big(null)));
+        cluster.Wait(ClientOf(cluster.WaitForLeader()).Send(new Grow(5)));
+        foreach (var node in cluster.Nodes)
+            Start(cluster, node, ofLeader);
+        var leader = cluster.WaitForLeader();
+        var other = cluster.Nodes.First(node => node != leader);
+        Start(cluster, other, ofFollower);
+
+        Task raising = ofLeader is null ? ClientOf(leader).Send(new Shrink(1)) : ClientOf(leader).Activate(2);
+
+        var refused = Assert.Throws<RaftRequestException>(() => cluster.Wait(raising));
+        Assert.Equal([new NodeId(other.Name)], Assert.IsType<CommandAnswer.NeedsUpgrade>(refused.Outcome).Nodes);
+    }
+
+    [Fact]
+    public void A_release_that_skips_an_activated_version_stops()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("big", () => new Big(null)), 1);
+        var node = cluster.WaitForLeader();
+        cluster.Wait(ClientOf(node).Send(new Grow(5)));
+        cluster.Restart(node, one => one.Start("big", () => new Big(null, canShrink: true)));
+        cluster.Wait(ClientOf(node).Send(new Shrink(1)));
+
+        Start(cluster, node, 3);
+
+        var end = Assert.ThrowsAny<Exception>(() => cluster.Wait(node.Group().Stopped));
+        Assert.Contains("version 2 of Big, which this release skips", end.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Starts a release with a successor, or else one that adds a command with version 2.</summary>
+    private static void Start(RaftTestCluster cluster, TestNode node, int? successor)
+    {
+        cluster.Restart(node, one => one.Start(
+            "big", () => successor is { } version ? new Big(new(null), version: version) : new(null, canShrink: true)));
+        cluster.Advance(TimeSpan.FromSeconds(2));
+    }
+
     [RaftType("grow")]
     private sealed record Grow(long Bytes) : IRaftCommand<long>;
 
@@ -291,10 +334,10 @@ public sealed class ActivationSpecs
 
     private sealed class Big : RaftMachine<long>
     {
-        public Big(Big? previous, bool canShrink = false) : base(0)
+        public Big(Big? previous, bool canShrink = false, int version = 2) : base(0)
         {
             if (previous is not null)
-                Succeeds(version: 2, previous, old => old);
+                Succeeds(version, previous, old => old);
             Command((Grow grow) => State += grow.Bytes);
             if (canShrink)
                 Command((Shrink by) => State -= by.Bytes <= State ? by.Bytes : throw new CommandFailedException("no"));

@@ -24,6 +24,7 @@ internal sealed class Samples(int seed)
             UtcMs = s.Number(),
             Shards = s._random.Next(40),
             StoredVersion = s._random.Next(5),
+            NextClass = s._random.Next(5),
             History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },
         [typeof(Bundle)] = s => new Bundle(
