@@ -55,7 +55,7 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
     [
         .. ((Embedded is null ? null : StoredNodes.Of(Embedded, Raft))?.List() ?? []).Select(one => one.Group)
             .OfType<string>().Where(group => group != Group).Select(group => ShardPlace.Of(group)?.Name ?? group)
-            .Distinct(),
+            .Distinct().Where(name => name != Group),
     ];
 
     /// <summary>Whether its folder has its data. This changes nothing.</summary>

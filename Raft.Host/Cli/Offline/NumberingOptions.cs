@@ -30,6 +30,9 @@ internal sealed class NumberingOptions
         verb.Add(_force);
     }
 
+    /// <summary>Whether the command line has one of the options.</summary>
+    public bool AreGiven(ParseResult line) => line.GetValue(_least) is not null || line.GetValue(_force);
+
     /// <summary>Checks the clock, and returns how the positions continue.</summary>
     /// <param name="line">The command line.</param>
     /// <param name="node">The node.</param>

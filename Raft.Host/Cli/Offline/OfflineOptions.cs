@@ -160,6 +160,16 @@ internal sealed class OfflineOptions
             + (plan.Raft.HasAutopilot || plan.Raft.Consensus.Founders == Founders.All ? ""
                 : plan.Store is null ? " and join = true" : " and --join");
 
+    /// <summary>Prints what the operator does after a recovery.</summary>
+    public static void AfterRecovery(ParseResult line, StoppedNode plan, NewMembers next)
+    {
+        if (NextStep(plan, next) is { } step)
+            Verb.WriteError(line, step);
+        if (plan.OtherGroups() is [_, ..] others)
+            Verb.WriteError(line, $"the folder also has {string.Join(", ", others)}. Before you start {plan.Name}, "
+                + "recover each group that has lost its majority too");
+    }
+
     /// <summary>Asks a question on standard error, and returns what the operator types.</summary>
     public static string? Ask(ParseResult line, string question)
     {

@@ -164,11 +164,7 @@ internal sealed class RecoverVerb : Verb
                 }.ToJsonString()
                 : $"{node} is the first node of the new cluster: term {done.Ledger.Term}, "
                     + $"log up to {done.Ledger.Log.LastIndex}. Start it.");
-            if (OfflineOptions.NextStep(offline.Plan, next) is { } step)
-                WriteError(line, step);
-            if (offline.Plan.OtherGroups() is [_, ..] others)
-                WriteError(line, $"the folder also has {string.Join(", ", others)}. Before you start {node}, recover "
-                    + "each group that has lost its majority too");
+            OfflineOptions.AfterRecovery(line, offline.Plan, next);
             return ExitCode.Done;
         }
         catch (InvalidDataException refused)

@@ -63,9 +63,11 @@ internal sealed class RestoreVerb : Verb
     }
 
     protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
-        _online.IsAsked(line)
-        && (_offline.AreGiven(line) || line.GetValue(_alone) || line.GetValue(_members) is not null)
-            ? throw new UsageException("--nodes is for running hosts: omit --config, --data, --members and --alone")
+        _online.IsAsked(line) && (_offline.AreGiven(line) || _numbering.AreGiven(line) || line.GetValue(_alone)
+            || line.GetValue(_members) is not null)
+            ? throw new UsageException(
+                "--nodes is for running hosts. Only a restore on a stopped host has --config, --data, --members, "
+                + "--alone, --least-revision and --force")
             : _backup.With(
                 line, (backup, progress) => Restore(line, backup, progress),
                 (set, progress) => Restore(line, set, progress), snapshot => Restore(line, snapshot));

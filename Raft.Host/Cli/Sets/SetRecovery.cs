@@ -65,8 +65,7 @@ internal sealed class SetRecovery(
             Warn(all.FindAll(shard => shard.Next is not null), members);
             chosen.IntersectWith(isSure ? chosen : Confirm(count) ?? chosen);
             await Recover(all.FindAll(shard => shard.Next is not null && chosen.Contains(shard.Place.Index)), note);
-            if (OfflineOptions.NextStep(Plan, members) is { } step)
-                Verb.WriteError(line, step);
+            OfflineOptions.AfterRecovery(line, Plan, members);
         }
 
         Report(all, isJson);

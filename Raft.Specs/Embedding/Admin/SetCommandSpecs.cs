@@ -47,6 +47,7 @@ public sealed class SetCommandSpecs
 
         await bank.Online(0, [.. restore, "--dry-run"]);
         Assert.Contains("are a majority", (await bank.Online(2, [.. restore, "--without", "n1,n2"])).Error);
+        Assert.Contains("on a stopped host", (await bank.Online(2, [.. restore, "--force"])).Error);
         Assert.Equal(105, await bank.Balance(1, host: 2));
         var done = JsonNode.Parse((await bank.Online(0, restore)).Output)!;
 
@@ -137,12 +138,18 @@ public sealed class SetCommandSpecs
         await using var bank = await new BankHosts().Start(0, 1, 2);
         await bank.Deposit(5);
         await bank.Settled(0, 1, 2);
+        var shard = bank.Groups(0)[0];
+        var alone = ClusterConfiguration.Of(shard.Settings.ListedMembers.Members[shard.Settings.Node]);
+        var other = RaftGroups.Get(shard.System).Start(
+            "other", shard.Settings with { InitialConfiguration = alone }, () => new Shop.Bank());
+        await other.Client.For<Shop.Bank>().Send(new Shop.Deposit("ana", 1));
         await bank.Lose(1, 2);
         await bank.Shop.Stop(0);
         string[] recover = ["recover", "--group", "bank", "--yes"];
 
         var some = await bank.Offline(0, [.. recover, "--shards", "1,3"]);
         Assert.Matches(@"bank-2\tterm \d+\tindex \d+\tcan be recovered", some.Error);
+        Assert.Contains("the folder also has other. Before", some.Error);
         Assert.Equal("2 of 3 shards of bank are recovered on n0. Not recovered: bank-2\n", some.Output);
         await bank.Offline(2, [.. recover, "--shards", "2-4"]);
         Assert.Contains("ACKNOWLEDGED, in bank-2.", (await bank.Offline(0, recover)).Error);
