@@ -3,7 +3,6 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Driver;
-using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
@@ -37,6 +36,18 @@ internal sealed class ShardKeeper
         system.ActorOf(Props.Create(() => new Receiver(keeper)), ActorName);
     }
 
+    /// <summary>The members for a shard that no host has: the voters of another shard on this host.</summary>
+    /// <param name="neighbours">The members in the host's settings, and then those of its shards.</param>
+    /// <param name="self">The host.</param>
+    /// <param name="index">The shard's index, which decides the preferred leader.</param>
+    public static ClusterConfiguration MembersLike(IEnumerable<ClusterConfiguration> neighbours, NodeId self, int index)
+    {
+        var other = neighbours.LastOrDefault(one => one.IsVoter(self)) ?? ClusterConfiguration.Empty;
+        return ClusterConfiguration.Of(other.Voters.Select(node => other.Members[node]).Select(one => new Member(
+            one.Node, one.Address, one.Priority == Member.DefaultPriority + 1 ? Member.DefaultPriority : one.Priority)))
+            .PreferLeader(index);
+    }
+
     /// <summary>Carries out an order. A failure is in the report.</summary>
     /// <param name="order">The order.</param>
     /// <param name="first">What to do before the step, if this restore may still change the replica; or null.</param>
@@ -44,13 +55,13 @@ internal sealed class ShardKeeper
     {
         if (_latest(order.Group) is not { StartAgain: not null } shard || shard.Settings.Node != order.To
             || shard.Settings.ClusterId != order.ClusterId)
-            return ShardReport.Failed($"the process at its address has no such node of the shard {order.Group}");
+            return ShardReport.Failed(ShardReport.NoNode);
         if (StoredNodes.Of(_system.Settings.Config, shard.Settings) is not { IsComplete: true } folder)
             return ShardReport.Failed("only the library's own plug-ins can set the data of one shard aside");
         if (order.Step == ShardStep.Check && shard.Link.Members is null && !shard.Stopped.IsCompleted)
             return ShardReport.Failed("it is still reading its disk, so try again when it has started");
         if (!_busy.TryAdd(order.Group, true))
-            return ShardReport.Failed("it still carries out an earlier step of a restore");
+            return ShardReport.Failed(ShardReport.Busy);
         try
         {
             if (order.Step == ShardStep.Stop)
@@ -62,10 +73,14 @@ internal sealed class ShardKeeper
             var last = shard.Link.Health.Known(shard.Settings, cannotServe: false).LastIndex;
             var members = shard.Link.Members is { Members.IsEmpty: false } known
                 ? known
-                : ShardRestorePlan.MembersLike(shard.Own.Neighbours, order.To, shard.Link.Shard!.Index);
+                : MembersLike(shard.Own.Neighbours, order.To, shard.Link.Shard!.Index);
             // An address from the log of a shard is more recent than one from the settings.
             var hosts = shard.Own.Known.SelectMany(one => one.Members.Values).Reverse().DistinctBy(one => one.Node);
-            return new ShardReport("", members, last, aside) { Hosts = ClusterConfiguration.Of(hosts) };
+            return new ShardReport("", members, last, aside)
+            {
+                LastTerm = shard.Link.LastTerm,
+                Hosts = ClusterConfiguration.Of(hosts),
+            };
         }
         catch (Exception failure)
         {

@@ -241,7 +241,8 @@ internal sealed partial class Leader : Role
 
     private void AppendLevel(FeatureLevel level, Turn turn)
     {
-        Append([_clock.NewEntry(FeatureLevels.KindFor(level), turn.Now, Ledger.Configuration.At(level))], turn);
+        var raised = Ledger.Configuration.At(Replica.Levels.WithClass(level));
+        Append([_clock.NewEntry(FeatureLevels.KindFor(level), turn.Now, raised)], turn);
         turn.Note(new Decision.LevelRaised(Log.LastIndex, level));
         _replication.SendEntries(turn);
     }

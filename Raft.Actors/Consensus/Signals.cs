@@ -32,8 +32,8 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>See <see cref="PeerEnvelope.StoredVersion"/>.</summary>
     public int StoredVersion { get; init; }
 
-    /// <summary>See <see cref="PeerEnvelope.NextClass"/>.</summary>
-    public int NextClass { get; init; }
+    /// <summary>See <see cref="PeerEnvelope.Classes"/>.</summary>
+    public IReadOnlyList<int>? Classes { get; init; }
 
     /// <summary>
     /// An opaque handle for the sender's connection. Only the actor, or the simulation, interprets it.
@@ -54,7 +54,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
             History = envelope.History,
             Shortage = envelope.Shortage,
             StoredVersion = envelope.StoredVersion,
-            NextClass = envelope.NextClass,
+            Classes = envelope.Classes,
             Origin = origin,
             TraceParent = envelope.TraceParent,
         };

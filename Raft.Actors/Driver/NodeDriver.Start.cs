@@ -109,7 +109,7 @@ internal sealed partial class NodeDriver
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };
-        replica.Levels.NextClass = () => Succession?.NextClass ?? 0;
+        replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
         replica.Founding.Doubt = _doubt;
         _scrubber.Rest();

@@ -51,7 +51,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             UtcMs = node.WallClock.ReadingFor(message),
             History = Replica.History.ClaimFor(to),
             StoredVersion = node.Succession?.StoredVersion ?? 0,
-            NextClass = node.Succession?.NextClass ?? 0,
+            Classes = Replica.Levels.Classes,
             Shards = node.Settings.Shard?.Count ?? 0,
             Shortage = node.Memory.Shortage | pool.Shortage,
         };

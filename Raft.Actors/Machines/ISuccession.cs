@@ -92,7 +92,8 @@ public sealed record RaftVersions(
     /// <summary>The state of the upgrade, and the next step.</summary>
     public override string ToString() => FormattableString.Invariant($"Version {Active} is active.") + (
         Newest > Active && NotUpgraded.Count > 0
-            ? FormattableString.Invariant($" Upgrade {string.Join(", ", NotUpgraded)}, and then activate {Newest}.")
+            ? FormattableString.Invariant(
+                $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
         : Oldest < Active
             ? $" Keep the previous class: {string.Join(", ", WithOlderData)} may still have its data."

@@ -20,6 +20,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile bool _hasEnded;
     private volatile KnownHistory? _history;
     private volatile INodeObserver? _observer;
+    private long _lastTerm;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -38,6 +39,13 @@ internal sealed class NodeLink(TimeProvider time)
     {
         get => _members;
         set => _members = value;
+    }
+
+    /// <summary>The term of the last entry in the node's log.</summary>
+    public long LastTerm
+    {
+        get => Volatile.Read(ref _lastTerm);
+        set => Volatile.Write(ref _lastTerm, value);
     }
 
     /// <summary>The node's role.</summary>

@@ -108,6 +108,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
         if (_shown != _driver.Serving || _driver.Now >= _statusDueAt)
             ShowStatus();
         _link.Serving = _driver.Serving;
+        _link.LastTerm = replica.Ledger.Log.LastTerm;
         if (_link.History is not { Epoch: not null })
             _link.History = replica.Ledger.History is { } own ? new(own.Id, replica.Ledger.DataEpoch)
                 : replica.Founding is { KnowsHistory: true, HeardHistory: not 0 and var heard } ? new(heard, null)

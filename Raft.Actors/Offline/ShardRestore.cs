@@ -23,6 +23,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     private NodeId Self => shard.Settings.Node;
 
+    private OfflineNode OwnDisk => new(shard.System, shard.Name, shard.Settings);
+
     /// <summary>Checks the backup and asks the members. This changes nothing.</summary>
     /// <exception cref="InvalidDataException">The restore must not begin.</exception>
     public async Task<ShardRestorePlan> Plan(Backup backup)
@@ -37,16 +39,17 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         {
             foreach (var (node, report) in await Ask(asked, ShardStep.Check).ConfigureAwait(false))
                 reports[node] = report;
-            asked = [.. ShardRestorePlan.MustAnswer(reports.Values)
-                .Where(member => !reports.ContainsKey(member.Node) && !without.Contains(member.Node))];
+            asked = [.. ShardRestorePlan.HostsIn(reports.Values).Where(member => !reports.ContainsKey(member.Node))];
         }
 
         var plan = ShardRestorePlan.Of(Self, reports, without);
         var now = DateTimeOffset.UtcNow;
-        // It refuses a backup that the node could not start with.
-        RecoveryEvents.Restore(backup.Snapshot, OfflineNode.NewDisk(shard.Settings), new(plan.Voters), now);
+        // These refuse members and a backup that the node could not start with.
+        var members = NewMembers.Named(plan.Voters, OwnDisk.Autopilot);
+        RecoveryEvents.Restore(backup.Snapshot, OfflineNode.NewDisk(shard.Settings), members, now);
         return default(Numbering).ClockProblem(backup.Configuration, now) is { } clock
-            ? throw new InvalidDataException($"on {Self}, {clock}. Correct the clock")
+            ? throw new InvalidDataException(
+                $"on {Self}, {clock}. Correct the clock. If it is right, stop the hosts and restore the whole set")
             : plan;
     }
 
@@ -60,9 +63,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     {
         await Require(plan.Members, ShardStep.Stop).ConfigureAwait(false);
         var emptied = await Require(plan.Members, ShardStep.SetAside).ConfigureAwait(false);
-        var offline = new OfflineNode(shard.System, shard.Name, shard.Settings);
         var own = await _groups.Keeper.Serve(
-            OrderFor(Self, ShardStep.Start), () => offline.Restore(backup, plan.Voters)).ConfigureAwait(false);
+            OrderFor(Self, ShardStep.Start), () => OwnDisk.Restore(backup, plan.Voters)).ConfigureAwait(false);
         ThrowIfFailed(Self, own, ShardStep.Start);
         // A host that has restarted meanwhile refuses the order, and has started its empty node by itself.
         await Ask(plan.Members.Where(member => member.Node != Self), ShardStep.Start).ConfigureAwait(false);
@@ -134,7 +136,16 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         };
         try
         {
-            return await keeper.Ask<object>(OrderFor(member.Node, step), limit).ConfigureAwait(false) as ShardReport
+            var answer = keeper.Ask<object>(OrderFor(member.Node, step), limit);
+            // A copy may take long, but only while its host says that it is at work.
+            while (step == ShardStep.SetAside && !await Arrives(answer).ConfigureAwait(false))
+            {
+                if ((await Ask(member, ShardStep.Check).ConfigureAwait(false)).Problem != ShardReport.Busy
+                    && !await Arrives(answer).ConfigureAwait(false))
+                    return ShardReport.Failed($"its process at {member.Address} has ended or does not respond");
+            }
+
+            return await answer.ConfigureAwait(false) as ShardReport
                 ?? ShardReport.Failed("its answer does not have the cluster's secret");
         }
         catch (AskTimeoutException)
@@ -142,6 +153,9 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
             return ShardReport.Failed($"it does not respond at {member.Address}");
         }
     }
+
+    private async Task<bool> Arrives(Task answer) =>
+        await Task.WhenAny(answer, Task.Delay(AnswerLimit / 2, shard.Time)).ConfigureAwait(false) == answer;
 
     /// <summary>An earlier version cannot read an order. A shard without a leader may have missed an upgrade.</summary>
     private bool IsOlder(NodeId node) => _groups.ShardsOf(shard.Link.Shard!.Name)

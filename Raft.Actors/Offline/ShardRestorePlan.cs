@@ -4,8 +4,9 @@ namespace Raft.Actors.Offline;
 
 /// <summary>
 /// Decides who takes part when one shard is restored. The old history must end before the new one begins, so every
-/// member has to answer. The operator may give up members that are gone, unless they could go on as a majority. An
-/// empty replica does not know who has the shard, so until a log is found, every host of the set has to answer.
+/// member has to answer. No single replica knows who the members are: it may be empty, removed without knowing it, or
+/// left over from an earlier history. So all hosts of the set have to answer, and the latest log among them decides.
+/// The operator may give up hosts that are gone, unless they could go on as a majority.
 /// </summary>
 /// <param name="Voters">The voters of the new history, with their former priorities.</param>
 /// <param name="Learners">The members that are added again without a vote.</param>
@@ -14,36 +15,24 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
     /// <summary>All members that stop, set their data aside, and start again.</summary>
     public IEnumerable<Member> Members => Voters.Concat(Learners);
 
-    /// <summary>The nodes whose reports the plan needs, as far as these reports show.</summary>
-    public static IEnumerable<Member> MustAnswer(IReadOnlyCollection<ShardReport> reports) =>
-        Latest(reports)?.Members.Values ?? reports.SelectMany(one => one.Hosts.Members.Values).DistinctBy(m => m.Node);
-
-    /// <summary>The members for a shard that no host has: the voters of another shard on this host.</summary>
-    /// <param name="neighbours">The members in the host's settings, and then those of its shards.</param>
-    /// <param name="self">The host.</param>
-    /// <param name="index">The shard's index, which decides the preferred leader.</param>
-    public static ClusterConfiguration MembersLike(IEnumerable<ClusterConfiguration> neighbours, NodeId self, int index)
-    {
-        var other = neighbours.LastOrDefault(one => one.IsVoter(self)) ?? ClusterConfiguration.Empty;
-        return ClusterConfiguration.Of(other.Voters.Select(node => other.Members[node]).Select(one => new Member(
-            one.Node, one.Address, one.Priority == Member.DefaultPriority + 1 ? Member.DefaultPriority : one.Priority)))
-            .PreferLeader(index);
-    }
+    /// <summary>All hosts that these reports name, each with its address in the latest log that has it.</summary>
+    public static IEnumerable<Member> HostsIn(IReadOnlyCollection<ShardReport> reports) => LatestFirst(reports)
+        .Select(one => one.Members).Concat(reports.Select(one => one.Hosts))
+        .SelectMany(one => one.Members.Values).DistinctBy(member => member.Node);
 
     /// <summary>Makes the plan.</summary>
     /// <param name="self">The node that restores the backup.</param>
-    /// <param name="reports">The reports of this node, and of all that <see cref="MustAnswer"/> and stay.</param>
-    /// <param name="without">The members that the operator gives up.</param>
+    /// <param name="reports">The reports of this node and of all <see cref="HostsIn"/> them.</param>
+    /// <param name="without">The hosts that the operator gives up.</param>
     /// <exception cref="InvalidDataException">The restore must not begin.</exception>
     public static ShardRestorePlan Of(
         NodeId self, IReadOnlyDictionary<NodeId, ShardReport> reports, IReadOnlyCollection<NodeId> without)
     {
         if (reports[self].Problem is [_, ..] own)
             throw new InvalidDataException($"{self}: {own}");
-        var known = Latest(reports.Values) ?? reports[self].Members;
-        var asked = MustAnswer([.. reports.Values]).Select(member => member.Node).ToList();
-        if (without.FirstOrDefault(node => !asked.Contains(node)) is { Value: not null } unknown)
-            throw new InvalidDataException($"{unknown} is not a member of the shard");
+        var known = (LatestFirst(reports.Values).FirstOrDefault() ?? reports[self]).Members;
+        if (without.FirstOrDefault(node => !reports.ContainsKey(node)) is { Value: not null } unknown)
+            throw new InvalidDataException($"{unknown} is not a member of any shard that the hosts know");
         if (!known.IsVoter(self) || without.Contains(self))
             throw new InvalidDataException($"{self} would be no voter of the shard. Send the backup to a host that is"
                 + (known.Voters.Except(without) is { Count: > 0 } others ? $": {string.Join(", ", others)}" : ""));
@@ -51,18 +40,29 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
             throw new InvalidDataException(
                 $"{string.Join(", ", without)} are a majority, which could go on with the old data. If they are gone, "
                 + "stop the hosts and use raft recover or raft restore on the whole set");
-        if (asked.Except(without).FirstOrDefault(one => reports[one].Problem.Length > 0) is { Value: not null } failed)
-            throw new InvalidDataException(
-                $"{failed} cannot take part: {reports[failed].Problem}. Only if it is gone for good, restore the shard "
-                + $"without it (--without {failed})");
-        var staying = known.Members.Values.Where(member => !without.Contains(member.Node));
-        var byVote = staying.Select(member => new Member(member.Node, member.Address, member.Priority))
+        foreach (var (node, report) in reports)
+            CheckHost(node, report.Problem, known.IsMember(node), without.Contains(node));
+        var byVote = known.Members.Values.Where(member => !without.Contains(member.Node))
+            .Select(member => new Member(member.Node, member.Address, member.Priority))
             .ToLookup(member => known.IsVoter(member.Node));
         return new([.. byVote[true]], [.. byVote[false]]);
     }
 
-    /// <summary>The members according to the replica with the longest log, or null if none has a log.</summary>
-    private static ClusterConfiguration? Latest(IEnumerable<ShardReport> reports) => reports
+    private static void CheckHost(NodeId node, string problem, bool isMember, bool isGivenUp)
+    {
+        // If it leads, it would claim the emptied members for the old history.
+        if (isGivenUp && isMember && problem.Length == 0)
+            throw new InvalidDataException($"{node} is not gone: it responds. Stop its host, or let it take part");
+        if (!isGivenUp && problem.Length > 0 && (isMember || problem != ShardReport.NoNode))
+            throw new InvalidDataException(
+                $"{node} {(isMember ? "cannot take part" : "may have the shard")}: {problem}. Only if it is gone for "
+                + $"good, restore the shard without it (--without {node})");
+    }
+
+    /// <summary>The reports with a log. A restored log is shorter, but begins at a later position.</summary>
+    private static IEnumerable<ShardReport> LatestFirst(IEnumerable<ShardReport> reports) => reports
         .Where(report => report is { LastIndex: > 0, Members.Members.IsEmpty: false })
-        .MaxBy(report => report.LastIndex)?.Members;
+        .OrderByDescending(report => (
+            Math.Max(report.Members.Base.Position, report.Members.Base.Jump),
+            ClusterConfiguration.RestartsIn(report.Members.Epoch), report.LastTerm, report.LastIndex));
 }

@@ -33,12 +33,21 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// <summary>The highest level of the library that this version knows.</summary>
     public const int KnownLibrary = Jumps;
 
+    /// <summary>
+    /// In a log: the level of the successor that was activated last, or 0. <see cref="Machine"/> alone does not tell,
+    /// because one release may use a number for a successor, and another for an added command.
+    /// </summary>
+    public int Class { get; init; }
+
     /// <summary>Whether neither number is below that of another level.</summary>
     public bool Covers(FeatureLevel needed) => Machine >= needed.Machine && Library >= needed.Library;
 
     /// <summary>The lowest level that covers both.</summary>
     public FeatureLevel And(FeatureLevel other) =>
-        new(Math.Max(Machine, other.Machine), Math.Max(Library, other.Library));
+        new(Math.Max(Machine, other.Machine), Math.Max(Library, other.Library))
+        {
+            Class = Math.Max(Class, other.Class),
+        };
 
     /// <summary>The numbers that are above those of another level, and 0 in place of the others.</summary>
     public FeatureLevel Beyond(FeatureLevel other) =>

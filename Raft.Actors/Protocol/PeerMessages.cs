@@ -44,8 +44,8 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// <summary>The oldest version of its state machine that the sender needs to start; 0 without successors.</summary>
     internal int StoredVersion { get; init; }
 
-    /// <summary>The feature level at which the sender's next successor takes over; 0 if it has none left.</summary>
-    internal int NextClass { get; init; }
+    /// <summary>The levels at which the classes of the sender's machine begin; null without successors.</summary>
+    internal IReadOnlyList<int>? Classes { get; init; }
 
     /// <summary>The shares of its memory that the sender has exceeded.</summary>
     internal Memory.Shortage Shortage { get; init; }

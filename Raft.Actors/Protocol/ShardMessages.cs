@@ -34,6 +34,15 @@ internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, Sha
 /// <param name="Folder">The folder in which it has set data aside in this step, or an empty text.</param>
 internal sealed record ShardReport(string Problem, ClusterConfiguration Members, long LastIndex = 0, string Folder = "")
 {
+    /// <summary>The problem of a process that does not run the shard under the name in the order.</summary>
+    public const string NoNode = "the process at its address has no such node of the shard";
+
+    /// <summary>The problem of a host that has not finished the last order.</summary>
+    public const string Busy = "it still carries out an earlier step of a restore";
+
+    /// <summary>The term of the last entry in its log.</summary>
+    public long LastTerm { get; init; }
+
     /// <summary>All hosts of the set that this one knows, from its settings and from its other shards.</summary>
     public ClusterConfiguration Hosts { get; init; } = ClusterConfiguration.Empty;
 

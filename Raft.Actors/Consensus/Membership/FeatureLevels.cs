@@ -23,15 +23,17 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
 
     private const int MaxHeard = 256;
 
+    private static readonly int[] OneClass = [0];
+
     private readonly Dictionary<NodeId, FeatureLevel> _heard = [];
-    private readonly Dictionary<NodeId, int> _nextClasses = [];
+    private readonly Dictionary<NodeId, IReadOnlyList<int>?> _classes = [];
     private readonly HashSet<NodeId> _tooOld = [];
 
     /// <summary>The level of the log.</summary>
     public FeatureLevel OfLog => ledger.Configuration.Levels;
 
-    /// <summary>Returns this node's <see cref="Received.NextClass"/>.</summary>
-    public Func<int> NextClass { get; set; } = () => 0;
+    /// <summary>This node's <see cref="Received.Classes"/>.</summary>
+    public IReadOnlyList<int>? Classes { get; set; }
 
     /// <summary>Records the feature levels that a peer reports in a message.</summary>
     public void Heard(Received received)
@@ -39,7 +41,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         if (_heard.Count >= MaxHeard && !_heard.ContainsKey(received.From))
             Forget();
         _heard[received.From] = new(LevelOf(received), received.LibraryLevel);
-        _nextClasses[received.From] = received.NextClass;
+        _classes[received.From] = received.Classes;
     }
 
     /// <summary>
@@ -49,7 +51,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     public void Forget()
     {
         _heard.Clear();
-        _nextClasses.Clear();
+        _classes.Clear();
     }
 
     /// <summary>
@@ -70,12 +72,21 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     /// </summary>
     public bool Knows(NodeId node, FeatureLevel level)
     {
-        // A follower that lacks the latest activation still reports that one.
-        return Of(node).Covers(level) && (!_nextClasses.TryGetValue(node, out var next)
-            || (next > 0 && next <= OfLog.Machine) || Reached(next) == Reached(NextClass()));
+        if (!_classes.TryGetValue(node, out var reported))
+            return Of(node).Covers(level);
+        var (mine, theirs) = (Classes ?? OneClass, reported ?? OneClass);
+        // One of the releases may have deleted its oldest classes.
+        var from = Math.Max(OfLog.Machine + 1, Math.Max(mine[0], theirs[0]));
+        return Of(node).Covers(level) && mine.Where(IsPassed).SequenceEqual(theirs.Where(IsPassed));
 
-        int Reached(int successor) => successor <= level.Machine ? successor : 0;
+        bool IsPassed(int begin) => begin >= from && begin <= level.Machine;
     }
+
+    /// <summary>A new level for the log, with the successor that it activates in this release.</summary>
+    public FeatureLevel WithClass(FeatureLevel level) => level.And(default(FeatureLevel) with
+    {
+        Class = Classes?.LastOrDefault(begin => begin > OfLog.Machine && begin <= level.Machine) ?? 0,
+    });
 
     /// <summary>The reason why the leader must not append a command, or null.</summary>
     /// <param name="needed">The level that the command needs.</param>

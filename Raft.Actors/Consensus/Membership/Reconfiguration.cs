@@ -53,7 +53,9 @@ internal static class Reconfiguration
     /// <param name="hasData">Whether it has shown that it has the log. A learner is listed before it has any.</param>
     public static ChangeMembership Replace(
         ClusterConfiguration now, NodeId former, Member next, bool votes, bool hasData) =>
-        With(now, next, votes) is var adding && hasData && IsDone(now, adding) ? Without(now, former)! : adding;
+        // The leader records the disk only of a node that has answered it within this history.
+        With(now, next, votes) is var adding && hasData && IsDone(now, adding)
+        && now.Members[next.Node].Incarnation != 0 ? Without(now, former)! : adding;
 
     /// <summary>Aborts a change that waits for a learner. The voters and learners stay the same.</summary>
     public static ChangeMembership Abort(ClusterConfiguration now) => new([.. now.Members.Values], [.. now.Voters]);

@@ -11,8 +11,9 @@ internal static class NodeSymptoms
         .Concat(node.HasState && node.Abilities.Agenda?.Failures is { Count: > 0 } failures
             ? [Unhandled(failures)]
             : [])
-        .Concat(node.Succession?.WithoutRecords() is [_, ..] old ? [Unrecorded(old)] : [])
-        .Concat(node.Succession?.WouldReplayUnrecorded == true ? [WithoutSnapshot(node.Settings.Node)] : []);
+        .Concat(node.Succession is { WouldReplayUnrecorded: true } versions
+            ? [versions.WithoutRecords() is [_, ..] old ? Unrecorded(old) : WithoutSnapshot(node.Settings.Node)]
+            : []);
 
     private static IEnumerable<Symptom> OfMembers(INodeState node)
     {

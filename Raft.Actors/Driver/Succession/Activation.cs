@@ -129,7 +129,9 @@ internal sealed class Activation(
     private void Fail(int version, string reason, Exception? cause)
     {
         var problem = $"cannot be activated, and version {machine.Active} goes on: {reason.TrimEnd('.')}";
-        thread.Warn($"Version {version} of the state machine {problem}. Correct the conversion", cause);
+        thread.Warn(
+            $"Version {version} of the state machine {problem}. Correct the conversion, and give the successor a new "
+            + "version number", cause);
         End(new CommandAnswer.Failed(node.Applier.Position, node.Ledger.Term, $"version {version} {problem}"));
     }
 

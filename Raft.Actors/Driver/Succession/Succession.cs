@@ -50,16 +50,16 @@ internal sealed class Succession : ICaller
     /// </summary>
     public int StoredVersion => Newest > 1 ? _machine.VersionAt(_latest()?.Snapshot.Configuration.Level ?? 0) : 0;
 
-    /// <summary>See <see cref="PeerEnvelope.NextClass"/>.</summary>
-    public int NextClass => Newest > 1 && _machine.VersionAt(LogLevel) is var now && now < Newest
-        ? _machine.LevelOf(_machine.Known.First(version => version > now))
-        : 0;
+    /// <summary>See <see cref="PeerEnvelope.Classes"/>.</summary>
+    public IReadOnlyList<int>? Classes => Newest > 1 ? [.. _machine.Known.Select(_machine.LevelOf)] : null;
 
     /// <summary>
-    /// Whether a restart would replay commands without a record of their effects, although the log has records now. The
-    /// snapshot that ends this can take minutes.
+    /// Whether a restart would replay commands without a record of their effects. That lasts until the log has the
+    /// level for records, and then until this node's snapshot is complete, which can take minutes.
     /// </summary>
-    public bool WouldReplayUnrecorded => EndOfUnrecorded(Ledger.Log.LastIndex) > (_latest()?.Snapshot.Index ?? 0);
+    public bool WouldReplayUnrecorded => Ledger.Configuration.Levels.Covers(Records)
+        ? EndOfUnrecorded(Ledger.Log.LastIndex) > (_latest()?.Snapshot.Index ?? 0)
+        : _node.Settings.LibraryLevel >= Records.Library && HasCommandsUpTo(Ledger.Log.LastIndex);
 
     private int Newest => _machine.Known[^1];
 
@@ -83,8 +83,7 @@ internal sealed class Succession : ICaller
 
     /// <summary>The members whose version keeps the log from recording the effects of its commands.</summary>
     public List<NodeId> WithoutRecords() =>
-        Ledger.Configuration.Levels.Covers(Records) || _node.Settings.LibraryLevel < Records.Library
-        || !HasCommandsUpTo(Ledger.Log.LastIndex) ? [] : _node.Role.Replica.Levels.Behind(Records);
+        Ledger.Configuration.Levels.Covers(Records) ? [] : _node.Role.Replica.Levels.Behind(Records);
 
     /// <summary>
     /// The reason to refuse to start if the log has commands of a version whose class this release has deleted;

@@ -91,6 +91,7 @@ internal static class LogCodec
         to.Number(41, configuration.Base.Position);
         to.Number(42, configuration.AwaitedVoters);
         to.Number(43, configuration.Base.Jump);
+        to.Number(44, configuration.Levels.Class);
         to.Close(start);
     }
 
@@ -101,7 +102,7 @@ internal static class LogCodec
         List<NodeId> outgoing = [];
         List<NodeId>? target = null;
         long epoch = 0;
-        var (level, library, awaited) = (0, 0, 0);
+        var (level, library, active, awaited) = (0, 0, 0, 0);
         var start = default(PositionBase);
         List<NodeId> demoted = [];
         while (from.Next())
@@ -120,12 +121,13 @@ internal static class LogCodec
                 case 41: start = start with { Position = from.Number() }; break;
                 case 42: awaited = from.SmallNumber(); break;
                 case 43: start = start with { Jump = from.Number() }; break;
+                case 44: active = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
 
         return ClusterConfiguration.Create(members, voters, outgoing, target, demoted)
-            .In(epoch).At(new(level, library)).From(start, awaited);
+            .In(epoch).At(new(level, library) { Class = active }).From(start, awaited);
     }
 
     public static void Write(WireWriter to, int field, SnapshotHeader header)

@@ -61,7 +61,9 @@ internal static class PeerCodec
         to.Number(39, envelope.UtcMs);
         to.Number(40, (long)envelope.Shortage);
         to.Number(45, envelope.StoredVersion);
-        to.Number(46, envelope.NextClass);
+        // The level of the first class is 0, which would not be written.
+        foreach (var level in envelope.Classes ?? [])
+            to.Number(46, level + 1);
     }
 
     private static PeerEnvelope ReadEnvelope(WireReader from)
@@ -72,7 +74,8 @@ internal static class PeerCodec
         string? traceParent = null;
         long? epoch = null, level = null;
         HistoryClaim? history = null;
-        int shards = 0, shortage = 0, library = 0, stored = 0, nextClass = 0;
+        int shards = 0, shortage = 0, library = 0, stored = 0;
+        List<int>? classes = null;
         PeerMessage? message = null;
         while (from.Next())
         {
@@ -91,7 +94,7 @@ internal static class PeerCodec
                 case 39: utcMs = from.Number(); break;
                 case 40: shortage = from.SmallNumber(); break;
                 case 45: stored = from.SmallNumber(); break;
-                case 46: nextClass = from.SmallNumber(); break;
+                case 46: (classes ??= []).Add(from.SmallNumber() - 1); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
                     break;
@@ -115,7 +118,7 @@ internal static class PeerCodec
             Shards = shards,
             Shortage = (Memory.Shortage)shortage,
             StoredVersion = stored,
-            NextClass = nextClass,
+            Classes = classes,
         };
     }
 

@@ -48,12 +48,13 @@ internal static class ShardCodec
         to.Number(3, report.LastIndex);
         to.Text(4, report.Folder);
         LogCodec.Write(to, 5, report.Hosts);
+        to.Number(6, report.LastTerm);
     }
 
     private static ShardReport ReadReport(WireReader from)
     {
         var (problem, members, lastIndex, folder) = ("", ClusterConfiguration.Empty, 0L, "");
-        var hosts = ClusterConfiguration.Empty;
+        var (hosts, lastTerm) = (ClusterConfiguration.Empty, 0L);
         while (from.Next())
         {
             switch (from.Field)
@@ -63,10 +64,11 @@ internal static class ShardCodec
                 case 3: lastIndex = from.Number(); break;
                 case 4: folder = from.Text(); break;
                 case 5: hosts = LogCodec.ReadConfiguration(from.Message()); break;
+                case 6: lastTerm = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new ShardReport(problem, members, lastIndex, folder) { Hosts = hosts };
+        return new ShardReport(problem, members, lastIndex, folder) { Hosts = hosts, LastTerm = lastTerm };
     }
 }

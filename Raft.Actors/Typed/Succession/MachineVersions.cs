@@ -90,26 +90,24 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     public void Discard() => _prepared = null;
 
     /// <summary>The next entries apply under a configuration. Its feature level can activate a version.</summary>
+    /// <exception cref="InvalidDataException">In this release, the level has another class than in the log.</exception>
     public void Configure(Protocol.ClusterConfiguration members)
     {
+        var (inLog, own) = (members.Levels.Class, LevelOf(VersionAt(members.Level)));
+        if (inLog != own && members.Level >= LevelOf(Known[0]))
+            throw new InvalidDataException(
+                $"the group runs the class of version {Math.Max(1, inLog - TypedBytes.LevelBase)} of {Name}, where "
+                + $"this release would run that of version {VersionAt(members.Level)}. The data is not damaged: "
+                + "start the previous release, and give its class a successor with an unused version");
         _all.ForEach(one => one.Core.Records = members.LibraryLevel >= Protocol.FeatureLevel.Records);
         Reach(members.Level);
     }
 
     /// <summary>Activates the version of a feature level. That is slow unless <see cref="Prepare"/> has run.</summary>
-    /// <exception cref="InvalidOperationException">
-    /// The conversion has failed, or no class has that level. Nothing has changed.
-    /// </exception>
+    /// <exception cref="InvalidOperationException">The conversion has failed, and nothing has changed.</exception>
     public void Reach(int level)
     {
-        if (_active == _all[^1])
-            return;
-        var next = At(level);
-        if (next != _all[^1] && level - TypedBytes.LevelBase is var version && version > next.HighestNumber)
-            throw new InvalidOperationException(
-                $"the group has reached version {version} of {Name}, which this release skips. The data is not "
-                + $"damaged: start the release that has version {version}, and make that class the predecessor");
-        if (next.Number <= Active)
+        if (_active == _all[^1] || At(level) is var next && next.Number <= Active)
             return;
         if (!IsPrepared(next.Number))
             Prepare(next.Number, isRehearsal: false)()();

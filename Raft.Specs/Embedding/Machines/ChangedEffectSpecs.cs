@@ -81,6 +81,30 @@ public sealed class ChangedEffectSpecs
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void An_upgraded_member_reports_unrecorded_effects_without_a_gap(int last)
+    {
+        using var cluster = new RaftTestCluster(StartOld);
+        Send(cluster, new Buy("ana"));
+        var order = cluster.Nodes.OrderBy(node => node == cluster.Nodes[last]).ToList();
+        foreach (var upgraded in order)
+        {
+            cluster.Pass(3);
+            upgraded.BackgroundDelay = TimeSpan.FromSeconds(20);
+            cluster.Restart(upgraded, node => node.Start("till", () => new Till("", Run)));
+        }
+
+        for (var step = 0; step < 50; step++)
+        {
+            cluster.Pass(0.1);
+            var status = cluster.Wait(order[0].Group().Client.Status(DiaryCluster.Limit));
+            Assert.Contains(status.Symptoms, one => one.Code == ProblemCode.EffectsUnrecorded);
+        }
+    }
+
+    [Theory]
     [InlineData("was removed")]
     [InlineData("has a damaged image")]
     public void A_member_that_would_replay_unrecorded_entries_gets_the_state_of_the_leader(string past)

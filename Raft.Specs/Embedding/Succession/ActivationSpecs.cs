@@ -56,7 +56,7 @@ public sealed class ActivationSpecs
 
         Assert.Equal([new NodeId(old.Name)], Assert.IsType<CommandAnswer.NeedsUpgrade>(refused.Outcome).Nodes);
         Assert.Equal(
-            $"Version 2 is active. Upgrade {old}, and then activate 3.",
+            $"Version 2 is active. Version 3 is missing on {old}: finish the rollout first.",
             billing.Cluster.Wait(billing.Client.Versions()).ToString());
         billing.Cluster.Wait(billing.Client.RehearseActivation(3));
         billing.RollOut(3);
@@ -303,19 +303,50 @@ public sealed class ActivationSpecs
         Assert.Equal([new NodeId(other.Name)], Assert.IsType<CommandAnswer.NeedsUpgrade>(refused.Outcome).Nodes);
     }
 
-    [Fact]
-    public void A_release_that_skips_an_activated_version_stops()
+    [Theory]
+    [InlineData(2, 3)]
+    [InlineData(2, null)]
+    [InlineData(null, 2)]
+    public void A_release_in_which_the_level_of_the_log_means_another_class_stops(int? before, int? after)
     {
-        using var cluster = new RaftTestCluster(node => node.Start("big", () => new Big(null)), 1);
-        var node = cluster.WaitForLeader();
-        cluster.Wait(ClientOf(node).Send(new Grow(5)));
-        cluster.Restart(node, one => one.Start("big", () => new Big(null, canShrink: true)));
-        cluster.Wait(ClientOf(node).Send(new Shrink(1)));
+        using var cluster = new RaftTestCluster(node => node.Start("big", () => new Big(null)));
+        cluster.Wait(ClientOf(cluster.WaitForLeader()).Send(new Grow(5)));
+        foreach (var node in cluster.Nodes)
+            Start(cluster, node, before);
+        var leader = cluster.WaitForLeader();
+        var late = cluster.Nodes.First(node => node != leader);
+        cluster.Crash(late);
+        // Without a snapshot, the member gets the entries themselves.
+        Assert.All(cluster.Nodes, node => node.BackgroundDelay = TimeSpan.FromSeconds(node == late ? 0 : 15));
+        Task raising = before is null ? ClientOf(leader).Send(new Shrink(1)) : ClientOf(leader).Activate(2);
+        cluster.Wait(raising, TimeSpan.FromMinutes(1));
 
-        Start(cluster, node, 3);
+        Start(cluster, late, after);
 
-        var end = Assert.ThrowsAny<Exception>(() => cluster.Wait(node.Group().Stopped));
-        Assert.Contains("version 2 of Big, which this release skips", end.Message, StringComparison.Ordinal);
+        var end = Assert.ThrowsAny<Exception>(() => cluster.Wait(late.Group().Stopped));
+        Assert.Contains($"runs the class of version {before ?? 1} of Big", end.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void All_successors_that_an_activation_passes_must_be_the_same()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("big", () => new Big(null)));
+        cluster.Wait(ClientOf(cluster.WaitForLeader()).Send(new Grow(5)));
+        foreach (var node in cluster.Nodes)
+            Restart(node, 3);
+        var leader = cluster.WaitForLeader();
+        Restart(cluster.Nodes.First(node => node != leader), 4);
+
+        var refused = Assert.Throws<RaftRequestException>(() => cluster.Wait(ClientOf(leader).Activate(3)));
+
+        Assert.IsType<CommandAnswer.NeedsUpgrade>(refused.Outcome);
+        cluster.Wait(ClientOf(leader).Activate(2));
+
+        void Restart(TestNode node, int newest)
+        {
+            cluster.Restart(node, one => one.Start("big", () => new Big(new(new(null)), version: newest)));
+            cluster.Advance(TimeSpan.FromSeconds(2));
+        }
     }
 
     /// <summary>Starts a release with a successor, or else one that adds a command with version 2.</summary>

@@ -24,7 +24,7 @@ internal sealed class Samples(int seed)
             UtcMs = s.Number(),
             Shards = s._random.Next(40),
             StoredVersion = s._random.Next(5),
-            NextClass = s._random.Next(5),
+            Classes = s.Coin() ? [0, 1002 + s._random.Next(5)] : null,
             History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },
         [typeof(Bundle)] = s => new Bundle(
@@ -71,8 +71,11 @@ internal sealed class Samples(int seed)
         [typeof(ReplicaDeleted)] = s => new ReplicaDeleted(s.Configuration()),
         [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
         [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number()),
-        [typeof(ShardReport)] = s =>
-            new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text()) { Hosts = s.Configuration() },
+        [typeof(ShardReport)] = s => new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text())
+        {
+            Hosts = s.Configuration(),
+            LastTerm = s.Number(),
+        },
         [typeof(TermStarted)] = s => new TermStarted(s.Number()),
         [typeof(VoteCast)] = s => new VoteCast(s.Number(), s.Node()),
         [typeof(EntriesAppended)] = s => new EntriesAppended(s.Number(), s.Entries())

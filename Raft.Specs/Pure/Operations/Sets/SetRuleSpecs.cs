@@ -1,3 +1,4 @@
+using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
@@ -92,6 +93,7 @@ public sealed class SetRuleSpecs
         Assert.Contains("are a majority", Refusal(A, B, C));
         Assert.Contains("would be no voter", Refusal(D, C));
         Assert.Contains("is not a member", Refusal(A, new NodeId("e")));
+        Assert.Contains("d is not gone", Refusal(A, C, D));
 
         string Refusal(NodeId self, params NodeId[] without) =>
             Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(self, reports, without)).Message;
@@ -110,7 +112,8 @@ public sealed class SetRuleSpecs
         // The operator gives up, because the new one never starts.
         Assert.Equal([A, B, C], Reconfiguration.Without(begun, next.Node)!.Voters);
 
-        var joined = ClusterConfiguration.Create(begun.Members.Values, begun.Target!);
+        var joined = ClusterConfiguration.Create(
+            begun.Members.Values.Select(member => member with { Incarnation = 7 }), begun.Target!);
         Assert.Equal([A, C, next.Node], Replace(joined).Voters);
 
         ChangeMembership Replace(ClusterConfiguration now) =>
@@ -120,10 +123,34 @@ public sealed class SetRuleSpecs
     [Fact]
     public void A_replaced_member_stays_until_a_new_learner_has_shown_its_data()
     {
-        var learner = Four.Members[D];
+        var (learner, heard) = (Four.Members[D], Reconfiguration.Identify(Four, _ => 7, _ => default)!);
 
-        Assert.Equal(D, Reconfiguration.Replace(Four, B, learner, votes: false, hasData: false).ChangedNode);
-        Assert.Equal(B, Reconfiguration.Replace(Four, B, learner, votes: false, hasData: true).ChangedNode);
+        Assert.Equal(D, Reconfiguration.Replace(heard, B, learner, votes: false, hasData: false).ChangedNode);
+        Assert.Equal(B, Reconfiguration.Replace(heard, B, learner, votes: false, hasData: true).ChangedNode);
+        // Its data may be that of another history.
+        Assert.Equal(D, Reconfiguration.Replace(Four, B, learner, votes: false, hasData: true).ChangedNode);
+    }
+
+    [Theory]
+    [InlineData("was removed while it was down")]
+    [InlineData("was given up by a restore")]
+    public void An_outdated_replica_does_not_decide_the_members_of_a_restore(string past)
+    {
+        var (moved, e) = (ClusterConfiguration.Of(Four.Members[D]), new NodeId("e"));
+        var reports = Reports();
+        reports[A] = reports[A] with { LastTerm = 2 };
+        reports[e] = ShardReport.Failed(ShardReport.NoNode);
+        reports[D] = past == "was given up by a restore"
+            ? new("", moved.From(new PositionBase(3, 1L << 45), 0), LastIndex: 4) { LastTerm = 1 }
+            : new("", moved, LastIndex: 4) { LastTerm = 3 };
+
+        Assert.EndsWith("a host that is: d", Refusal(A));
+        Assert.Equal(D, Assert.Single(ShardRestorePlan.Of(D, reports, []).Members).Node);
+        reports[e] = ShardReport.Failed("it does not respond");
+        Assert.StartsWith("e may have the shard", Refusal(D));
+
+        string Refusal(NodeId self) =>
+            Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(self, reports, [])).Message;
     }
 
     [Fact]
@@ -132,10 +159,10 @@ public sealed class SetRuleSpecs
         var (e, own) = (new NodeId("e"), ClusterConfiguration.Of(new(D, "d:1"), new Member(new("e"), "e:1")));
         var empty = new ShardReport("", own) { Hosts = own };
         Dictionary<NodeId, ShardReport> reports = new() { [e] = empty, [D] = empty with { Hosts = Four } };
-        Assert.Equal([D, e, A, B, C], ShardRestorePlan.MustAnswer(reports.Values).Select(member => member.Node));
+        Assert.Equal([D, e, A, B, C], ShardRestorePlan.HostsIn(reports.Values).Select(member => member.Node));
 
         reports[A] = reports[B] = reports[C] = ShardReport.Failed("it does not respond");
-        Assert.Contains("a cannot take part", Refusal());
+        Assert.Contains("may have the shard", Refusal());
         reports[B] = new ShardReport("", Four, LastIndex: 9);
         Assert.Contains("Send the backup to a host that is: a, b, c", Refusal());
         reports[A] = reports[B] = reports[C] = empty;
@@ -147,7 +174,7 @@ public sealed class SetRuleSpecs
     [Fact]
     public void A_missing_shard_gets_the_voters_of_a_neighbour_and_its_own_preferred_leader()
     {
-        var members = ShardRestorePlan.MembersLike([ClusterConfiguration.Empty, Four], A, 2).Members.Values;
+        var members = ShardKeeper.MembersLike([ClusterConfiguration.Empty, Four], A, 2).Members.Values;
 
         Assert.Equal([new(A, "a:1"), new(B, "b:1"), new(C, "c:1", Priority: 2)], members);
     }
