@@ -32,9 +32,10 @@ internal sealed class Activation(
 
     /// <summary>
     /// Whether the leader keeps new commands waiting. It does from the start of a real activation (not a rehearsal)
-    /// until the activation's entry is applied.
+    /// until the activation's entry is applied, also in a release that lacks the class and will stop at that entry.
     /// </summary>
-    public bool HoldsCommands => _attempt is { Order.IsRehearsal: false } || LogVersion > machine.Active;
+    public bool HoldsCommands => _attempt is { Order.IsRehearsal: false } || LogVersion > machine.Active
+        || node.Ledger.Configuration.Levels.Class > machine.LevelOf(machine.Active);
 
     private int LogVersion => machine.VersionAt(node.Ledger.Configuration.Level);
 

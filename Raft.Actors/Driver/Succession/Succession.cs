@@ -155,7 +155,11 @@ internal sealed class Succession : ICaller
     public Signal? TurnEnded()
     {
         if (_machine.Known.Count == 1)
+        {
+            _node.Role.Replica.HoldsCommands = _activation.HoldsCommands;
             return BeginRecords();
+        }
+
         if (_machine.Active < Newest && _node.Now >= _lookAt)
             ActivateIfDue();
         _activation.TurnEnded();

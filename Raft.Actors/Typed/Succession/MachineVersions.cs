@@ -94,7 +94,8 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     public void Configure(Protocol.ClusterConfiguration members)
     {
         var (inLog, own) = (members.Levels.Class, LevelOf(VersionAt(members.Level)));
-        if (inLog != own && members.Level >= LevelOf(Known[0]))
+        // The raft command of 0.4.0 drops the record when it recovers a node, so only a conversion needs one.
+        if (inLog != own && members.Level >= LevelOf(Known[0]) && (inLog > 0 || own > LevelOf(Active)))
             throw new InvalidDataException(
                 $"the group runs the class of version {Math.Max(1, inLog - TypedBytes.LevelBase)} of {Name}, where "
                 + $"this release would run that of version {VersionAt(members.Level)}. The data is not damaged: "

@@ -119,6 +119,18 @@ public sealed class SuccessorSpecs
     }
 
     [Fact]
+    public void A_conversion_needs_the_record_of_its_class_but_a_later_entry_may_have_lost_it()
+    {
+        var (versions, level) = (new Next<Pay, int>().Versions, new FeatureLevel(1002, FeatureLevel.Successors));
+
+        Assert.Throws<InvalidDataException>(() => versions.Configure(ClusterConfiguration.Empty.At(level)));
+        versions.Configure(ClusterConfiguration.Empty.At(level with { Class = 1002 }));
+        versions.Configure(ClusterConfiguration.Empty.At(level));
+
+        Assert.Equal(2, versions.Active);
+    }
+
+    [Fact]
     public void The_parsers_read_what_was_written_and_never_throw()
     {
         var random = new Random(79);
