@@ -70,8 +70,10 @@ internal sealed class ShardKeeper
                 return ShardReport.Failed("another restore has taken the shard over, or the process has restarted");
             await (first?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
             var aside = await Do(order.Step, shard, folder).ConfigureAwait(false);
-            var last = shard.Link.Health.Known(shard.Settings, cannotServe: false).LastIndex;
-            var members = shard.Link.Members is { Members.IsEmpty: false } known
+            var (stored, last) = shard.Link.Members is { } present
+                ? (present, shard.Link.Health.Known(shard.Settings, cannotServe: false).LastIndex)
+                : (shard.Link.Recovered?.Members, shard.Link.Recovered?.LastIndex ?? 0);
+            var members = stored is { Members.IsEmpty: false } known
                 ? known
                 : MembersLike(shard.Own.Neighbours, order.To, shard.Link.Shard!.Index);
             // An address from the log of a shard is more recent than one from the settings.

@@ -20,6 +20,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile bool _hasEnded;
     private volatile KnownHistory? _history;
     private volatile INodeObserver? _observer;
+    private volatile RecoveredLog? _recovered;
     private long _lastTerm;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
@@ -39,6 +40,13 @@ internal sealed class NodeLink(TimeProvider time)
     {
         get => _members;
         set => _members = value;
+    }
+
+    /// <summary>The log that the node has read. A node that fails at its start shows nothing else.</summary>
+    public RecoveredLog? Recovered
+    {
+        get => _recovered;
+        set => _recovered = value;
     }
 
     /// <summary>The term of the last entry in the node's log.</summary>
@@ -166,3 +174,6 @@ internal sealed class NodeLink(TimeProvider time)
         _created.TrySetResult(machine);
     }
 }
+
+/// <summary>The members in a node's log and its last index, as its journal had them.</summary>
+internal sealed record RecoveredLog(Protocol.ClusterConfiguration Members, long LastIndex);

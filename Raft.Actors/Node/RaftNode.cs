@@ -139,6 +139,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             case RecoveryCompleted:
                 _replay!.End(LastSequenceNr);
                 _replay = null;
+                _setup.Link.LastTerm = _driver.Ledger.Log.LastTerm;
+                _setup.Link.Recovered = new(_driver.Ledger.Configuration, _driver.Ledger.Log.LastIndex);
                 After(_setup.Permit, StartDriver);
                 break;
             default:

@@ -61,7 +61,11 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     /// <exception cref="IOException">It has begun and is not complete. The message says what to do.</exception>
     public async Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout)
     {
-        await Require(plan.Members, ShardStep.Stop).ConfigureAwait(false);
+        var stopped = await Require(plan.Members, ShardStep.Stop).ConfigureAwait(false);
+        if (!plan.StillFits(stopped.Values, without))
+            throw new IOException(
+                $"the members of {shard.Name} have changed since the restore was planned. No data has been changed, "
+                + "but the shard may not serve until you repeat the restore");
         var emptied = await Require(plan.Members, ShardStep.SetAside).ConfigureAwait(false);
         var own = await _groups.Keeper.Serve(
             OrderFor(Self, ShardStep.Start), () => OwnDisk.Restore(backup, plan.Voters)).ConfigureAwait(false);

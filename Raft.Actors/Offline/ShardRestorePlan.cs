@@ -48,6 +48,14 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
         return new([.. byVote[true]], [.. byVote[false]]);
     }
 
+    /// <summary>Whether the members are still those of this plan. They can change until they have stopped.</summary>
+    /// <param name="stopped">The reports of the stopped members.</param>
+    /// <param name="without">The hosts that the operator gives up.</param>
+    public bool StillFits(IEnumerable<ShardReport> stopped, IReadOnlyCollection<NodeId> without) =>
+        LatestFirst(stopped).FirstOrDefault()?.Members is not { } now
+        || (now.Members.Keys.Except(without).ToHashSet().SetEquals(Members.Select(member => member.Node))
+            && now.Voters.Except(without).SetEquals(Voters.Select(member => member.Node)));
+
     private static void CheckHost(NodeId node, string problem, bool isMember, bool isGivenUp)
     {
         // If it leads, it would claim the emptied members for the old history.

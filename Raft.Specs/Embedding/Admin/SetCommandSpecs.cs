@@ -96,6 +96,22 @@ public sealed class SetCommandSpecs
     }
 
     [Fact]
+    public async Task A_replica_that_fails_at_its_start_still_reports_its_log_to_a_restore()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0);
+        await bank.Deposit(5);
+        var (shard, groups) = (bank.Groups(0)[1], RaftGroups.Get(bank.Groups(0)[1].System));
+        await shard.Stop();
+        var failed = groups.StartShard(
+            "bank", 2, BankHosts.Shards, shard.Settings with { ClusterId = "other" }, () => new Shop.Bank());
+        await Assert.ThrowsAnyAsync<Exception>(() => failed.Stopped);
+
+        var report = await groups.Keeper.Serve(new("other", shard.Name, shard.Settings.Node, ShardStep.Check, 1));
+
+        Assert.Equal((shard.Link.Members, true), (report.Members, report.LastIndex > 0));
+    }
+
+    [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task One_command_replaces_a_disk_or_a_host_with_its_priorities()
     {

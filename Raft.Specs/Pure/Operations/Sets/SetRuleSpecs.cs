@@ -172,6 +172,16 @@ public sealed class SetRuleSpecs
     }
 
     [Fact]
+    public void A_plan_does_not_fit_members_that_have_changed_before_they_stopped()
+    {
+        var (reports, replaced) = (Reports(), ClusterConfiguration.Create(Four.Members.Values, [A, B, D]));
+        var plan = ShardRestorePlan.Of(A, reports, []);
+
+        Assert.True(plan.StillFits(reports.Values, []));
+        Assert.False(plan.StillFits([.. reports.Values, new("", replaced, LastIndex: 12)], []));
+    }
+
+    [Fact]
     public void A_missing_shard_gets_the_voters_of_a_neighbour_and_its_own_preferred_leader()
     {
         var members = ShardKeeper.MembersLike([ClusterConfiguration.Empty, Four], A, 2).Members.Values;
