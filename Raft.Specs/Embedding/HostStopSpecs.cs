@@ -23,6 +23,7 @@ using Shop;
 namespace Raft.Specs.Embedding;
 
 /// <summary>A host with a node always ends, and ends well, also if it cannot start.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class HostStopSpecs : IDisposable
 {
     private readonly TempFolder _folder = TempFolder.InMemory();

@@ -3,6 +3,7 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Embedding.Admin;
 
 /// <summary>The routes and commands for the unhandled failures and the stored time of a RaftMachine.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class MachineOrderSpecs
 {
     [Fact]

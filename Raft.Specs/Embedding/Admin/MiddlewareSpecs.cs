@@ -11,6 +11,7 @@ namespace Raft.Specs.Embedding.Admin;
 
 /// <summary><c>MapRaft</c> beside the middleware of a real application.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class MiddlewareSpecs
 {
     private const string Orders = "/groups/orders/v1", ShopFront = "http://www.shop.example";

@@ -7,6 +7,7 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Embedding.Admin;
 
 /// <summary>An operator uses the raft command on a set of shards.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class SetCommandSpecs
 {
     [Fact]
@@ -112,7 +113,6 @@ public sealed class SetCommandSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task One_command_replaces_a_disk_or_a_host_with_its_priorities()
     {
         await using var bank = await new BankHosts().Start(0, 1, 2);
@@ -148,7 +148,6 @@ public sealed class SetCommandSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Recover_lists_all_shards_and_changes_only_the_confirmed_ones()
     {
         await using var bank = await new BankHosts().Start(0, 1, 2);

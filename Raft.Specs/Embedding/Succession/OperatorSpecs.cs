@@ -10,6 +10,7 @@ using Raft.Specs.Host;
 namespace Raft.Specs.Embedding.Succession;
 
 /// <summary>An operator activates the shards of an application with the raft command.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class OperatorSpecs
 {
     [Fact]

@@ -6,6 +6,7 @@ using Raft.Host.Cli;
 namespace Raft.Specs.Host;
 
 /// <summary>No command takes the response of a proxy or of an application's middleware for that of a node.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class ForeignResponseSpecs : HttpFixture
 {
     private const string Page = "<html>Sign in</html>";
