@@ -12,6 +12,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     private readonly List<MachineClass> _all = [];        // the oldest first
     private volatile MachineClass _active;
     private volatile Conversion? _prepared;
+    private int _recorded;                                  // the class level that the log or an image has shown
 
     /// <exception cref="InvalidOperationException">A class does not fit its predecessor.</exception>
     public MachineVersions(RaftMachine newest)
@@ -93,13 +94,14 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     /// <exception cref="InvalidDataException">In this release, the level has another class than in the log.</exception>
     public void Configure(Protocol.ClusterConfiguration members)
     {
-        var (inLog, own) = (members.Levels.Class, LevelOf(VersionAt(members.Level)));
-        // The raft command of 0.4.0 drops the record when it recovers a node, so only a conversion needs one.
-        if (inLog != own && members.Level >= LevelOf(Known[0]) && (inLog > 0 || own > LevelOf(Active)))
+        // The raft command of 0.4.0 drops the record when it recovers a node, and then the earlier one still holds.
+        var (inLog, own) = (Math.Max(_recorded, members.Levels.Class), LevelOf(VersionAt(members.Level)));
+        if (inLog != own && members.Level >= LevelOf(Known[0]))
             throw new InvalidDataException(
                 $"the group runs the class of version {Math.Max(1, inLog - TypedBytes.LevelBase)} of {Name}, where "
                 + $"this release would run that of version {VersionAt(members.Level)}. The data is not damaged: "
                 + "start the previous release, and give its class a successor with an unused version");
+        _recorded = inLog;
         _all.ForEach(one => one.Core.Records = members.LibraryLevel >= Protocol.FeatureLevel.Records);
         Reach(members.Level);
     }
@@ -190,6 +192,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
             : $"it has the state of version {number} of {Name}, for which this release has no class. Start a release "
                 + $"that calls Succeeds(version: {number}). That call stays when the old class is deleted");
         Use(version);
+        _recorded = LevelOf(number);
         version.Core.Restore(state);
     }
 

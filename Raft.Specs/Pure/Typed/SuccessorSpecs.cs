@@ -128,6 +128,7 @@ public sealed class SuccessorSpecs
         versions.Configure(ClusterConfiguration.Empty.At(level));
 
         Assert.Equal(2, versions.Active);
+        Assert.Throws<InvalidDataException>(() => new Lone().Versions.Configure(ClusterConfiguration.Empty.At(level)));
     }
 
     [Fact]
@@ -239,5 +240,10 @@ public sealed class SuccessorSpecs
             convert?.Invoke(succession);
             Command((TCommand _) => default(TReply)!);
         }
+    }
+
+    private sealed class Lone : RaftMachine<int>
+    {
+        public Lone() : base(0) => Succeeds(version: 2);
     }
 }
