@@ -39,7 +39,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         {
             foreach (var (node, report) in await Ask(asked, ShardStep.Check).ConfigureAwait(false))
                 reports[node] = report;
-            asked = [.. ShardRestorePlan.HostsIn(reports.Values).Where(member => !reports.ContainsKey(member.Node))];
+            asked = [.. ShardRestorePlan.HostsIn(reports.Values, backup.Configuration)
+                .Where(member => !reports.ContainsKey(member.Node))];
         }
 
         var plan = ShardRestorePlan.Of(Self, reports, without);

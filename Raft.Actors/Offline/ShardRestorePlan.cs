@@ -16,9 +16,12 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
     public IEnumerable<Member> Members => Voters.Concat(Learners);
 
     /// <summary>All hosts that these reports name, each with its address in the latest log that has it.</summary>
-    public static IEnumerable<Member> HostsIn(IReadOnlyCollection<ShardReport> reports) => LatestFirst(reports)
-        .Select(one => one.Members).Concat(reports.Select(one => one.Hosts))
-        .SelectMany(one => one.Members.Values).DistinctBy(member => member.Node);
+    /// <param name="reports">The reports so far.</param>
+    /// <param name="backup">The members in the backup. They count while no host has shown a log.</param>
+    public static IEnumerable<Member> HostsIn(IReadOnlyCollection<ShardReport> reports, ClusterConfiguration backup) =>
+        LatestFirst(reports).Select(one => one.Members).Concat(reports.Select(one => one.Hosts))
+            .Append(LatestFirst(reports).Any() ? ClusterConfiguration.Empty : backup)
+            .SelectMany(one => one.Members.Values).DistinctBy(member => member.Node);
 
     /// <summary>Makes the plan.</summary>
     /// <param name="self">The node that restores the backup.</param>
@@ -42,6 +45,10 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
                 + "stop the hosts and use raft recover or raft restore on the whole set");
         foreach (var (node, report) in reports)
             CheckHost(node, report.Problem, known.IsMember(node), without.Contains(node));
+        if (Rivals(reports, known) is [_, ..] rivals)
+            throw new InvalidDataException(
+                $"{string.Join(", ", rivals)} are a majority of another history of the shard, and would go on with it. "
+                + "Decide which side to keep, and stop the hosts of the other one");
         var byVote = known.Members.Values.Where(member => !without.Contains(member.Node))
             .Select(member => new Member(member.Node, member.Address, member.Priority))
             .ToLookup(member => known.IsVoter(member.Node));
@@ -55,6 +62,15 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
         LatestFirst(stopped).FirstOrDefault()?.Members is not { } now
         || (now.Members.Keys.Except(without).ToHashSet().SetEquals(Members.Select(member => member.Node))
             && now.Voters.Except(without).SetEquals(Voters.Select(member => member.Node)));
+
+    /// <summary>Hosts outside the latest members that are a majority of the voters in their own logs.</summary>
+    private static List<NodeId> Rivals(IReadOnlyDictionary<NodeId, ShardReport> reports, ClusterConfiguration latest)
+    {
+        var outside = reports.Where(one => one.Value.LastIndex > 0 && one.Value.Members.IsVoter(one.Key)
+            && !latest.IsMember(one.Key)).Select(one => one.Key).ToList();
+        return outside.FindAll(node => reports[node].Members.Voters is var voters
+            && 2 * voters.Count(outside.Contains) > voters.Count);
+    }
 
     private static void CheckHost(NodeId node, string problem, bool isMember, bool isGivenUp)
     {

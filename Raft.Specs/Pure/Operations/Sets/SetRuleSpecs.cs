@@ -145,6 +145,8 @@ public sealed class SetRuleSpecs
             : new("", moved, LastIndex: 4) { LastTerm = 3 };
 
         Assert.EndsWith("a host that is: d", Refusal(A));
+        Assert.StartsWith("a, b, c are a majority of another history", Refusal(D));
+        reports[B] = reports[C] = new ShardReport("", moved);
         Assert.Equal(D, Assert.Single(ShardRestorePlan.Of(D, reports, []).Members).Node);
         reports[e] = ShardReport.Failed("it does not respond");
         Assert.StartsWith("e may have the shard", Refusal(D));
@@ -159,7 +161,8 @@ public sealed class SetRuleSpecs
         var (e, own) = (new NodeId("e"), ClusterConfiguration.Of(new(D, "d:1"), new Member(new("e"), "e:1")));
         var empty = new ShardReport("", own) { Hosts = own };
         Dictionary<NodeId, ShardReport> reports = new() { [e] = empty, [D] = empty with { Hosts = Four } };
-        Assert.Equal([D, e, A, B, C], ShardRestorePlan.HostsIn(reports.Values).Select(member => member.Node));
+        Assert.Equal([D, e, A, B, C], Asked(reports.Values, ClusterConfiguration.Empty));
+        Assert.Equal([D, e, A, B, C], Asked([empty], backup: Four));
 
         reports[A] = reports[B] = reports[C] = ShardReport.Failed("it does not respond");
         Assert.Contains("may have the shard", Refusal());
@@ -167,6 +170,9 @@ public sealed class SetRuleSpecs
         Assert.Contains("Send the backup to a host that is: a, b, c", Refusal());
         reports[A] = reports[B] = reports[C] = empty;
         Assert.Equal([D, e], ShardRestorePlan.Of(e, reports, []).Voters.Select(member => member.Node));
+
+        static IEnumerable<NodeId> Asked(IReadOnlyCollection<ShardReport> all, ClusterConfiguration backup) =>
+            ShardRestorePlan.HostsIn(all, backup).Select(member => member.Node);
 
         string Refusal() => Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(e, reports, [])).Message;
     }
