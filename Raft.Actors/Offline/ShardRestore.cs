@@ -23,6 +23,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     private NodeId Self => shard.Settings.Node;
 
+    private Address Here => ((ExtendedActorSystem)shard.System).Provider.DefaultAddress;
+
     private OfflineNode OwnDisk => new(shard.System, shard.Name, shard.Settings);
 
     /// <summary>Checks the backup and asks the members. This changes nothing.</summary>
@@ -39,11 +41,12 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         {
             foreach (var (node, report) in await Ask(asked, ShardStep.Check).ConfigureAwait(false))
                 reports[node] = report;
-            asked = [.. ShardRestorePlan.HostsIn(reports.Values, backup.Configuration)
+            asked = [.. ShardRestorePlan.HostsIn(reports, backup.Configuration)
                 .Where(member => !reports.ContainsKey(member.Node))];
         }
 
         var plan = ShardRestorePlan.Of(Self, reports, without);
+        plan.CheckAddress(Self, reports, address => Address.Parse(RemotePeers.RootOf(address, Here)) == Here);
         var now = DateTimeOffset.UtcNow;
         // These refuse members and a backup that the node could not start with.
         var members = NewMembers.Named(plan.Voters, OwnDisk.Autopilot);
@@ -130,9 +133,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
             return await _groups.Keeper.Serve(OrderFor(Self, step)).ConfigureAwait(false);
         if (IsOlder(member.Node))
             return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
-        var here = ((ExtendedActorSystem)shard.System).Provider.DefaultAddress;
         var keeper = shard.System.ActorSelection(
-            $"{RemotePeers.RootOf(member.Address, here)}/user/{ShardKeeper.ActorName}");
+            $"{RemotePeers.RootOf(member.Address, Here)}/user/{ShardKeeper.ActorName}");
         var limit = step switch
         {
             ShardStep.Stop => ShardKeeper.StopLimit + AnswerLimit,

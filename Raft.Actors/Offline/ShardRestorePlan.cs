@@ -17,11 +17,14 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
 
     /// <summary>All hosts that these reports name, each with its address in the latest log that has it.</summary>
     /// <param name="reports">The reports so far.</param>
-    /// <param name="backup">The members in the backup. They count while no host has shown a log.</param>
-    public static IEnumerable<Member> HostsIn(IReadOnlyCollection<ShardReport> reports, ClusterConfiguration backup) =>
-        LatestFirst(reports).Select(one => one.Members).Concat(reports.Select(one => one.Hosts))
-            .Append(LatestFirst(reports).Any() ? ClusterConfiguration.Empty : backup)
-            .SelectMany(one => one.Members.Values).DistinctBy(member => member.Node);
+    /// <param name="backup">The members in the backup. They count if all others have answered without a log.</param>
+    public static List<Member> HostsIn(IReadOnlyDictionary<NodeId, ShardReport> reports, ClusterConfiguration backup)
+    {
+        var logs = LatestFirst(reports.Values).Select(one => one.Members).ToList();
+        var hosts = logs.Concat(reports.Values.Select(one => one.Hosts)).SelectMany(one => one.Members.Values).ToList();
+        var asksBackup = logs.Count == 0 && hosts.TrueForAll(host => reports.ContainsKey(host.Node));
+        return [.. hosts.Concat(asksBackup ? backup.Members.Values : []).DistinctBy(member => member.Node)];
+    }
 
     /// <summary>Makes the plan.</summary>
     /// <param name="self">The node that restores the backup.</param>
@@ -48,11 +51,29 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
         if (Rivals(reports, known) is [_, ..] rivals)
             throw new InvalidDataException(
                 $"{string.Join(", ", rivals)} are a majority of another history of the shard, and would go on with it. "
-                + "Decide which side to keep, and stop the hosts of the other one");
+                + "Decide which side to keep, and delete the replicas of the other one. Or stop their hosts, and name "
+                + "them with --without");
         var byVote = known.Members.Values.Where(member => !without.Contains(member.Node))
             .Select(member => new Member(member.Node, member.Address, member.Priority))
             .ToLookup(member => known.IsVoter(member.Node));
         return new([.. byVote[true]], [.. byVote[false]]);
+    }
+
+    /// <summary>
+    /// Refuses a host without a log that only has the name of a member, such as the machine of a drill. Its restore
+    /// would empty the real members.
+    /// </summary>
+    /// <param name="self">The node that restores the backup.</param>
+    /// <param name="reports">The reports of this plan.</param>
+    /// <param name="isHere">Whether an address is that of this process.</param>
+    /// <exception cref="InvalidDataException">The members know this node at another address.</exception>
+    public void CheckAddress(NodeId self, IReadOnlyDictionary<NodeId, ShardReport> reports, Func<string, bool> isHere)
+    {
+        var address = Voters.First(member => member.Node == self).Address;
+        if (reports[self].LastIndex == 0 && LatestFirst(reports.Values).Any() && !isHere(address))
+            throw new InvalidDataException(
+                $"other hosts have the shard, and know {self} at {address}, which is not this process. If this is a "
+                + "drill, stop this host and restore the shard in its folder. Otherwise ask a host that has the shard");
     }
 
     /// <summary>Whether the members are still those of this plan. They can change until they have stopped.</summary>

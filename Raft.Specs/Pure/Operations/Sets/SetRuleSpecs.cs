@@ -161,8 +161,9 @@ public sealed class SetRuleSpecs
         var (e, own) = (new NodeId("e"), ClusterConfiguration.Of(new(D, "d:1"), new Member(new("e"), "e:1")));
         var empty = new ShardReport("", own) { Hosts = own };
         Dictionary<NodeId, ShardReport> reports = new() { [e] = empty, [D] = empty with { Hosts = Four } };
-        Assert.Equal([D, e, A, B, C], Asked(reports.Values, ClusterConfiguration.Empty));
-        Assert.Equal([D, e, A, B, C], Asked([empty], backup: Four));
+        Assert.Equal([D, e, A, B, C], Asked(reports, ClusterConfiguration.Empty));
+        Assert.Equal([D, e], Asked(new() { [e] = empty }, backup: Four));
+        Assert.Equal([D, e, A, B, C], Asked(new() { [e] = empty, [D] = empty }, backup: Four));
 
         reports[A] = reports[B] = reports[C] = ShardReport.Failed("it does not respond");
         Assert.Contains("may have the shard", Refusal());
@@ -171,7 +172,7 @@ public sealed class SetRuleSpecs
         reports[A] = reports[B] = reports[C] = empty;
         Assert.Equal([D, e], ShardRestorePlan.Of(e, reports, []).Voters.Select(member => member.Node));
 
-        static IEnumerable<NodeId> Asked(IReadOnlyCollection<ShardReport> all, ClusterConfiguration backup) =>
+        static IEnumerable<NodeId> Asked(Dictionary<NodeId, ShardReport> all, ClusterConfiguration backup) =>
             ShardRestorePlan.HostsIn(all, backup).Select(member => member.Node);
 
         string Refusal() => Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(e, reports, [])).Message;
@@ -185,6 +186,17 @@ public sealed class SetRuleSpecs
 
         Assert.True(plan.StillFits(reports.Values, []));
         Assert.False(plan.StillFits([.. reports.Values, new("", replaced, LastIndex: 12)], []));
+    }
+
+    [Fact]
+    public void An_empty_host_that_only_has_the_name_of_a_member_restores_nothing()
+    {
+        var reports = Reports();
+        reports[A] = new ShardReport("", ClusterConfiguration.Of(new Member(A, "spare:1")));
+        var plan = ShardRestorePlan.Of(A, reports, []);
+
+        plan.CheckAddress(A, reports, address => address == "a:1");
+        Assert.Throws<InvalidDataException>(() => plan.CheckAddress(A, reports, address => address == "spare:1"));
     }
 
     [Fact]
