@@ -51,8 +51,9 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
         if (Rivals(reports, known) is [_, ..] rivals)
             throw new InvalidDataException(
                 $"{string.Join(", ", rivals)} are a majority of another history of the shard, and would go on with it. "
-                + "Decide which side to keep, and delete the replicas of the other one. Or stop their hosts, and name "
-                + "them with --without");
+                + "If this is a drill, leave them alone: stop this host, and restore the shard in its folder. "
+                + "Otherwise decide which side to keep, and delete the replicas of the other one. Or stop their hosts, "
+                + "and name them with --without");
         var byVote = known.Members.Values.Where(member => !without.Contains(member.Node))
             .Select(member => new Member(member.Node, member.Address, member.Priority))
             .ToLookup(member => known.IsVoter(member.Node));
@@ -60,8 +61,8 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
     }
 
     /// <summary>
-    /// Refuses a host without a log that only has the name of a member, such as the machine of a drill. Its restore
-    /// would empty the real members.
+    /// Refuses a host that only has the name of a member, such as the machine of a drill. Its restore would empty the
+    /// real members.
     /// </summary>
     /// <param name="self">The node that restores the backup.</param>
     /// <param name="reports">The reports of this plan.</param>
@@ -70,10 +71,10 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
     public void CheckAddress(NodeId self, IReadOnlyDictionary<NodeId, ShardReport> reports, Func<string, bool> isHere)
     {
         var address = Voters.First(member => member.Node == self).Address;
-        if (reports[self].LastIndex == 0 && LatestFirst(reports.Values).Any() && !isHere(address))
+        if (Members.Any(member => member.Node != self) && LatestFirst(reports.Values).Any() && !isHere(address))
             throw new InvalidDataException(
                 $"other hosts have the shard, and know {self} at {address}, which is not this process. If this is a "
-                + "drill, stop this host and restore the shard in its folder. Otherwise ask a host that has the shard");
+                + "drill, stop this host and restore the shard in its folder. Otherwise ask another member");
     }
 
     /// <summary>Whether the members are still those of this plan. They can change until they have stopped.</summary>

@@ -188,11 +188,13 @@ public sealed class SetRuleSpecs
         Assert.False(plan.StillFits([.. reports.Values, new("", replaced, LastIndex: 12)], []));
     }
 
-    [Fact]
-    public void An_empty_host_that_only_has_the_name_of_a_member_restores_nothing()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void A_host_that_only_has_the_name_of_a_member_restores_nothing(long lastIndex)
     {
         var reports = Reports();
-        reports[A] = new ShardReport("", ClusterConfiguration.Of(new Member(A, "spare:1")));
+        reports[A] = new ShardReport("", ClusterConfiguration.Of(new Member(A, "spare:1")), lastIndex);
         var plan = ShardRestorePlan.Of(A, reports, []);
 
         plan.CheckAddress(A, reports, address => address == "a:1");
