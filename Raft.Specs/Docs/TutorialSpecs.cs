@@ -22,17 +22,21 @@ public sealed partial class TutorialSpecs : IDisposable
             .Text.Trim().Split(' ')[2..];
         await Install("Raft.Actors");
 
-        await _folder.Dotnet("new", "web");
-        await _folder.Dotnet("add", "package", "RaftAkka.Actors");
-        await _folder.Write("Program.cs", blocks.Single(block => block.Kind == "csharp").Text);
+        // The data is beside the project, so the project must not be the temporary folder itself.
+        var project = Directory.CreateDirectory(Path.Combine(_folder.Path, "Sum")).FullName;
+        Task<string> Dotnet(params string[] arguments) => PackedBuild.Dotnet(project, arguments);
 
-        Assert.Contains("The sum is 4", await _folder.Dotnet(["run", .. run]), StringComparison.Ordinal);
-        Assert.Contains("The sum is 8", await _folder.Dotnet(["run", "--no-build", .. run]), StringComparison.Ordinal);
+        await Dotnet("new", "web");
+        await Dotnet("add", "package", "RaftAkka.Actors");
+        await _folder.Write("Sum/Program.cs", blocks.Single(block => block.Kind == "csharp").Text);
+
+        Assert.Contains("The sum is 4", await Dotnet(["run", .. run]), StringComparison.Ordinal);
+        Assert.Contains("The sum is 8", await Dotnet(["run", "--no-build", .. run]), StringComparison.Ordinal);
     }
 
     [ShellTheory]
     [InlineData("Raft.Actors/docs/tutorial.md")]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task The_tutorial_works_as_written(string page)
     {
         await Install("Raft.Actors", "Raft.Actors/AspNetCore", "Raft.Specs/TestKit");
