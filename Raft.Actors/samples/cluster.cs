@@ -3,6 +3,7 @@
 #:property PublishAot=false
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
@@ -145,7 +146,7 @@ async Task<string?> IfLeads(string node)
         using var response = await http.GetAsync($"{UrlOf(node)}/health/leader");
         return response.IsSuccessStatusCode ? node : null;
     }
-    catch (Exception silent) when (silent is HttpRequestException or TaskCanceledException)
+    catch (Exception silent) when (silent is HttpRequestException or SocketException or TaskCanceledException)
     {
         return null;
     }

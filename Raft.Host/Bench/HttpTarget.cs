@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Raft.AspNetCore;
 using Raft.Host.Client;
 
@@ -88,10 +87,6 @@ public sealed class HttpTarget : IBenchTarget
                 || (request.Method == HttpMethod.Get && response.StatusCode == HttpStatusCode.NotFound)
                 ? new BenchResult(true)
                 : new BenchResult(false, $"status {(int)response.StatusCode}");
-        }
-        catch (SocketException broken)
-        {
-            return new BenchResult(false, broken.SocketErrorCode.ToString());
         }
         catch (HttpRequestException broken)
         {

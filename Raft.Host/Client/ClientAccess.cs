@@ -56,7 +56,7 @@ public sealed class ClientAccess
         if (_identity is { } identity)
             handler.SslOptions.ClientCertificateContext = SslStreamCertificateContext.Create(
                 identity.Certificate, identity.Between, offline: true);
-        var http = new HttpClient(new BalancerRetries(handler));
+        var http = new HttpClient(new BalancerRetries(new EarlyResets(handler)));
         if (_token is not null)
             http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", _token);
         return http;

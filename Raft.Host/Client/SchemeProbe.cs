@@ -24,7 +24,7 @@ internal static class SchemeProbe
             hasCertificate = certificate is not null;
             return false;
         };
-        using var http = new HttpClient(handler) { Timeout = TimeLimit };
+        using var http = new HttpClient(new EarlyResets(handler)) { Timeout = TimeLimit };
         try
         {
             using var answer = await http.GetAsync(other.Uri, cancel);

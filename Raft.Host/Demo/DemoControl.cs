@@ -36,7 +36,7 @@ internal sealed class DemoControl : IAsyncDisposable
 
     private readonly IReadOnlyList<DemoNode> _nodes;
     private readonly HashSet<string> _origins;
-    private readonly HttpClient _http = new() { Timeout = RequestTimeout };
+    private readonly HttpClient _http = new(new EarlyResets(new())) { Timeout = RequestTimeout };
     private readonly SemaphoreSlim _orders = new(1);
     private readonly CancellationTokenSource _ending = new();
     private readonly string _token = RandomNumberGenerator.GetHexString(32, lowercase: true);

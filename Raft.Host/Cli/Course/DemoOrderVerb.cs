@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Http.Json;
 using Raft.Host.Api;
+using Raft.Host.Client;
 using Raft.Host.Configuration;
 using Raft.Host.Demo;
 using Raft.Host.Live;
@@ -55,7 +56,7 @@ internal sealed class DemoOrderVerb : Verb
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         var (node, data) = (line.GetValue(_node)!, line.GetValue(_data)!);
-        using var http = new HttpClient { Timeout = RequestTimeout };
+        using var http = new HttpClient(new EarlyResets(new())) { Timeout = RequestTimeout };
         if (new DemoAddress(data).Read() is not var (access, origin))
             return NoDemo(line, data);
         using var order = new HttpRequestMessage(

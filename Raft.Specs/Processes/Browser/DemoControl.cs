@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Raft.Host.Api;
+using Raft.Host.Client;
 
 namespace Raft.Specs.Processes.Browser;
 
@@ -9,7 +10,7 @@ namespace Raft.Specs.Processes.Browser;
 /// </summary>
 internal sealed class DemoControl : IDisposable
 {
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = new(new EarlyResets(new()));
     private readonly IReadOnlyList<Uri> _nodes;
     private DemoAccess? _access;
 

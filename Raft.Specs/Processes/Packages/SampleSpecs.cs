@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Raft.Host.Client;
 using Raft.Specs.Host;
 using Raft.Specs.Tidy;
 
@@ -34,7 +35,7 @@ public sealed class SampleSpecs : IDisposable
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
 
     private readonly UserFolder _folder = new();
-    private readonly HttpClient _http = new() { Timeout = MaxWait };
+    private readonly HttpClient _http = new(new EarlyResets(new())) { Timeout = MaxWait };
     private readonly List<(int Http, int Raft)> _ports =
         [.. Enumerable.Range(0, Size).Select(_ => (FreePort.Next(), FreePort.Next()))];
 

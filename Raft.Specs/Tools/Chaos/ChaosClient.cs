@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Host.Api;
+using Raft.Host.Client;
 using Raft.Specs.Simulation.Linearizability;
 
 namespace Raft.Specs.Chaos;
@@ -27,13 +27,13 @@ internal sealed class ChaosClientState : IDisposable
 
     public HistoryLog History { get; } = new();
 
-    public HttpClient Http { get; } = new(new SocketsHttpHandler
+    public HttpClient Http { get; } = new(new EarlyResets(new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,
         AllowAutoRedirect = false,
         ConnectTimeout = TimeSpan.FromSeconds(1),
-    })
+    }))
     { Timeout = Timeout.InfiniteTimeSpan };
 
     public static string SharedKey(int number) =>
@@ -103,10 +103,6 @@ internal sealed class ChaosClient(string name, ChaosClientState desk, IReadOnlyL
         catch (HttpRequestException none) when (none.HttpRequestError == HttpRequestError.ConnectionError)
         {
             return (operation, Outcome.Fail);
-        }
-        catch (SocketException)
-        {
-            return (operation, Outcome.Fail);   // reset in the moment it was made, before anything was sent
         }
         catch (Exception broken) when (broken is HttpRequestException or OperationCanceledException or IOException)
         {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
+using Raft.Host.Client;
 using Raft.Host.Configuration;
 using Raft.Host.Course;
 using Raft.Host.Nodes;
@@ -19,7 +20,8 @@ internal sealed class StoreNode : PoweredNode
     public StoreNode(NodePlace place)
     {
         var port = FreePort.Next();
-        _http = new HttpClient { BaseAddress = new Uri(Url = $"http://127.0.0.1:{port}"), Timeout = 2 * Patience };
+        Url = $"http://127.0.0.1:{port}";
+        _http = new HttpClient(new EarlyResets(new())) { BaseAddress = new Uri(Url), Timeout = 2 * Patience };
         _running = Task.Run(async () =>
         {
             try
