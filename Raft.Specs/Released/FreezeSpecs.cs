@@ -26,6 +26,7 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
         await FrozenDataSpecs.AssertTheSamplesRead(folder);
         await FrozenMachineSpecs.AssertOpens(folder);
         await FrozenMachineSpecs.AssertTheDatedOneOpens(folder);
+        await FrozenMachineSpecs.AssertTheSetOpens(folder);
         await FrozenDataSpecs.AssertTheRestoredStoreContinues(folder);
         await FrozenJournalSpecs.AssertOpens(folder, systems);
         FrozenDataSpecs.AssertTheBackupOpens(folder);

@@ -5,7 +5,7 @@ namespace Raft.Specs.Released;
 
 /// <summary>
 /// Lets a build write the files that later versions must understand: examples of its formats, the listings of its API,
-/// its samples, logs with their results, and the data of the store, of a user's machine and of the journal.
+/// its samples, logs with their results, and the data of the store, of machines, of shards and of the journal.
 /// </summary>
 internal static class Freezer
 {
@@ -33,6 +33,7 @@ internal static class Freezer
         await RunSamples(build, folder, work);
         Type[] used = [typeof(Errands), typeof(Appointments), typeof(Scribe)];
         await ProductBuild.Run(build.Compile(Path.Combine(work, "writer"), typeof(FrozenWriter), used), folder);
+        await ProductBuild.Run(build.Compile(Path.Combine(work, "set"), typeof(FrozenSet), typeof(Tally)), folder);
 
         // Locks belong to a running node.
         foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))

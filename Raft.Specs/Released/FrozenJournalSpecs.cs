@@ -22,7 +22,10 @@ public sealed class FrozenJournalSpecs(JournalSystems systems) : IClassFixture<J
         var tagged = await the.All(the.Query<RaftReadJournal>().CurrentEventsByTag("red"));
 
         Assert.Equal(["2:in the file 3:in the log /3", "/1"], [await Text("a"), await Text("gone")]);
-        Assert.Equal(["2 in the file", "4 in the log"], tagged.Select(one => $"{one.Offset} {one.Event}"));
+        // From 0.5.0 on, which also has a set of shards, a forgotten event has used an offset.
+        var offset = Directory.Exists(Path.Combine(frozen, FrozenSet.Folder)) ? 5 : 4;
+        Assert.Equal(["2 in the file", $"{offset} in the log"], tagged.Select(one => $"{one.Offset} {one.Event}"));
+        Assert.Equal(["/0", "/0"], [await Text("forgotten in the file"), await Text("forgotten in the log")]);
         Assert.Equal(600_000, Assert.IsType<byte[]>(await the.Load("a")).Length);
         Assert.Equal("state", await the.Load("gone"));
         await the.Write("gone", 2, "later");

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors;
+using Raft.Actors.Client;
 using Raft.Specs.Processes;
 using static Raft.Specs.Released.Errands;
 
@@ -19,8 +20,31 @@ public sealed class FrozenMachineSpecs
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public Task Pending_timers_ring_and_open_effects_run_with_their_ids_and_nothing_else_does(string version) =>
-        AssertOpens(Release.Of(version).Folder);
+    public async Task Pending_timers_ring_and_open_effects_run_with_their_ids_and_nothing_else_does(string version)
+    {
+        var frozen = Release.Of(version).Folder;
+        await AssertOpens(frozen);
+        // From 0.5.0 on, there is also a set of shards.
+        if (Directory.Exists(Path.Combine(frozen, FrozenSet.Folder)))
+            await AssertTheSetOpens(frozen);
+    }
+
+    internal static async Task AssertTheSetOpens(string frozen)
+    {
+        using var folder = TempFolder.Create("frozen");
+        Folders.Copy(Path.Combine(frozen, FrozenSet.Folder), folder);
+        await using var set = await FrozenSet.Start<Tally.InCents>(folder);
+        await using var file = File.OpenRead(Path.Combine(frozen, FrozenSet.BackupFile));
+        var backup = SetBackup.Open(file);
+
+        for (var shard = 1; shard <= 2; shard++)
+        {
+            Assert.Equal(101 * shard, await set.Client<Tally.InCents>(shard).Send(new Tally.InCents.AddCents(0)));
+            Assert.Equal([$"timer {shard}"], await set.Failures(shard));
+            using var part = backup.Read(backup.Parts[shard - 1]);
+            Assert.Equal($"{FrozenSet.Name}-{shard}", Backup.GroupOf(part.Snapshot));
+        }
+    }
 
     internal static async Task AssertTheDatedOneOpens(string frozen)
     {

@@ -135,10 +135,18 @@ internal static class FrozenWriter
         await Do(kept, "deleted", new Tagged("in the file", red));
         await Do(gone, "deleted");
         await Do(kept, new Scribe.Save(new byte[600_000]), new Scribe.Delete(1));
+        await WriteAndForget("forgotten in the file");
         await TakeSnapshot(RaftPersistence.Get(system).Client);
         await Do(kept, new Tagged("in the log", red));
         await Do(gone, new Scribe.Save("state"), new Scribe.Delete(1));
+        await WriteAndForget("forgotten in the log");
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+
+        async Task WriteAndForget(string id)
+        {
+            await Do(Scribe.In(system, id), new Tagged(id, red), new Scribe.Save(id));
+            await RaftPersistence.Get(system).Forget(id);
+        }
 
         static async Task Do(IActorRef actor, params object[] messages)
         {
