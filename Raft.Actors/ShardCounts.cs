@@ -58,6 +58,8 @@ internal sealed class ShardCounts(ActorSystem system)
 
     private async Task Check(ShardPlace shard, NodeSettings settings)
     {
+        StoredNodes.Of(system.Settings.Config, settings)
+            ?.RequireJournal(RaftNode.NameOnDisk(shard.Group, settings.Node));
         var number = new StoredShardCount(system, settings, shard.Name);
         var stored = await number.Read().ConfigureAwait(false);
         if (stored == shard.Count)

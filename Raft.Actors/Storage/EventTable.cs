@@ -57,6 +57,9 @@ internal sealed class EventTable : IDisposable
     private readonly int _pageBytes;
     private sqlite3_stmt? _insert;              // ADO.NET would need the payload in an array of its own
 
+    /// <summary>The path of the database, without links.</summary>
+    public string File => _file.DataSource;
+
     /// <summary>Opens the journal's file.</summary>
     /// <param name="system">The actor system that serializes the events.</param>
     /// <param name="config">The settings of the plug-in.</param>

@@ -9,10 +9,11 @@ namespace Raft.Actors.Storage;
 internal static class NativeFiles
 {
     // errno. EWOULDBLOCK and ENOTSUP differ between Linux and the BSDs.
-    private const int Interrupted = 4, NoAccess = 13, Invalid = 22, NoSuchControl = 25;
+    private const int NoEntry = 2, Interrupted = 4, NoAccess = 13, NoFolder = 20, Invalid = 22, NoSuchControl = 25;
     private static readonly int WouldBlock = OperatingSystem.IsLinux() ? 11 : 35;
     private static readonly int NotSupported = OperatingSystem.IsLinux() ? 95 : 45;
 
+    private const int CurrentFolder = -100, StatusWords = 64;   // AT_FDCWD, and the size of struct statx
     private const int FullSync = 51;                            // F_FULLFSYNC
     private const int ExclusiveNow = 2 | 4;                     // LOCK_EX | LOCK_NB
     private const int SharingViolation = unchecked((int)0x80070020);
@@ -81,7 +82,7 @@ internal static class NativeFiles
     /// </summary>
     public static void CopyRights(string from, FileStream to)
     {
-        const int CurrentFolder = -100, UserAndGroup = 0x18, StatusWords = 64, User = 5, Group = 6;
+        const int UserAndGroup = 0x18, User = 5, Group = 6;
         if (OperatingSystem.IsWindows())
             return;
         try
@@ -98,6 +99,35 @@ internal static class NativeFiles
 
         if (File.GetUnixFileMode(from) is var mode && mode != File.GetUnixFileMode(to.SafeFileHandle))
             File.SetUnixFileMode(to.SafeFileHandle, mode);
+    }
+
+    /// <summary>
+    /// The device and the inode of a file, or null if there is none. It follows links, and does not open the file,
+    /// because closing it would release SQLite's locks. Without <c>statx</c>, all files have the same identity.
+    /// </summary>
+    public static UInt128? IdentityOf(string path)
+    {
+        const int WantsInode = 0x100, Inode = 8, Device = 34;
+        try
+        {
+            var status = new uint[StatusWords];
+            var name = Encoding.UTF8.GetBytes(path + '\0');
+            var error = !OperatingSystem.IsLinux() ? NotSupported
+                : ErrorOf(() => Status(CurrentFolder, name, 0, WantsInode, status));
+            if (error is NoEntry or NoFolder)
+                return null;
+            if (error == 0)
+                return new UInt128(PairAt(Device), PairAt(Inode));
+
+            ulong PairAt(int word) => ((ulong)status[word + 1] << 32) | status[word];
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // musl has statx since 1.2.5.
+        }
+
+        var file = new FileInfo(path);
+        return (file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true))!.Exists ? 1 : null;
     }
 
     private static void Sync(SafeFileHandle file, string path)
@@ -148,7 +178,7 @@ internal static class NativeFiles
     [DllImport("libc", EntryPoint = "flock", SetLastError = true)]
     private static extern int Lock(int file, int operation);
 
-    [DllImport("libc", EntryPoint = "statx")]
+    [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
     private static extern int Status(int folder, byte[] path, int flags, uint wanted, [Out] uint[] status);
 
     [DllImport("libc", EntryPoint = "fchown")]

@@ -21,6 +21,7 @@ internal sealed class NodeLock : IDisposable
     private readonly string _journal;
     private readonly ActorSystem _system;
     private NodeLock? _ofTarget;
+    private OpenedFile? _opened;
     private string? _node;
     private int _isDisposed;
 
@@ -43,6 +44,7 @@ internal sealed class NodeLock : IDisposable
             return null;
         try
         {
+            StoredNodes.Of(system.Settings.Config, settings)?.RequireJournal(node);
             return Take(system, journal, node);
         }
         catch (ConfigurationException refused)
@@ -78,14 +80,19 @@ internal sealed class NodeLock : IDisposable
         }
     }
 
-    /// <summary>Returns work for another thread that keeps other processes out, even if the holder stops.</summary>
+    /// <summary>
+    /// Returns work for another thread that keeps other processes out, even if the holder stops. It fails if the folder
+    /// has been replaced since the first such work, because the lock does not cover the files that it would find.
+    /// </summary>
     public Action Holding(Action work)
     {
         _uses.AddCount();
+        var journal = _opened ??= new OpenedFile(_journal);
         return () =>
         {
             try
             {
+                journal.Verify();
                 work();
             }
             finally

@@ -12,6 +12,12 @@ namespace Raft.Actors.Storage;
 /// <param name="Selection">The end of the query for the records of one node that can show its history.</param>
 internal sealed record RecordTable(string File, string Name, string Selection)
 {
+    /// <summary>
+    /// Selects all rows of the node <c>@0</c>. The ids of its mark and of its images continue with a slash, and 0 is
+    /// the next character.
+    /// </summary>
+    public const string IsOfNode = "persistence_id = @0 OR (persistence_id > @0 || '/' AND persistence_id < @0 || '0')";
+
     private const int BusySeconds = 5;
 
     public static RecordTable OfEvents(string file, Config plugin) => new(
@@ -24,7 +30,7 @@ internal sealed record RecordTable(string File, string Name, string Selection)
     /// <exception cref="SqliteException">The file cannot be read.</exception>
     public Reader? Open()
     {
-        if (!System.IO.File.Exists(File))
+        if (!OpenedFile.Exists(File))
             return null;
         var settings = new SqliteConnectionStringBuilder
         {
@@ -109,6 +115,14 @@ internal sealed record RecordTable(string File, string Name, string Selection)
 
         /// <summary>The changes of a node's members that an operator has forced.</summary>
         public IEnumerable<RaftEvent> Recoveries(string id) => Select(id, "manifest = 'RF'");
+
+        /// <summary>The size of all records of a node.</summary>
+        public long BytesOf(string id)
+        {
+            using var sum = connection.Prepare(
+                $"SELECT IFNULL(SUM(LENGTH(payload)), 0) FROM \"{table.Name}\" WHERE {IsOfNode}", 1);
+            return (long)sum.With(id).ExecuteScalar()!;
+        }
 
         public void Dispose() => connection.Dispose();
 

@@ -33,6 +33,7 @@ public sealed class SqliteJournal : ActorBase
     private readonly Queue<ReplayMessages> _replays = new();
     private NodeLock? _lock;
     private EventTable? _events;
+    private OpenedFile? _opened, _openedLog;
     private bool _checkpointFails;
 
     /// <summary>Creates the journal. The first request opens the file.</summary>
@@ -90,7 +91,11 @@ public sealed class SqliteJournal : ActorBase
                     + "data: use a local disk", file);
         }
 
-        return new EventTable(Context.System, _config);
+        _opened?.Verify();
+        var events = new EventTable(Context.System, _config);
+        if (SqliteFile.FullPathOf(_config, Section) is { } path)
+            (_opened, _openedLog) = (new(path), new(events.File + "-wal"));
+        return events;
     }
 
     private static bool IsRemote(string file)
@@ -158,6 +163,8 @@ public sealed class SqliteJournal : ActorBase
         try
         {
             Events.Commit();
+            _opened?.Verify();
+            _openedLog?.Verify();
             // Before the answers, so that a dispatcher does not let their receivers wait for this thread.
             if (Events.NeedsCheckpoint)
                 Self.Tell(CheckpointDue.Instance);

@@ -116,6 +116,7 @@ public sealed partial class SqliteSnapshotStore
                     DurableFile.Copy(file + ending, aside + ending);
             }
 
+            _opened = null;
             Replace(file, [.. rows.OfType<SnapshotRow>(), .. ReadableMarks(file)]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)

@@ -38,6 +38,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     private readonly Config _config;
     private readonly SharedMarks _marks = SharedMarks.Of(Context.Self);
     private SqliteConnection? _file;
+    private OpenedFile? _opened;
     private TableNames? _names;
 
     /// <summary>Creates the store. The first request opens the file.</summary>
@@ -48,9 +49,11 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     {
         get
         {
+            _opened?.Verify();
             if (_file is not null)
                 return _file;
             _file = SqliteFile.Open(_config, Section, Names.In(Create), LogBytes);
+            _opened = SqliteFile.FullPathOf(_config, Section) is { } path ? new(path) : null;
             Review();
             return _file;
         }

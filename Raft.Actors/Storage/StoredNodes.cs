@@ -87,6 +87,40 @@ internal sealed class StoredNodes
             .Where(one => one.Id == StoredNode.IdOf(group, node)).Select(one => one with { Misplaced = place });
     }
 
+    /// <summary>
+    /// Keeps a node from starting without its journal, which may be on a disk that is not mounted yet. It would take
+    /// its last entries for lost, and if all voters do so, they go on without them. Call this before anything opens the
+    /// journal, because that creates it.
+    /// </summary>
+    /// <exception cref="ConfigurationException">The file is missing, and the node has a snapshot or a mark.</exception>
+    public void RequireJournal(string id)
+    {
+        if (!IsComplete || OpenedFile.Exists(_tables[^1].File))
+            return;
+        try
+        {
+            if (RecordBytesOf(id) == 0)
+                return;
+        }
+        catch (SqliteException)
+        {
+            // Unreadable snapshots are no sign of a new node either.
+        }
+
+        throw new ConfigurationException(
+            $"{_tables[^1].File} is missing, although {_tables[0].File} has data of {id}. If the journal is on another "
+            + "disk, mount that first. If it is lost, move the data folder aside, and add the node again with an empty "
+            + "one");
+    }
+
+    /// <summary>The size of a node's records in the databases.</summary>
+    /// <exception cref="SqliteException">A database cannot be read.</exception>
+    public long RecordBytesOf(string id) => _tables.Sum(table =>
+    {
+        using var reader = table.Open();
+        return reader?.BytesOf(id) ?? 0;
+    });
+
     /// <summary>Records that a restore begins, before it writes anything else.</summary>
     public void BeginRestore(string id, NodeId node) =>
         DurableFile.Write(MarkerOf(id), Encoding.UTF8.GetBytes(node.Value));

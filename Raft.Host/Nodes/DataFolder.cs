@@ -115,8 +115,10 @@ public sealed class DataFolder : IDisposable
         try
         {
             // SQLite gives its other files the permissions of the database.
-            foreach (var file in new[] { folder.Journal, folder.Snapshots })
-                DurableFile.Create(file);
+            // A journal that is missing beside snapshots must stay so, for the node to notice.
+            if (OpenedFile.Exists(folder.Journal) || new FileInfo(folder.Snapshots) is not { Exists: true, Length: > 0 })
+                DurableFile.Create(folder.Journal);
+            DurableFile.Create(folder.Snapshots);
             return folder;
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)

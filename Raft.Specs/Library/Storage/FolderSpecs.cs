@@ -143,6 +143,57 @@ public sealed class FolderSpecs : IAsyncLifetime
         Assert.Contains("journal.db-wal is damaged", await _node.ReasonOfEnd());
     }
 
+    [UnixFact]
+    public async Task A_node_does_not_start_while_the_disk_of_its_journal_is_not_mounted()
+    {
+        var target = Path.Combine(_folder, "journal.db");
+        File.CreateSymbolicLink(_node.Journal, target);
+        await Fill(hasSnapshot: true);
+        File.Move(target, target + ".unmounted");
+
+        DataFolder.Open(Own).Dispose();
+        _node.Start();
+        Assert.Contains("journal.db is missing, although", await _node.ReasonOfEnd());
+        await _node.Stop();
+
+        File.Move(target + ".unmounted", target);       // fails if the node has created the file
+        _node.Start();
+        Assert.Equal("1", await _node.Get("x"));
+    }
+
+    [UnixTheory]
+    [InlineData("")]
+    [InlineData("-wal")]
+    public async Task A_node_whose_journal_is_deleted_acknowledges_no_more_writes(string ending)
+    {
+        _node.Start();
+        await _node.Set("x", "1");
+
+        File.Delete(_node.Journal + ending);
+
+        Assert.IsNotType<CommandAnswer.Committed>(
+            await _node.Group.Client.Execute(Node.KeyValues.Put("x", "2"), TimeSpan.FromSeconds(5)));
+        Assert.Contains($"journal.db{ending} has been deleted", await _node.ReasonOfEnd());
+    }
+
+    [UnixTheory]
+    [InlineData(10)]
+    [InlineData(600_000)]
+    public async Task A_snapshot_writes_nothing_to_a_volume_that_is_mounted_over_its_folder(int stateBytes)
+    {
+        _node.Start();
+        await _node.Set("x", new string('a', stateBytes));
+        Directory.Move(Own, Path.Combine(_folder, "hidden"));
+        Directory.CreateDirectory(Own);
+
+        // The node tries a failed snapshot again, so no answer comes.
+        var answer = await _node.Group.Client.Order(TakeSnapshot.Instance, TimeSpan.FromSeconds(1));
+        await _node.Stop();
+
+        Assert.IsNotType<CommandAnswer.Committed>(answer);
+        Assert.Empty(Directory.GetFileSystemEntries(Own));
+    }
+
     private async Task Fill(bool hasSnapshot)
     {
         _node.Start();
