@@ -83,11 +83,15 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     }
 
     /// <summary>
-    /// A node that is not a member of the group and has not answered for <c>dead-server</c>, or null.
+    /// A silent address that no member of the group has, or null. It gets <c>dead-server</c> to answer, unless its node
+    /// has moved: while an address is unreachable, Akka.Cluster admits no process at an address that it has known.
     /// </summary>
     private string? Lost(NodeStatus own) => ClusterMembers.Nodes.FirstOrDefault(
-        n => n.Unanswered * settings.Interval >= settings.DeadServer
+        n => (n.Unanswered * settings.Interval >= settings.DeadServer || (n.Unanswered > 1 && HasMoved(n, own)))
             && own.Configuration.Members.Values.All(member => member.Place != n.Address))?.Address;
+
+    private bool HasMoved(ClusterNode former, NodeStatus own) => former.Name is { } name
+        && own.Configuration.Members.TryGetValue(name, out var member) && ClusterMembers.At(member.Place)?.Name == name;
 
     /// <summary>
     /// The possible decisions, the most urgent first. A decision without an order has the reason for waiting.

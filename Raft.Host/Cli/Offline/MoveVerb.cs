@@ -53,6 +53,12 @@ internal sealed class MoveVerb : Verb
                 }.ToJsonString()
                 : $"{plan.Name} finds the members at "
                     + string.Join(", ", moved.Members.Values.Select(member => $"{member.Node}={member.Address}")));
+            if (line.GetValue(_members) is null
+                && known.Members.Keys.Except(members.Select(one => one.Node)).ToList() is [_, ..] unlisted)
+                WriteError(
+                    line,
+                    $"the addresses of {string.Join(", ", unlisted)} have not changed, because raft.members does not "
+                    + "list them. If they have moved too, repeat the command with --members");
             if (moved.Members.Count > 1)
                 WriteError(line, "do the same on every other node before you start one");
             return ExitCode.Done;

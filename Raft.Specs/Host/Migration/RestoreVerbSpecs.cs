@@ -153,6 +153,16 @@ public sealed class RestoreVerbSpecs : IDisposable
         Assert.Contains("node-2=127.0.0.1:9012", moved.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_move_names_the_members_that_its_settings_do_not_list()
+    {
+        await Restore(Path.Combine(Released, "backup.raft"), "--members", "node-1=127.0.0.1:9001,far=127.0.0.1:9009");
+
+        var moved = await Cli.Run("move", "--config", Config, "--data", Data);
+
+        Assert.Contains("the addresses of far have not changed", moved.Error, StringComparison.Ordinal);
+    }
+
     private Task<Cli> Restore(string file, params string[] more) =>
         Cli.Run(["restore", file, "--config", Config, "--data", Data, .. more]);
 

@@ -50,6 +50,17 @@ public sealed class AutopilotDecisionSpecs
     }
 
     [Fact]
+    public void The_former_address_of_a_member_that_has_moved_is_downed_as_soon_as_it_is_silent()
+    {
+        var before = AutopilotGroup.Leading(_nodes[..3], voters: 3, _ => 0) with { Node = _nodes[2].Name };
+        _driver.ClusterMembers.Update("former:1", "", isUp: true);
+        _driver.ClusterMembers.RecordAnswer("former:1", before);
+
+        Assert.Null(RunAutopilot(answering: 3, silentMs: 0).Lost);
+        Assert.Equal("former:1", RunAutopilot(answering: 3, silentMs: 0).Lost);
+    }
+
+    [Fact]
     public void The_metrics_show_the_state_and_the_commands_of_autopilot()
     {
         using var text = new MetricsText(NodeMetrics.MeterName);
