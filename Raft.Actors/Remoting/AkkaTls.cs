@@ -39,34 +39,46 @@ internal static class AkkaTls
         }
     }
 
-    /// <summary>The certificate that a system shows its peers; none without TLS, or if only Akka finds it.</summary>
+    /// <summary>The certificate that a system shows its peers, and its CA; none if only Akka finds it.</summary>
     public static IReadOnlyList<NodeCertificate> CertificatesOf(ActorSystem system)
     {
         var tcp = system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp");
         if (tcp?.GetBoolean("enable-ssl") != true || system.Settings.Setup.Get<PeerHandshake>().HasValue)
             return [];
-        if (system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true } setup)
-            return [Describe(setup.Value.Certificate)];
         try
         {
-            using var own = Load(tcp.GetConfig("ssl.certificate"), out _);
-            return [Describe(own)];
+            if (system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true } setup)
+                return ChainOf(setup.Value.Certificate, []);
+            using var own = Load(tcp.GetConfig("ssl.certificate"), out var between);
+            return ChainOf(own, between);
         }
         catch (Exception unknown) when (unknown is ConfigurationException or CryptographicException or IOException)
         {
             return [];
         }
-
-        static NodeCertificate Describe(X509Certificate2 own) => new("peers", own.NotAfter.ToUniversalTime())
-        {
-            Start = own.NotBefore.ToUniversalTime(),
-            Advice = $"Replace the certificate of {Section}, and restart one process at a time.",
-        };
     }
 
     /// <summary>Whether the settings search a store or a folder for the certificate, which only Akka can do.</summary>
     public static bool Searches(Config? certificate) => certificate is not null
         && (certificate.GetBoolean("use-thumbprint-over-file") || certificate.GetString("common-name", "").Length > 0);
+
+    /// <summary>A certificate, and the one that expires first among the known CAs above it.</summary>
+    private static List<NodeCertificate> ChainOf(X509Certificate2 own, X509Certificate2Collection between)
+    {
+        using var chain = new X509Chain();
+        chain.ChainPolicy.ExtraStore.AddRange(between);
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.DisableCertificateDownloads = true;
+        chain.Build(own);                       // only the peers decide whether they trust it
+        var above = chain.ChainElements.Skip(1).Select(one => one.Certificate).MinBy(one => one.NotAfter);
+        return above is null ? [Describe("peers", own)] : [Describe("peers", own), Describe("authority", above)];
+
+        static NodeCertificate Describe(string use, X509Certificate2 one) => new(use, one.NotAfter.ToUniversalTime())
+        {
+            Start = one.NotBefore.ToUniversalTime(),
+            Advice = $"Replace the certificate of {Section}, and restart one process at a time.",
+        };
+    }
 
     private static X509Certificate2 Load(Config certificate, out X509Certificate2Collection between)
     {
