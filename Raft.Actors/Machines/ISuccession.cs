@@ -90,15 +90,19 @@ public sealed record RaftVersions(
     internal static ReadOnlyMemory<byte> Query { get; } = new[] { Mark };
 
     /// <summary>The state of the upgrade, and the next step.</summary>
-    public override string ToString() => FormattableString.Invariant($"Version {Active} is active.") + (
+    public override string ToString() => Describe(coversAll: true);
+
+    /// <summary>The same for one of several shards, which cannot speak for the others.</summary>
+    internal string Describe(bool coversAll) => FormattableString.Invariant($"Version {Active} is active.") + (
         Newest > Active && NotUpgraded.Count > 0
             ? FormattableString.Invariant(
                 $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
         : Oldest < Active
             ? $" Keep the previous class: {string.Join(", ", WithOlderData)} may still have its data."
-        : Active > 1 ? " No member needs an earlier class, so you can delete it."
-        : "");
+        : Active == 1 ? ""
+        : coversAll ? " No member needs an earlier class, so you can delete it."
+        : " This shard needs no earlier class, but keep it until no other shard does.");
 
     internal static bool IsQuery(ReadOnlyMemory<byte> query) => query.Span is [Mark];
 

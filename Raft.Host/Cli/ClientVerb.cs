@@ -56,6 +56,9 @@ internal abstract class ClientVerb : Verb
     /// <summary>Whether it also works on all shards of a set.</summary>
     protected virtual bool IsForSets => false;
 
+    /// <summary>Whether it sends its request for a set to the first shard, which carries it out on all.</summary>
+    protected virtual bool AsksFirstShard => false;
+
     /// <summary>The set that <c>--group</c> names, or null.</summary>
     protected EmbeddedSet? Set { get; private set; }
 
@@ -86,8 +89,14 @@ internal abstract class ClientVerb : Verb
 
     protected bool WantsJson(ParseResult line) => line.GetValue(_json);
 
-    protected ClusterClient Cluster(ParseResult line) =>
-        new(_embedded?.Nodes ?? Nodes(line), TimeoutOf(line), _access.Read(line)) { IsEmbedded = IsEmbedded };
+    /// <param name="line">The command line.</param>
+    /// <param name="longest">The longest time limit that the verb's route accepts, if it is not the usual one.</param>
+    protected ClusterClient Cluster(ParseResult line, TimeSpan? longest = null) =>
+        new(_embedded?.Nodes ?? Nodes(line), TimeoutOf(line), _access.Read(line))
+        {
+            IsEmbedded = IsEmbedded,
+            MaxRequestTimeout = longest,
+        };
 
     /// <summary>A client for the routes of an application's group, which the paths of its members lack.</summary>
     protected ClusterClient MachineGroup(ParseResult line) => _embedded is { } group
@@ -132,6 +141,12 @@ internal abstract class ClientVerb : Verb
             return null;
         // The exact name of a group wins, so a set is looked for only after an application has denied the group.
         Set = why.Status == HttpStatusCode.BadRequest ? await EmbeddedSet.Find(client, roots, name, cancel) : null;
+        if (Set is not null && AsksFirstShard)
+        {
+            (_embedded, why) = await EmbeddedGroup.Find(client, roots, $"{name}-1", cancel);
+            return why is null ? null : Fail(line, why);
+        }
+
         return Set is null ? Fail(line, why)
             : IsForSets ? null
             : throw new UsageException(
@@ -159,9 +174,10 @@ internal abstract class ClientVerb : Verb
     }
 
     /// <summary>How long to try. A request to a set covers several shards, so its default is longer.</summary>
-    protected TimeSpan TimeoutOf(ParseResult line) => Set is not null && line.GetResult(_timeout)?.Implicit != false
-        ? TimeSpan.FromSeconds(30)
-        : TimeoutOf(line.GetValue(_timeout)!);
+    protected TimeSpan TimeoutOf(ParseResult line) =>
+        Set is not null && IsForSets && line.GetResult(_timeout)?.Implicit != false
+            ? TimeSpan.FromSeconds(30)
+            : TimeoutOf(line.GetValue(_timeout)!);
 
     /// <summary>Reads a value of <c>--timeout</c>.</summary>
     internal static TimeSpan TimeoutOf(string text) => Durations.TryParse(text, out var timeout)

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 using Raft.Actors.Configuration;
 using Raft.Actors.Remoting;
 using Raft.Host.Api;
@@ -48,7 +47,7 @@ public sealed class ClusterClient : IDisposable
     private static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(200);
 
     // The default of raft.host.http.max-request-timeout: a node refuses a request that asks for more.
-    private static readonly TimeSpan MaxRequestTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan UsualMaxTimeout = TimeSpan.FromSeconds(60);
 
     private readonly HttpClient _http;
     private readonly IReadOnlyList<Uri> _nodes;
@@ -78,6 +77,9 @@ public sealed class ClusterClient : IDisposable
 
     /// <summary>Whether the addresses are paths of an application: see <see cref="EmbeddedGroup"/>.</summary>
     internal bool IsEmbedded { get; init; }
+
+    /// <summary>The longest time limit that this client's routes accept, or null for the usual one.</summary>
+    internal TimeSpan? MaxRequestTimeout { get; init; }
 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
@@ -185,7 +187,7 @@ public sealed class ClusterClient : IDisposable
                 return (null, HttpAnswer.Of(answer, start[..length], _ => false));
             }
         }
-        catch (Exception broken) when (broken is HttpRequestException or SocketException or IOException)
+        catch (Exception broken) when (broken is HttpRequestException or IOException)
         {
             return (null, null);
         }
@@ -313,11 +315,6 @@ public sealed class ClusterClient : IDisposable
         {
             return null;
         }
-        catch (SocketException)
-        {
-            // The library does not report a connection that is reset at its start: nothing was sent yet.
-            return null;
-        }
         catch (HttpRequestException)
         {
             return HttpAnswer.Unknown($"{request.RequestUri!.Authority} closed the connection before it responded");
@@ -376,8 +373,8 @@ public sealed class ClusterClient : IDisposable
     private Uri Target(Uri node, string path, TimeSpan left)
     {
         var limit = left > Margin * 2 ? left - Margin : left / 2;
-        if (limit > MaxRequestTimeout)
-            limit = MaxRequestTimeout;
+        if ((MaxRequestTimeout ?? UsualMaxTimeout) is var longest && limit > longest)
+            limit = longest;
         var query = $"{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}timeout={Durations.Text(limit)}";
         // Unchanged: a key such as ".." must not be resolved like a folder.
         var unchanged = new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true };

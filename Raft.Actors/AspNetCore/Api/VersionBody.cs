@@ -7,7 +7,7 @@ namespace Raft.AspNetCore;
 /// <param name="NotUpgraded">The members that lack the newest version.</param>
 /// <param name="WithOlderData">The members without a known snapshot of the active version.</param>
 /// <param name="Summary">All of this in sentences, with the next step.</param>
-/// <param name="Shards">The number of shards; absent if the group is no shard.</param>
+/// <param name="Shards">The number of shards, if all of this holds for a whole set.</param>
 internal sealed record VersionBody(
     int Active, int Newest, int Oldest, IReadOnlyList<string> NotUpgraded, IReadOnlyList<string> WithOlderData,
     string Summary, int? Shards = null);

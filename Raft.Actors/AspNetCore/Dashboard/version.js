@@ -1,5 +1,5 @@
 // The versions of a state machine that has a successor, and the buttons that rehearse and activate it. For a shard they
-// cover all shards.
+// cover all shards, if the process has them.
 
 import { el, setText } from "./dom.js";
 import { read } from "./list.js";
@@ -27,8 +27,10 @@ export class Version {
 
   async #poll() {
     for (;;) {
-      if (!document.hidden)
-        this.#show(await read("v1/version?shards=all"));
+      if (!document.hidden) {
+        const all = await read("v1/version?shards=all");
+        this.#show(all.status === 409 ? await read("v1/version") : all);
+      }
       await new Promise((done) => setTimeout(done, INTERVAL_MS));
     }
   }
@@ -54,7 +56,7 @@ export class Version {
     this.#busy = true;
     this.#show(this.versions);
     setText(this.outcome, "The leader converts the state…");
-    const answer = await read(`v1/version/${newest}/activate?shards=all&dryRun=${dryRun}`, { method: "POST" });
+    const answer = await read(`v1/version/${newest}/activate?${shards ? "shards=all&" : ""}dryRun=${dryRun}`, { method: "POST" });
     this.#busy = false;
     this.#show(answer.summary ? answer : this.versions);
     setText(this.outcome, answer.detail ?? (dryRun ? "The conversion works. Nothing has changed." : ""));

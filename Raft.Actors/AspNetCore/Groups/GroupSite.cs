@@ -20,6 +20,9 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
     /// <summary>Has the same time limits as the store by default.</summary>
     public static readonly RequestReader Reader = new(TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(60));
 
+    /// <summary>The longest time limit for a request that may convert or copy a whole state.</summary>
+    public static readonly TimeSpan LongestTask = TimeSpan.FromHours(24);
+
     /// <summary>The application checks a user only when a request begins, so the page must connect again.</summary>
     private static readonly TimeSpan LongestStream = TimeSpan.FromMinutes(1);
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Client;
+using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
@@ -8,14 +9,14 @@ namespace Raft.AspNetCore;
 
 /// <summary>
 /// The versions of a <c>RaftMachine</c>, and their activation. With <c>shards=all</c>, a request to one shard covers
-/// all shards with its name.
+/// all shards with its name, and is refused by a process that lacks some of them.
 /// </summary>
 internal sealed class VersionApi(ProcessGroups groups)
 {
     public const string Path = "/v1/version", ActivationPath = Path + "/{version}/activate";
 
     /// <summary>A large state takes minutes, and shards follow one another.</summary>
-    private static readonly RequestReader Slow = new(TimeSpan.FromMinutes(10), TimeSpan.FromHours(24));
+    private static readonly RequestReader Slow = new(TimeSpan.FromMinutes(10), GroupSite.LongestTask);
 
     public async Task Get(GroupSite site, HttpContext context)
     {
@@ -56,9 +57,18 @@ internal sealed class VersionApi(ProcessGroups groups)
             return;
         }
 
-        var clients = shards is null || shard is null ? [site.Group.Client] : groups.All()
-            .Where(one => one.Link.Shard?.Name == shard.Name).OrderBy(one => one.Link.Shard!.Index)
-            .Select(one => one.Client);
+        var set = shards is null ? null : shard;
+        List<string> names = set is null ? [] : [.. ShardPlace.All(set.Name, set.Count).Select(one => one.Group)];
+        if (names.FindAll(name => groups.Find(name) is null) is [_, ..] missing)
+        {
+            await Problems.Conflict(
+                context,
+                $"This process lacks {ShardPlace.Names(missing)}, so it cannot answer for the whole set. Ask a process "
+                + "that has all shards, or take them one by one.");
+            return;
+        }
+
+        var clients = set is null ? [site.Group.Client] : names.Select(name => groups.Find(name)!.Client);
         var ofQuery = timeout < MachineClient.DefaultTimeout ? timeout : MachineClient.DefaultTimeout;
         var calls = new VersionCalls(_ => Task.FromResult(clients), ofQuery);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
@@ -67,9 +77,12 @@ internal sealed class VersionApi(ProcessGroups groups)
         {
             await first(calls, limit.Token);
             var versions = await calls.Versions(context.RequestAborted);
+            var summary = set is null && shard is { Count: > 1 }
+                ? $"{shard.Group}, one of {shard.Count} shards: {versions.Describe(coversAll: false)}"
+                : versions.ToString();
             var body = new VersionBody(
                 versions.Active, versions.Newest, versions.Oldest, NamesOf(versions.NotUpgraded),
-                NamesOf(versions.WithOlderData), versions.ToString(), shard?.Count);
+                NamesOf(versions.WithOlderData), summary, set?.Count);
             await context.Response.WriteAsJsonAsync(body, AdminJson.Bodies.VersionBody);
         }
         catch (CommandFailedException failed)

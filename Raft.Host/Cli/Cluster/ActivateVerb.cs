@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Raft.AspNetCore;
 using Raft.Host.Client;
 using Raft.Host.Configuration;
@@ -18,11 +19,6 @@ internal sealed class ActivateVerb : ClientVerb
         Description = "Only let the leader try the conversion. Nothing changes, and no command waits",
     };
 
-    private readonly Option<bool> _allShards = new("--all-shards")
-    {
-        Description = "Also the other shards of the group. All are rehearsed before the first is activated",
-    };
-
     public ActivateVerb()
         : base(
             "activate",
@@ -33,28 +29,33 @@ internal sealed class ActivateVerb : ClientVerb
     {
         Add(_version);
         Add(_dryRun);
-        Add(_allShards);
     }
 
     protected override bool IsForAnyGroup => true;
 
+    protected override bool AsksFirstShard => true;
+
     protected override string DefaultTimeout => "10m";
 
     /// <summary>The versions in sentences; null without a leader, and if the machine has had no successor.</summary>
-    public static async Task<string?> Summary(ClusterClient cluster, ClusterView view, CancellationToken cancel) =>
-        view.Nodes.FirstOrDefault(node => node.Status?.Role == "leader") is { } leader
-        && await cluster.Ask(leader.Address, HttpMethod.Get, "/v1/version?shards=all", cancel) is { Ok: true } answer
-        && answer.Read(AdminJson.Bodies.VersionBody) is { Newest: > 1 } versions
-            ? versions.Summary
-            : null;
+    public static async Task<string?> Summary(ClusterClient cluster, ClusterView view, CancellationToken cancel)
+    {
+        if (view.Nodes.FirstOrDefault(node => node.Status?.Role == "leader") is not { } leader)
+            return null;
+        var answer = await cluster.Ask(leader.Address, HttpMethod.Get, "/v1/version?shards=all", cancel);
+        // The process has only some shards.
+        if (answer.Status == HttpStatusCode.Conflict)
+            answer = await cluster.Ask(leader.Address, HttpMethod.Get, "/v1/version", cancel);
+        return answer.Ok && answer.Read(AdminJson.Bodies.VersionBody) is { Newest: > 1 } body ? body.Summary : null;
+    }
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         if (!IsEmbedded)
             throw new UsageException("--group is missing: only the RaftMachine of an application has versions");
-        using var cluster = Cluster(line);
+        using var cluster = Cluster(line, GroupSite.LongestTask);
         var (version, isDry) = (line.GetValue(_version), line.GetValue(_dryRun));
-        var query = $"dryRun={(isDry ? "true" : "false")}{(line.GetValue(_allShards) ? "&shards=all" : "")}";
+        var query = $"dryRun={(isDry ? "true" : "false")}{(Set is null ? "" : "&shards=all")}";
         var path = FormattableString.Invariant($"/v1/version/{version}/activate?{query}");
         var answer = await cluster.Write(HttpMethod.Post, path, null, null, cancel);
         return Report(line, answer, output => output.WriteLine(

@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Specs.Embedding.Admin;
@@ -25,14 +26,19 @@ public sealed class OperatorSpecs
         var billing = shop[0].GetRequiredService<IRaftClient<V3.Billing>>();
         Assert.False(await billing.IsActive(3));
 
-        var failed = await Run(shop, "activate", "3", "--all-shards");
+        var failed = await RunOn("billing", shop, "activate", "3");
         Assert.True(failed.Code == 1 && failed.Error.Contains("a bug", StringComparison.Ordinal), failed.Error);
         Assert.Equal(
             "The conversion works. Version 2 is active. Version 3 can be activated.\n",
-            (await Run(shop, "activate", "3", "--dry-run")).Output);
+            (await RunOn("billing", shop, "activate", "3", "--dry-run")).Output);
         Assert.Contains("Version 3 can be activated", (await Run(shop, "status")).Error, StringComparison.Ordinal);
 
-        Assert.StartsWith("Version 3 is active.", (await Run(shop, "activate", "3")).Output, StringComparison.Ordinal);
+        var one = await Wait.For(
+            "the first shard has its snapshot", () => Run(shop, "activate", "3"),
+            result => !result.Output.Contains("Keep the previous class", StringComparison.Ordinal));
+        Assert.Equal(
+            "billing-1, one of 2 shards: Version 3 is active. This shard needs no earlier class, but keep it until no "
+            + "other shard does.\n", one.Output);
         Assert.False(await billing.IsActive(3));
         await billing.Activate(3);
         Assert.True(await billing.IsActive(3));
@@ -43,6 +49,20 @@ public sealed class OperatorSpecs
             using var answer = await shop.Send("POST", $"/groups/billing-1/v1/version/{path}");
             Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
         }
+    }
+
+    [Fact]
+    public async Task A_process_with_only_some_shards_does_not_answer_for_the_set()
+    {
+        await using var shop = await new ShopCluster().Start();
+        var orders = shop.Group(0);
+        RaftGroups.Get(orders.System).StartShard("billing", 1, 3, orders.Settings, () => new V2.Billing(new(), false));
+
+        var refused = await RunOn("billing", shop, "activate", "2");
+
+        Assert.True(refused.Code == 1, refused.Output + refused.Error);
+        Assert.Contains("lacks billing-2, billing-3", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("billing-1, one of 3 shards: Version 2", (await Run(shop, "status")).Error);
     }
 
     /// <summary>An application with the third release, and two shards with subscriptions of version 2.</summary>
@@ -76,6 +96,8 @@ public sealed class OperatorSpecs
         }
     }
 
-    private static Task<Cli> Run(ShopCluster shop, params string[] arguments) =>
-        Cli.Run([.. arguments, "--nodes", shop.Root(), "--group", "billing-1", "--token", "admin"]);
+    private static Task<Cli> Run(ShopCluster shop, params string[] arguments) => RunOn("billing-1", shop, arguments);
+
+    private static Task<Cli> RunOn(string group, ShopCluster shop, params string[] arguments) =>
+        Cli.Run([.. arguments, "--nodes", shop.Root(), "--group", group, "--token", "admin"]);
 }
