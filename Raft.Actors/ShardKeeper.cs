@@ -55,13 +55,13 @@ internal sealed class ShardKeeper
     {
         if (_latest(order.Group) is not { StartAgain: not null } shard || shard.Settings.Node != order.To
             || shard.Settings.ClusterId != order.ClusterId)
-            return ShardReport.Failed(ShardReport.NoNode);
+            return ShardReport.NoNode;
         if (StoredNodes.Of(_system.Settings.Config, shard.Settings) is not { IsComplete: true } folder)
             return ShardReport.Failed("only the library's own plug-ins can set the data of one shard aside");
         if (order.Step == ShardStep.Check && shard.Link.Members is null && !shard.Stopped.IsCompleted)
             return ShardReport.Failed("it is still reading its disk, so try again when it has started");
         if (!_busy.TryAdd(order.Group, true))
-            return ShardReport.Failed(ShardReport.Busy);
+            return ShardReport.Busy;
         try
         {
             if (order.Step == ShardStep.Stop)
@@ -76,12 +76,14 @@ internal sealed class ShardKeeper
             var members = stored is { Members.IsEmpty: false } known
                 ? known
                 : MembersLike(shard.Own.Neighbours, order.To, shard.Link.Shard!.Index);
-            // An address from the log of a shard is more recent than one from the settings.
-            var hosts = shard.Own.Known.SelectMany(one => one.Members.Values).Reverse().DistinctBy(one => one.Node);
+            var serving = RaftGroups.Get(_system).ShardsOf(shard.Link.Shard!.Name)
+                .Where(one => one.Link.Serving.IsReady && !one.Stopped.IsCompleted);
             return new ShardReport("", members, last, aside)
             {
                 LastTerm = shard.Link.LastTerm,
-                Hosts = ClusterConfiguration.Of(hosts),
+                // An address from the log of a shard is more recent than one from the settings.
+                Hosts = Union(shard.Own.Known.Reverse()),
+                Current = Union(serving.Select(one => one.Link.Members ?? ClusterConfiguration.Empty)),
             };
         }
         catch (Exception failure)
@@ -97,10 +99,14 @@ internal sealed class ShardKeeper
 
     private static string IdOf(RaftGroup shard) => StoredNode.IdOf(shard.Name, shard.Settings.Node);
 
+    private static ClusterConfiguration Union(IEnumerable<ClusterConfiguration> all) =>
+        ClusterConfiguration.Of(all.SelectMany(one => one.Members.Values).DistinctBy(one => one.Node));
+
     private async Task<string> Do(ShardStep step, RaftGroup shard, StoredNodes folder)
     {
         switch (step)
         {
+            case ShardStep.Check: ReplicaCopy.CheckSpace(folder, IdOf(shard)); break;
             case ShardStep.Stop: await Stop(shard).ConfigureAwait(false); break;
             case ShardStep.SetAside: return await SetAside(shard, folder).ConfigureAwait(false);
             case ShardStep.Start: shard.StartAgain!(); break;

@@ -28,23 +28,22 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     private OfflineNode OwnDisk => new(shard.System, shard.Name, shard.Settings);
 
     /// <summary>Checks the backup and asks the members. This changes nothing.</summary>
+    /// <param name="backup">The backup.</param>
+    /// <param name="again">Whether the shard may go back to a backup from which it has been restored before.</param>
     /// <exception cref="InvalidDataException">The restore must not begin.</exception>
-    public async Task<ShardRestorePlan> Plan(Backup backup)
+    public async Task<ShardRestorePlan> Plan(Backup backup, bool again)
     {
         if (SetBackup.Misfit(backup.Snapshot, shard.Link.Shard!) is { } why)
             throw new InvalidDataException(why);
         if (backup.ClusterId != shard.Settings.ClusterId)
             throw new InvalidDataException(
                 $"the backup has the cluster id {backup.ClusterId}, and the shard has {shard.Settings.ClusterId}");
-        Dictionary<NodeId, ShardReport> reports = [];
-        for (List<Member> asked = [new(Self, NewMembers.NoAddress)]; asked.Count > 0;)
-        {
-            foreach (var (node, report) in await Ask(asked, ShardStep.Check).ConfigureAwait(false))
-                reports[node] = report;
-            asked = [.. ShardRestorePlan.HostsIn(reports, backup.Configuration)
-                .Where(member => !reports.ContainsKey(member.Node))];
-        }
-
+        var reports = await AskAllHosts(backup.Configuration).ConfigureAwait(false);
+        if (!again && ShardRestorePlan.IsDone(backup.Snapshot.Snapshot, reports.Values))
+            throw new InvalidDataException(
+                $"{shard.Name} has already been restored from this backup, and may have acknowledged writes since. If "
+                + "that restore seemed to fail, check its members with raft status. To go back to the backup once "
+                + "more and lose those writes, add --again");
         var plan = ShardRestorePlan.Of(Self, reports, without);
         plan.CheckAddress(Self, reports, address => Address.Parse(RemotePeers.RootOf(address, Here)) == Here);
         var now = DateTimeOffset.UtcNow;
@@ -82,6 +81,22 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         return emptied.Where(one => one.Value.Folder.Length > 0).ToDictionary(one => one.Key, one => one.Value.Folder);
     }
 
+    /// <summary>Each report can name more hosts, or a more recent address of one that was asked before.</summary>
+    private async Task<Dictionary<NodeId, ShardReport>> AskAllHosts(ClusterConfiguration backup)
+    {
+        Dictionary<NodeId, ShardReport> reports = [];
+        HashSet<(NodeId, string)> tried = [];
+        for (List<Member> asked = [new(Self, NewMembers.NoAddress)]; asked.Count > 0;)
+        {
+            foreach (var (node, report) in await Ask(asked, ShardStep.Check).ConfigureAwait(false))
+                reports[node] = report;
+            asked = [.. ShardRestorePlan.HostsIn(Self, reports, backup)
+                .Where(host => host.Node != Self && tried.Add((host.Node, host.Address)))];
+        }
+
+        return reports;
+    }
+
     private static async Task AwaitMembers(RaftGroup restored, ShardRestorePlan plan, TimeSpan timeout)
     {
         var (members, begun) = (restored.Client.Members, restored.Time.GetTimestamp());
@@ -95,7 +110,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
                     throw new IOException($"the backup is restored on {restored.Settings.Node}, but {reason}");
                 if (restored.Time.GetElapsedTime(begun) >= timeout)
                     throw new IOException(
-                        $"the backup is restored on {restored.Settings.Node}, but {member.Node} has not joined it yet. "
+                        $"the backup is restored on {restored.Settings.Node}, but not all members have joined it yet. "
                         + "A large state takes longer. Follow it with raft status, and then add any learners again");
                 await Task.Delay(Pause, restored.Time).ConfigureAwait(false);
             }
@@ -147,7 +162,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
             // A copy may take long, but only while its host says that it is at work.
             while (step == ShardStep.SetAside && !await Arrives(answer).ConfigureAwait(false))
             {
-                if ((await Ask(member, ShardStep.Check).ConfigureAwait(false)).Problem != ShardReport.Busy
+                if ((await Ask(member, ShardStep.Check).ConfigureAwait(false)).Refusal != ShardRefusal.Busy
                     && !await Arrives(answer).ConfigureAwait(false))
                     return ShardReport.Failed($"its process at {member.Address} has ended or does not respond");
             }

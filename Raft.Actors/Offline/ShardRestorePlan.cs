@@ -15,16 +15,30 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
     /// <summary>All members that stop, set their data aside, and start again.</summary>
     public IEnumerable<Member> Members => Voters.Concat(Learners);
 
-    /// <summary>All hosts that these reports name, each with its address in the latest log that has it.</summary>
+    /// <summary>
+    /// All hosts that these reports name. A shard without a leader cannot record a new address, so an address comes
+    /// from the shards that serve on this host, or else from the latest log that has it.
+    /// </summary>
+    /// <param name="self">The node that restores the backup.</param>
     /// <param name="reports">The reports so far.</param>
     /// <param name="backup">The members in the backup. They count if all others have answered without a log.</param>
-    public static List<Member> HostsIn(IReadOnlyDictionary<NodeId, ShardReport> reports, ClusterConfiguration backup)
+    public static List<Member> HostsIn(
+        NodeId self, IReadOnlyDictionary<NodeId, ShardReport> reports, ClusterConfiguration backup)
     {
         var logs = LatestFirst(reports.Values).Select(one => one.Members).ToList();
-        var hosts = logs.Concat(reports.Values.Select(one => one.Hosts)).SelectMany(one => one.Members.Values).ToList();
+        var hosts = logs.Prepend(reports[self].Current).Concat(reports.Values.Select(one => one.Hosts))
+            .SelectMany(one => one.Members.Values).ToList();
         var asksBackup = logs.Count == 0 && hosts.TrueForAll(host => reports.ContainsKey(host.Node));
         return [.. hosts.Concat(asksBackup ? backup.Members.Values : []).DistinctBy(member => member.Node)];
     }
+
+    /// <summary>
+    /// Whether the shard has been restored from this backup before, and has had a leader since. It may then have
+    /// acknowledged writes, although the command that restored it has reported no success.
+    /// </summary>
+    public static bool IsDone(SnapshotHeader backup, IEnumerable<ShardReport> reports) =>
+        LatestFirst(reports).FirstOrDefault() is { Members: var now } latest && latest.LastTerm > backup.Term
+        && now.Epoch == RecoveryEvents.EpochOf(backup, [.. now.Voters.Select(node => now.Members[node])]);
 
     /// <summary>Makes the plan.</summary>
     /// <param name="self">The node that restores the backup.</param>
@@ -47,34 +61,42 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
                 $"{string.Join(", ", without)} are a majority, which could go on with the old data. If they are gone, "
                 + "stop the hosts and use raft recover or raft restore on the whole set");
         foreach (var (node, report) in reports)
-            CheckHost(node, report.Problem, known.IsMember(node), without.Contains(node));
+            CheckHost(node, report, known.IsMember(node), without.Contains(node));
         if (Rivals(reports, known) is [_, ..] rivals)
             throw new InvalidDataException(
                 $"{string.Join(", ", rivals)} are a majority of another history of the shard, and would go on with it. "
                 + "If this is a drill, leave them alone: stop this host, and restore the shard in its folder. "
                 + "Otherwise decide which side to keep, and delete the replicas of the other one. Or stop their hosts, "
                 + "and name them with --without");
+        var addresses = HostsIn(self, reports, known).ToDictionary(host => host.Node, host => host.Address);
         var byVote = known.Members.Values.Where(member => !without.Contains(member.Node))
-            .Select(member => new Member(member.Node, member.Address, member.Priority))
+            .Select(member => new Member(
+                member.Node, addresses.GetValueOrDefault(member.Node, member.Address), member.Priority))
             .ToLookup(member => known.IsVoter(member.Node));
         return new([.. byVote[true]], [.. byVote[false]]);
     }
 
     /// <summary>
     /// Refuses a host that only has the name of a member, such as the machine of a drill. Its restore would empty the
-    /// real members.
+    /// real members, so each of them must know this node at the address of this process.
     /// </summary>
     /// <param name="self">The node that restores the backup.</param>
     /// <param name="reports">The reports of this plan.</param>
     /// <param name="isHere">Whether an address is that of this process.</param>
-    /// <exception cref="InvalidDataException">The members know this node at another address.</exception>
+    /// <exception cref="InvalidDataException">A member knows this node at another address.</exception>
     public void CheckAddress(NodeId self, IReadOnlyDictionary<NodeId, ShardReport> reports, Func<string, bool> isHere)
     {
-        var address = Voters.First(member => member.Node == self).Address;
-        if (Members.Any(member => member.Node != self) && LatestFirst(reports.Values).Any() && !isHere(address))
-            throw new InvalidDataException(
-                $"other hosts have the shard, and know {self} at {address}, which is not this process. If this is a "
-                + "drill, stop this host and restore the shard in its folder. Otherwise ask another member");
+        foreach (var node in Members.Select(member => member.Node).Where(node => node != self))
+        {
+            // An empty host has only its settings, which may be outdated, and it has nothing to lose.
+            var report = reports[node];
+            var known = report.Current.IsMember(self) || report.LastIndex == 0 ? report.Current : report.Members;
+            if (known.Members.GetValueOrDefault(self)?.Address is { } address && !isHere(address))
+                throw new InvalidDataException(
+                    $"{node} knows {self} at {address}, which is not this process. If this is a drill, stop this host "
+                    + "and restore the shard in its folder. If this host has moved, give the set its new address "
+                    + "with raft add, or with raft move if no shard has a leader");
+        }
     }
 
     /// <summary>Whether the members are still those of this plan. They can change until they have stopped.</summary>
@@ -94,12 +116,13 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
             && 2 * voters.Count(outside.Contains) > voters.Count);
     }
 
-    private static void CheckHost(NodeId node, string problem, bool isMember, bool isGivenUp)
+    private static void CheckHost(NodeId node, ShardReport report, bool isMember, bool isGivenUp)
     {
+        var problem = report.Problem;
         // If it leads, it would claim the emptied members for the old history.
         if (isGivenUp && isMember && problem.Length == 0)
             throw new InvalidDataException($"{node} is not gone: it responds. Stop its host, or let it take part");
-        if (!isGivenUp && problem.Length > 0 && (isMember || problem != ShardReport.NoNode))
+        if (!isGivenUp && problem.Length > 0 && (isMember || report.Refusal != ShardRefusal.NoNode))
             throw new InvalidDataException(
                 $"{node} {(isMember ? "cannot take part" : "may have the shard")}: {problem}. Only if it is gone for "
                 + $"good, restore the shard without it (--without {node})");

@@ -27,6 +27,19 @@ internal enum ShardStep
 /// <param name="Restore">A random number that tells two restores of the shard apart.</param>
 internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, ShardStep Step, long Restore);
 
+/// <summary>The failures of a step that the restoring host tells apart.</summary>
+internal enum ShardRefusal
+{
+    /// <summary>None, or any other.</summary>
+    Other,
+
+    /// <summary>The process does not run the shard under the name in the order.</summary>
+    NoNode,
+
+    /// <summary>The host has not finished the last order.</summary>
+    Busy,
+}
+
 /// <summary>The answer to a <see cref="ShardOrder"/>.</summary>
 /// <param name="Problem">Why the step has failed, or an empty text.</param>
 /// <param name="Members">The members that the replica has known last, or else those that it would expect.</param>
@@ -34,17 +47,25 @@ internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, Sha
 /// <param name="Folder">The folder in which it has set data aside in this step, or an empty text.</param>
 internal sealed record ShardReport(string Problem, ClusterConfiguration Members, long LastIndex = 0, string Folder = "")
 {
-    /// <summary>The problem of a process that does not run the shard under the name in the order.</summary>
-    public const string NoNode = "the process at its address has no such node of the shard";
+    /// <summary>The report of a process that does not run the shard under the name in the order.</summary>
+    public static ShardReport NoNode =>
+        Failed("the process at its address has no such node of the shard") with { Refusal = ShardRefusal.NoNode };
 
-    /// <summary>The problem of a host that has not finished the last order.</summary>
-    public const string Busy = "it still carries out an earlier step of a restore";
+    /// <summary>The report of a host that has not finished the last order.</summary>
+    public static ShardReport Busy =>
+        Failed("it still carries out an earlier step of a restore") with { Refusal = ShardRefusal.Busy };
+
+    /// <summary>The kind of the problem.</summary>
+    public ShardRefusal Refusal { get; init; }
 
     /// <summary>The term of the last entry in its log.</summary>
     public long LastTerm { get; init; }
 
     /// <summary>All hosts of the set that this one knows, from its settings and from its other shards.</summary>
     public ClusterConfiguration Hosts { get; init; } = ClusterConfiguration.Empty;
+
+    /// <summary>The members of the shards that serve on this host. Their addresses are up to date.</summary>
+    public ClusterConfiguration Current { get; init; } = ClusterConfiguration.Empty;
 
     /// <summary>The report of a step that has failed.</summary>
     public static ShardReport Failed(string problem) => new(problem, ClusterConfiguration.Empty);

@@ -9,6 +9,8 @@ namespace Raft.Actors.Storage;
 /// </summary>
 internal static class ReplicaCopy
 {
+    private const long SpareBytes = 16 << 20;
+
     /// <summary>Makes the copy durable. It gets its name only when it is whole.</summary>
     /// <param name="source">The files of the replica's plug-ins.</param>
     /// <param name="owner">The replica's persistence id.</param>
@@ -21,21 +23,48 @@ internal static class ReplicaCopy
         var (part, whole) = (Path.Combine(place, owner + DurableFile.Unfinished), Path.Combine(place, name));
         DurableFile.MakeFolder(place);
         DurableFile.DeleteFolder(part);
-        DurableFile.MakeFolder(part);
-        foreach (var database in source.Files)
+        try
         {
-            var copy = Path.Combine(part, Path.GetFileName(database));
-            using (var target = SqliteFile.Open(plugin, SqliteJournal.Section, "SELECT 1", file: copy))
-                CopyRows(database, owner, target);
-            foreach (var kind in ReplicaEraser.Places)
-            {
-                if (Path.Combine($"{database}-{kind}", owner) is var folder && Directory.Exists(folder))
-                    DurableFile.CopyFolder(folder, Path.Combine($"{copy}-{kind}", owner));
-            }
+            DurableFile.MakeFolder(part);
+            foreach (var database in source.Files)
+                Copy(database, owner, plugin, Path.Combine(part, Path.GetFileName(database)));
+            DurableFile.MoveFolder(part, whole);
+            return whole;
         }
+        finally
+        {
+            // A part that has filled the disk would stop the other nodes.
+            DurableFile.DeleteFolder(part);
+        }
+    }
 
-        DurableFile.MoveFolder(part, whole);
-        return whole;
+    /// <summary>Checks that the copy fits on the disk, and leaves room for the nodes that go on.</summary>
+    /// <param name="source">The files of the replica's plug-ins.</param>
+    /// <param name="owner">The replica's persistence id.</param>
+    /// <param name="freeBytes">The free space, or null to ask the disk.</param>
+    /// <exception cref="IOException">It does not fit.</exception>
+    public static void CheckSpace(StoredNodes source, string owner, long? freeBytes = null)
+    {
+        var needed = SpareBytes + source.RecordBytesOf(owner) + source.Files
+            .SelectMany(database => ReplicaEraser.Places, (database, kind) => Path.Combine($"{database}-{kind}", owner))
+            .Where(Directory.Exists)
+            .SelectMany(folder => new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories))
+            .Sum(file => file.Exists ? file.Length : 0);
+        if ((freeBytes ?? new DriveInfo(source.Folder).AvailableFreeSpace) is var free && free < needed)
+            throw new IOException(
+                $"a copy of the shard needs about {needed >> 20} MiB in {source.Folder}, and {free >> 20} MiB are "
+                + "free. Make room first");
+    }
+
+    private static void Copy(string database, string owner, Config plugin, string copy)
+    {
+        using (var target = SqliteFile.Open(plugin, SqliteJournal.Section, "SELECT 1", file: copy))
+            CopyRows(database, owner, target);
+        foreach (var kind in ReplicaEraser.Places)
+        {
+            if (Path.Combine($"{database}-{kind}", owner) is var folder && Directory.Exists(folder))
+                DurableFile.CopyFolder(folder, Path.Combine($"{copy}-{kind}", owner));
+        }
     }
 
     private static void CopyRows(string database, string owner, SqliteConnection target)
@@ -45,13 +74,8 @@ internal static class ReplicaCopy
         foreach (var (table, definition) in TablesOf(target))
         {
             target.Run(definition);
-            // The ids of the replica's mark and of its images continue with a slash, and 0 is the next character.
             using var copy = target.Prepare(
-                $"""
-                INSERT INTO main."{table}" SELECT * FROM source."{table}"
-                WHERE persistence_id = @0 OR (persistence_id > @0 || '/' AND persistence_id < @0 || '0')
-                """,
-                1);
+                $"INSERT INTO main.\"{table}\" SELECT * FROM source.\"{table}\" WHERE {RecordTable.IsOfNode}", 1);
             copy.With(owner).ExecuteNonQuery();
         }
 

@@ -68,7 +68,8 @@ class SetCard {
       form("Remove", (values) => this.#remove(values), field("Host to remove", "node", required)),
       form("Restore this shard", (values) => this.#restore(values),
         field("Number of a shard", "shard", { ...required, type: "number", min: 1, max: this.shards }),
-        field("Backup of the shard or of the set", "file", { ...required, type: "file" })));
+        field("Backup of the shard or of the set", "file", { ...required, type: "file" }),
+        field("Again, if it was restored from this backup before", "again", { type: "checkbox" })));
   }
 
   /** An order returns null if the user has declined, or else an answer with a summary or a problem with a detail. */
@@ -95,11 +96,11 @@ class SetCard {
       : read(`${this.path}/members/${encodeURIComponent(node)}?timeout=60s`, { method: "DELETE" });
   }
 
-  async #restore({ shard, file }) {
+  async #restore({ shard, file, again }) {
     const group = `${this.name}-${Number(shard)}`;
     if (!confirm(`Restore ${group} from ${file.name}? It loses all writes after that backup.`))
       return null;
-    const answer = await read(`groups/${encodeURIComponent(group)}/v1/restore`, { method: "POST", body: file });
+    const answer = await read(`groups/${encodeURIComponent(group)}/v1/restore?again=${Boolean(again)}`, { method: "POST", body: file });
     return answer.setAside ? { summary: `${group} is restored up to ${answer.index}. Its former data is in the folder set-aside of each host.` } : answer;
   }
 

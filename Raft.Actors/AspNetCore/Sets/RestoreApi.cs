@@ -16,18 +16,18 @@ internal static class RestoreApi
 
     private const long MostBytes = 1L << 40;
 
-    private static readonly RequestReader Slow = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(24));
+    private static readonly RequestReader Slow = new(TimeSpan.FromMinutes(1), GroupSite.LongestTask);
 
     public static async Task Serve(GroupSite site, HttpContext context)
     {
-        if (await Slow.Timeout(context, "dryRun", "without") is not { } timeout)
+        if (await Slow.Timeout(context, "dryRun", "again", "without") is not { } timeout)
             return;
         var (shard, target) = (site.Group, RequestReader.Target(context));
         var without = target["without"]?.Split(',') ?? [];
         if (shard.Link.Shard is null)
             await Problems.BadRequest(context, $"The group {shard.Name} is no shard. Stop it, and restore it then.");
-        else if (target["dryRun"] is not (null or "true" or "false") || !without.All(NodeId.IsValid))
-            await Problems.BadRequest(context, "dryRun must be true or false, and without a list of members.");
+        else if (!IsFlag(target["dryRun"]) || !IsFlag(target["again"]) || !without.All(NodeId.IsValid))
+            await Problems.BadRequest(context, "dryRun and again must be true or false, and without a list of nodes.");
         else if (context.Request.ContentLength is not (> 0 and <= MostBytes))
             await Problems.BadRequest(context, "The body must be a backup of at most 1 TiB, with a Content-Length.");
         else if (shard.Link.Members is { Members.IsEmpty: false } known && !known.IsVoter(site.Self))
@@ -36,6 +36,8 @@ internal static class RestoreApi
             await Restore(shard, context, new(shard, [.. without.Select(name => new NodeId(name))]), timeout);
     }
 
+    private static bool IsFlag(string? value) => value is null or "true" or "false";
+
     private static async Task Restore(RaftGroup shard, HttpContext context, ShardRestore restore, TimeSpan timeout)
     {
         var hasBegun = false;
@@ -43,7 +45,7 @@ internal static class RestoreApi
         {
             await using var file = await Receive(shard, context);
             using var backup = Open(file, shard.Name);
-            var plan = await restore.Plan(backup);
+            var plan = await restore.Plan(backup, RequestReader.Target(context)["again"] == "true");
             hasBegun = RequestReader.Target(context)["dryRun"] != "true";
             // A client that leaves must not leave the shard stopped, so nothing cancels this.
             var done = hasBegun ? await restore.Run(backup, plan, timeout) : null;

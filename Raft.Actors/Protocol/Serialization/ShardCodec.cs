@@ -49,12 +49,15 @@ internal static class ShardCodec
         to.Text(4, report.Folder);
         LogCodec.Write(to, 5, report.Hosts);
         to.Number(6, report.LastTerm);
+        to.Number(7, (int)report.Refusal);
+        LogCodec.Write(to, 8, report.Current);
     }
 
     private static ShardReport ReadReport(WireReader from)
     {
         var (problem, members, lastIndex, folder) = ("", ClusterConfiguration.Empty, 0L, "");
-        var (hosts, lastTerm) = (ClusterConfiguration.Empty, 0L);
+        var (hosts, current) = (ClusterConfiguration.Empty, ClusterConfiguration.Empty);
+        var (lastTerm, refusal) = (0L, ShardRefusal.Other);
         while (from.Next())
         {
             switch (from.Field)
@@ -65,10 +68,18 @@ internal static class ShardCodec
                 case 4: folder = from.Text(); break;
                 case 5: hosts = LogCodec.ReadConfiguration(from.Message()); break;
                 case 6: lastTerm = from.Number(); break;
+                case 7: refusal = (ShardRefusal)from.SmallNumber(); break;
+                case 8: current = LogCodec.ReadConfiguration(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new ShardReport(problem, members, lastIndex, folder) { Hosts = hosts, LastTerm = lastTerm };
+        return new ShardReport(problem, members, lastIndex, folder)
+        {
+            Hosts = hosts,
+            LastTerm = lastTerm,
+            Refusal = refusal,
+            Current = current,
+        };
     }
 }

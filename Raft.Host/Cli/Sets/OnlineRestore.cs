@@ -26,6 +26,11 @@ internal sealed class OnlineRestore
         HelpName = "NODE,…",
     };
 
+    private readonly Option<bool> _again = new("--again")
+    {
+        Description = "With --nodes: also if the shard has been restored from this backup before",
+    };
+
     private readonly Option<string> _timeout = new("--timeout")
     {
         Description = "With --nodes: time limit for the whole restore",
@@ -38,7 +43,7 @@ internal sealed class OnlineRestore
 
     public void AddTo(Verb verb)
     {
-        foreach (var option in new Option[] { _nodes, _without, _timeout, _yes })
+        foreach (var option in new Option[] { _nodes, _without, _again, _timeout, _yes })
             verb.Add(option);
         _access.AddTo(verb);
     }
@@ -64,12 +69,14 @@ internal sealed class OnlineRestore
         using var client = new ClusterClient(roots, ClientVerb.TimeoutOf(line.GetValue(_timeout)!), _access.Read(line))
         {
             IsEmbedded = true,
+            MaxRequestTimeout = GroupSite.LongestTask,
         };
         if (await EmbeddedGroup.Find(client, roots, group!, default) is (_, { } unknown))
             return Fail(line, unknown);
         if (!isDry)
             Confirm(line, group!, backup.Index);
         var path = $"/groups/{group}/v1/restore?dryRun={(isDry ? "true" : "false")}"
+            + (line.GetValue(_again) ? "&again=true" : "")
             + (line.GetValue(_without) is { } gone ? $"&without={Uri.EscapeDataString(gone)}" : "");
         HttpAnswer answer = null!;
         foreach (var root in roots)

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Raft.Actors;
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Embedding.Admin;
@@ -61,7 +63,9 @@ public sealed class SetCommandSpecs
             (string)done["setAside"]!["n1"]!);
         Assert.Contains("100", former.Output);
         await bank.Deposit(1, host: 1);
-        await bank.Online(0, restore);
+        Assert.Contains("has already been restored from this backup", (await bank.Online(2, restore)).Error);
+        Assert.Equal(6, await bank.Balance(1, host: 1));
+        await bank.Online(0, [.. restore, "--again"]);
         Assert.Equal((long[])[106, 5, 106], await bank.Balances(host: 1));
     }
 
@@ -94,6 +98,29 @@ public sealed class SetCommandSpecs
             return (await RaftGroups.Get(shard.System).Keeper
                 .Serve(new(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, step, restoreNumber))).Problem;
         }
+    }
+
+    [Fact]
+    public async Task A_copy_that_would_fill_the_disk_is_refused_and_a_failed_one_leaves_nothing()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0);
+        await bank.Deposit(5);
+        var shard = bank.Groups(0)[1];
+        await shard.Stop();
+        var (all, id) = (shard.System.Settings.Config, StoredNode.IdOf(shard.Name, shard.Settings.Node));
+        var folder = StoredNodes.Of(all, shard.Settings)!;
+        var state = Directory.CreateDirectory(Path.Combine($"{folder.Files.First()}-state", id)).FullName;
+        await File.WriteAllBytesAsync(Path.Combine(state, "large"), new byte[4 << 20]);
+
+        ReplicaCopy.CheckSpace(folder, id, freeBytes: 21 << 20);
+        var refusal = Assert.Throws<IOException>(() => ReplicaCopy.CheckSpace(folder, id, freeBytes: 20 << 20));
+        Assert.StartsWith("a copy of the shard needs about 20 MiB", refusal.Message);
+
+        var place = Directory.CreateDirectory(Path.Combine(folder.Folder, "set-aside")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(place, "taken"), "");
+        Assert.ThrowsAny<IOException>(
+            () => ReplicaCopy.Make(folder, id, all.GetConfig(shard.Settings.JournalPluginId), "taken"));
+        Assert.Empty(Directory.GetDirectories(place));
     }
 
     [Fact]

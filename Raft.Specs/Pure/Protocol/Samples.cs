@@ -75,6 +75,8 @@ internal sealed class Samples(int seed)
         {
             Hosts = s.Configuration(),
             LastTerm = s.Number(),
+            Refusal = s.OneOf<ShardRefusal>(),
+            Current = s.Configuration(),
         },
         [typeof(TermStarted)] = s => new TermStarted(s.Number()),
         [typeof(VoteCast)] = s => new VoteCast(s.Number(), s.Node()),

@@ -139,7 +139,7 @@ public sealed class SetRuleSpecs
         var (moved, e) = (ClusterConfiguration.Of(Four.Members[D]), new NodeId("e"));
         var reports = Reports();
         reports[A] = reports[A] with { LastTerm = 2 };
-        reports[e] = ShardReport.Failed(ShardReport.NoNode);
+        reports[e] = ShardReport.NoNode;
         reports[D] = past == "was given up by a restore"
             ? new("", moved.From(new PositionBase(3, 1L << 45), 0), LastIndex: 4) { LastTerm = 1 }
             : new("", moved, LastIndex: 4) { LastTerm = 3 };
@@ -172,8 +172,8 @@ public sealed class SetRuleSpecs
         reports[A] = reports[B] = reports[C] = empty;
         Assert.Equal([D, e], ShardRestorePlan.Of(e, reports, []).Voters.Select(member => member.Node));
 
-        static IEnumerable<NodeId> Asked(Dictionary<NodeId, ShardReport> all, ClusterConfiguration backup) =>
-            ShardRestorePlan.HostsIn(all, backup).Select(member => member.Node);
+        IEnumerable<NodeId> Asked(Dictionary<NodeId, ShardReport> all, ClusterConfiguration backup) =>
+            ShardRestorePlan.HostsIn(e, all, backup).Select(member => member.Node);
 
         string Refusal() => Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(e, reports, [])).Message;
     }
@@ -202,12 +202,52 @@ public sealed class SetRuleSpecs
     }
 
     [Fact]
+    public void A_drill_with_the_latest_log_and_the_addresses_of_production_restores_nothing()
+    {
+        var reports = Reports();
+        reports[A] = new ShardReport("", Moved(A, "spare:1").From(new PositionBase(3, 1L << 45), 0), LastIndex: 4);
+        var plan = ShardRestorePlan.Of(A, reports, []);
+
+        var refusal = Assert.Throws<InvalidDataException>(() => plan.CheckAddress(A, reports, at => at == "spare:1"));
+
+        Assert.StartsWith("b knows a at a:1", refusal.Message);
+    }
+
+    [Fact]
+    public void A_shard_without_a_leader_is_restored_at_the_addresses_that_the_serving_shards_have()
+    {
+        var reports = Reports().ToDictionary(one => one.Key, one => one.Value with { Current = Moved(C, "c:2") });
+
+        Assert.Equal("c:2", ShardRestorePlan.HostsIn(A, reports, Four).Single(host => host.Node == C).Address);
+        Assert.Equal("c:2", ShardRestorePlan.Of(A, reports, []).Voters.Single(one => one.Node == C).Address);
+        ShardRestorePlan.Of(C, reports, []).CheckAddress(C, reports, address => address == "c:2");
+    }
+
+    [Fact]
+    public void A_restore_is_done_when_the_history_of_its_backup_has_had_a_leader()
+    {
+        var backup = new SnapshotHeader(9, 2, 0, Four, 0, 0);
+        var voters = ShardRestorePlan.Of(A, Reports(), []).Voters;
+        var restored = ClusterConfiguration.Of(voters).In(RecoveryEvents.EpochOf(backup, voters));
+        var waiting = new ShardReport("", restored, LastIndex: 9) { LastTerm = 2 };
+        var led = waiting with { LastIndex = 10, LastTerm = 7 };
+
+        Assert.False(ShardRestorePlan.IsDone(backup, [led with { Members = Four }]));
+        Assert.False(ShardRestorePlan.IsDone(backup, [waiting]));
+        Assert.True(ShardRestorePlan.IsDone(backup, [waiting, led]));
+        Assert.False(ShardRestorePlan.IsDone(backup with { Index = 8 }, [waiting, led]));
+    }
+
+    [Fact]
     public void A_missing_shard_gets_the_voters_of_a_neighbour_and_its_own_preferred_leader()
     {
         var members = ShardKeeper.MembersLike([ClusterConfiguration.Empty, Four], A, 2).Members.Values;
 
         Assert.Equal([new(A, "a:1"), new(B, "b:1"), new(C, "c:1", Priority: 2)], members);
     }
+
+    private static ClusterConfiguration Moved(NodeId node, string address) =>
+        Reconfiguration.Move(Four, ClusterConfiguration.Of(new Member(node, address)));
 
     private static Dictionary<NodeId, ShardReport> Reports() =>
         Four.Members.Keys.ToDictionary(node => node, _ => new ShardReport("", Four, LastIndex: 9));
