@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using Raft.Actors.Remoting;
 using Raft.Host.Api;
@@ -29,6 +28,8 @@ internal static class StatusProbe
                 return PermanentFailure(node, scheme);
             if (IsDenial(answer.Status))
                 return new NodeView(node, null, answer.Problem.Detail, false, answer);
+            if (answer is { Status: HttpStatusCode.TooManyRequests, IsForeign: true })
+                return new NodeView(node, null, "a rate limit refuses the request (429)", false);
             // Every node has this route, so a 404 means a wrong path, and not a missing key.
             return answer.IsForeign || answer.Status == HttpStatusCode.NotFound
                 ? new NodeView(node, null, "not a Raft node", false)
@@ -45,10 +46,6 @@ internal static class StatusProbe
             return broken.HttpRequestError == HttpRequestError.SecureConnectionError
                 ? TlsFailure(node, broken)
                 : new NodeView(node, null, refused ? "not running" : broken.Message, refused);
-        }
-        catch (SocketException broken)
-        {
-            return new NodeView(node, null, broken.Message, false);
         }
         catch (OperationCanceledException)
         {

@@ -7,17 +7,22 @@ const KEPT = "raft-token";
 const SHORTEST_LOGIN_MS = 5000;
 
 let token = sessionStorage.getItem(KEPT);
+let wasAdmitted = false;
 
 /** fetch, with the token if there is one. */
 export async function ask(url, options = {}) {
   const headers = { ...options.headers, ...token && { Authorization: `Bearer ${token}` } };
   // Behind a proxy that drops the port from Host, the server cannot otherwise tell its own page from another one.
-  if (options.method && new URL(url, location.href).origin === location.origin)
+  const isOwn = new URL(url, location.href).origin === location.origin;
+  if (options.method && isOwn)
     headers["X-Raft-Page"] = "1";
   const answer = await fetch(url, { ...options, headers, redirect: "manual" });
-  // An application redirects to its login when the user's cookie has expired. The page itself can follow it there.
-  if (answer.type === "opaqueredirect" && performance.now() > SHORTEST_LOGIN_MS)
+  // When the user's cookie has expired, an application redirects to its login, or answers 401 if it also takes tokens.
+  // Only the page itself can follow it there.
+  const isSignedOut = answer.type === "opaqueredirect" || (answer.status === 401 && wasAdmitted && !token && isOwn && !options.method);
+  if (isSignedOut && performance.now() > SHORTEST_LOGIN_MS)
     location.reload();
+  wasAdmitted ||= answer.ok;
   return answer;
 }
 

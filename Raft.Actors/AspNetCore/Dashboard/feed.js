@@ -18,13 +18,20 @@ export class Feed {
       origins.forEach((origin, node) => this.#listen(node, origin));
   }
 
-  // The stream ends regularly, so that the application checks the user again.
+  // The stream ends regularly, so that the application checks the user again. A hidden page ends it too: over HTTP/1.1,
+  // a browser has only six connections for all tabs of the application.
   async #listenToAll(nodes) {
+    const changed = () => new Promise((done) => document.addEventListener("visibilitychange", done, { once: true }));
+    let reading;
+    document.addEventListener("visibilitychange", () => document.hidden && reading?.abort());
     for (;;) {
+      while (document.hidden)
+        await changed();
       const begun = Date.now();
+      reading = new AbortController();
       await this.#read("v1/events", (frame) =>
-        this.take({ t: Date.now(), node: frame.node, ...frame.down ? { link: "down" } : { frame } }));
-      if (Date.now() - begun > 5 * RETRY_MS)
+        this.take({ t: Date.now(), node: frame.node, ...frame.down ? { link: "down" } : { frame } }), reading.signal);
+      if (reading.signal.aborted || Date.now() - begun > 5 * RETRY_MS)
         continue;
       for (const node of nodes)
         this.take({ t: Date.now(), node, link: "down" });
@@ -41,9 +48,9 @@ export class Feed {
   }
 
   // An EventSource cannot send a token.
-  async #read(url, take) {
+  async #read(url, take, signal) {
     try {
-      const answer = await ask(url);
+      const answer = await ask(url, { signal });
       if (answer.ok) {
         for await (const data of events(answer.body))
           take(JSON.parse(data));

@@ -183,7 +183,10 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             finally
             {
                 if (!OtherSites.IsReadOnly(method) || path.EndsWith(AdminRoute.Backup.Path, StringComparison.Ordinal))
-                    access.LogChange(OperatorAccess.UserOf(context), method, context.Request.Path, status);
+                {
+                    var kind = context.Request.Query["dryRun"] == "true" ? $"{method} (dry run)" : method;
+                    access.LogChange(OperatorAccess.UserOf(context), kind, context.Request.Path, status);
+                }
             }
         });
 
