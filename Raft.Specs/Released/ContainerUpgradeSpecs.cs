@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace Raft.Specs.Released;
 
 /// <summary>The upgrade of <see cref="RollingUpgradeSpecs"/> for programs with containers.</summary>
-[Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class ContainerUpgradeSpecs(ITestOutputHelper output)
 {
     public static TheoryData<string> Versions => Release.LiveVersions;

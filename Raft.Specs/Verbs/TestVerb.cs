@@ -85,7 +85,7 @@ internal static class TestVerb
             "test", PureSpecs, typeof(TestVerb).Assembly.Location, .. selection, "--nologo",
             "--logger", "console;verbosity=minimal",
             "--logger", "trx;LogFileName=specs.trx", "--results-directory", results,
-            .. size == Size.Ci && !selection.Contains("--") ? SideBySide : [],
+            .. size != Size.All && !selection.Contains("--") ? SideBySide : [],
         ])
         {
             WorkingDirectory = AppContext.BaseDirectory,

@@ -121,6 +121,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task The_reader_advances_a_tour_up_to_two_leaders_with_two_clients_and_back()
     {
         var page = await demo.Open();
@@ -177,6 +178,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task Slow_motion_slows_every_node_until_it_ends()
     {
         var page = await demo.Open();
@@ -262,6 +264,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task The_page_fits_every_screen_in_light_and_in_dark()
     {
         foreach (var (name, width, height) in new[]

@@ -91,7 +91,7 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task A_simulated_run_begins_with_connected_nodes_and_is_faster_while_nothing_happens()
     {
         const string recording = """

@@ -11,7 +11,7 @@ public sealed class GlobalUsingSpecs : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task A_program_of_the_first_version_compiles_and_so_does_one_with_a_Backup_of_its_own()
     {
         await _folder.Pack("Raft.Actors");

@@ -9,7 +9,7 @@ public sealed class PackedAnalyzerSpecs : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task Mistakes_get_warnings_with_a_remedy_which_fail_the_build_only_on_request()
     {
         await _folder.Pack("Raft.Actors");

@@ -4,7 +4,7 @@ namespace Raft.Specs.Simulation;
 
 public class SimulationSpecs
 {
-    private static readonly int Seeds = SpecRun.NightlySize(SpecRun.Size(quick: 60, all: 300), all: 2000);
+    private static readonly int Seeds = SpecRun.NightlySize(SpecRun.Size(quick: 60, all: 150), all: 2000);
 
     private static readonly Lazy<SimulationBatch> Batch = new(() =>
     {

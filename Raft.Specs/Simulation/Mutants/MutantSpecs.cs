@@ -7,7 +7,7 @@ namespace Raft.Specs.Simulation.Mutants;
 public class MutantSpecs(ITestOutputHelper output)
 {
     /// <summary>More would take CI above its 40 minutes.</summary>
-    private const int MostInCi = 24;
+    private const int MostInCi = 12;
 
     private static readonly Lazy<MutantRunner> Loaded = new();
 

@@ -25,7 +25,7 @@ public sealed class SlipSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public void Each_slip_that_is_listed_as_unnoticeable_does_pass_unnoticed()
     {
         var runs = Run(40, Runbooks.Unnoticeable.Contains);
