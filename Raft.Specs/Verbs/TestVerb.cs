@@ -15,10 +15,13 @@ internal static class TestVerb
     private const string AddedByAll =
         "./raft test --all adds every mutant and document, more chaos, more seeds and more clusters of processes";
 
-    // The pure specs compute while the first of the others wait for their processes. Native processes leave the CPU
-    // for more specs at once than xunit.runner.json allows.
-    private static string[] SideBySide =>
-        ["--", "RunConfiguration.MaxCpuCount=2", $"xUnit.MaxParallelThreads={(TestedProgram.Native is null ? 3 : 4)}"];
+    // The pure specs compute while the others wait. Unless those start processes of the JIT build, the CPU has room for
+    // more of them at once than xunit.runner.json allows.
+    private static string[] SideBySide(Size size) =>
+    [
+        "--", "RunConfiguration.MaxCpuCount=2",
+        $"xUnit.MaxParallelThreads={(size == Size.Ci && TestedProgram.Native is null ? 3 : 4)}",
+    ];
 
     // The copy beside this assembly lacks the packages that this project gets from ASP.NET Core.
     private static string PureSpecs => Path.Combine(
@@ -85,7 +88,7 @@ internal static class TestVerb
             "test", PureSpecs, typeof(TestVerb).Assembly.Location, .. selection, "--nologo",
             "--logger", "console;verbosity=minimal",
             "--logger", "trx;LogFileName=specs.trx", "--results-directory", results,
-            .. size != Size.All && !selection.Contains("--") ? SideBySide : [],
+            .. size != Size.All && !selection.Contains("--") ? SideBySide(size) : [],
         ])
         {
             WorkingDirectory = AppContext.BaseDirectory,
