@@ -33,6 +33,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly SharedMessages<(NodeId Leader, IActorRef Caller), ClientCall> _forwarded;
     private JournalReplay? _replay;                   // null after recovery
     private NodeLock? _lock;
+    private TimeSpan _verifyAt;
     private int _pendingEffects;                      // effects whose results will still arrive
     private bool _isResuming;
     private bool _isExpiryTimed;
@@ -73,7 +74,12 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (message is Due)
+        {
             _waits.TimerFired();
+            if (!HasItsJournal())
+                return true;
+        }
+
         var isHandled = base.AroundReceive(receive, message);
         _answers.SendShared();
         if (!_isExpiryTimed && _answers.DueAt is { } at)
@@ -110,6 +116,24 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _driver.Memory.Account.Leave();
         _driver.Applier.Disk.Dispose();
         Interlocked.Exchange(ref _lock, null)?.Dispose();
+    }
+
+    /// <summary>Stops a node whose folder has been replaced, also if it writes nothing, as an empty one does.</summary>
+    private bool HasItsJournal()
+    {
+        if (_lock is null || Now < _verifyAt)
+            return true;
+        _verifyAt = Now + TimeSpan.FromSeconds(1);
+        try
+        {
+            _lock.Journal.Verify();
+            return true;
+        }
+        catch (IOException gone)
+        {
+            _driver.StopForStorage(gone.Message);
+            return false;
+        }
     }
 
     /// <summary>Stops the node if it gets no lock. Even its recovery can write, to repair a file.</summary>

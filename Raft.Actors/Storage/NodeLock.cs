@@ -21,12 +21,14 @@ internal sealed class NodeLock : IDisposable
     private readonly string _journal;
     private readonly ActorSystem _system;
     private NodeLock? _ofTarget;
-    private OpenedFile? _opened;
     private string? _node;
     private int _isDisposed;
 
     private NodeLock(string journal, string? node, ActorSystem system) =>
         (_journal, _node, _system) = (journal, node, system);
+
+    /// <summary>The journal as it was at the first use of this property, which must come after its opening.</summary>
+    public OpenedFile Journal => field ??= new OpenedFile(_journal);
 
     /// <summary>
     /// Takes the lock of a node, before any of its files is opened. Returns null if its journal has no file of ours.
@@ -82,12 +84,12 @@ internal sealed class NodeLock : IDisposable
 
     /// <summary>
     /// Returns work for another thread that keeps other processes out, even if the holder stops. It fails if the folder
-    /// has been replaced since the first such work, because the lock does not cover the files that it would find.
+    /// has been replaced, because the lock does not cover the files that it would find.
     /// </summary>
     public Action Holding(Action work)
     {
         _uses.AddCount();
-        var journal = _opened ??= new OpenedFile(_journal);
+        var journal = Journal;
         return () =>
         {
             try

@@ -116,6 +116,13 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         /// <summary>The changes of a node's members that an operator has forced.</summary>
         public IEnumerable<RaftEvent> Recoveries(string id) => Select(id, "manifest = 'RF'");
 
+        /// <summary>Whether any node has a record, even if it is only a mark.</summary>
+        public bool HasNodes()
+        {
+            using var any = connection.Prepare($"SELECT 1 FROM \"{table.Name}\" WHERE persistence_id GLOB @0", 1);
+            return any.With($"{StoredNode.Prefix}*").ExecuteScalar() is not null;
+        }
+
         /// <summary>The size of all records of a node.</summary>
         public long BytesOf(string id)
         {

@@ -92,14 +92,17 @@ internal sealed class StoredNodes
     /// its last entries for lost, and if all voters do so, they go on without them. Call this before anything opens the
     /// journal, because that creates it.
     /// </summary>
-    /// <exception cref="ConfigurationException">The file is missing, and the node has a snapshot or a mark.</exception>
+    /// <exception cref="ConfigurationException">The file is missing, and one of its nodes has run before.</exception>
     public void RequireJournal(string id)
     {
         if (!IsComplete || OpenedFile.Exists(_tables[^1].File))
             return;
         try
         {
-            if (RecordBytesOf(id) == 0)
+            // A new node would create the file for all. Only with other paths can the others have their own journals.
+            using var snapshots = _tables[0].Open();
+            var isShared = _tables[^1].File == Path.Combine(Path.GetDirectoryName(_tables[0].File)!, "journal.db");
+            if (snapshots is null || !(isShared ? snapshots.HasNodes() : snapshots.BytesOf(id) > 0))
                 return;
         }
         catch (SqliteException)
@@ -108,9 +111,8 @@ internal sealed class StoredNodes
         }
 
         throw new ConfigurationException(
-            $"{_tables[^1].File} is missing, although {_tables[0].File} has data of {id}. If the journal is on another "
-            + "disk, mount that first. If it is lost, move the data folder aside, and add the node again with an empty "
-            + "one");
+            $"{_tables[^1].File} is missing, although {_tables[0].File} has data. If the journal is on another disk, "
+            + "mount that first. If it is lost, move the data folder aside, and add the node again with an empty one");
     }
 
     /// <summary>The size of a node's records in the databases.</summary>

@@ -1,5 +1,8 @@
+using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
+using Raft.Actors.Machines;
+using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Host.Nodes;
@@ -154,6 +157,8 @@ public sealed class FolderSpecs : IAsyncLifetime
         DataFolder.Open(Own).Dispose();
         _node.Start();
         Assert.Contains("journal.db is missing, although", await _node.ReasonOfEnd());
+        var added = RaftGroups.Get(_node.System).Start("added", _node.Group.Settings, () => new KeyValueMachine());
+        await Assert.ThrowsAsync<RaftNodeFailedException>(() => added.Stopped.WaitAsync(DiskNode.MaxWait));
         await _node.Stop();
 
         File.Move(target + ".unmounted", target);       // fails if the node has created the file
@@ -174,6 +179,18 @@ public sealed class FolderSpecs : IAsyncLifetime
         Assert.IsNotType<CommandAnswer.Committed>(
             await _node.Group.Client.Execute(Node.KeyValues.Put("x", "2"), TimeSpan.FromSeconds(5)));
         Assert.Contains($"journal.db{ending} has been deleted", await _node.ReasonOfEnd());
+    }
+
+    [UnixFact]
+    public async Task A_node_that_writes_nothing_stops_too_when_its_folder_is_replaced()
+    {
+        await Fill(hasSnapshot: false);
+        _node.Start();
+        await _node.Get("x");
+
+        Directory.Move(Own, Path.Combine(_folder, "hidden"));
+
+        Assert.Contains("hidden by a mount", await _node.ReasonOfEnd());
     }
 
     [UnixTheory]
