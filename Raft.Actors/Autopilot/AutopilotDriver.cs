@@ -90,7 +90,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         n => (n.Unanswered * settings.Interval >= settings.DeadServer || (n.Unanswered > 1 && HasMoved(n, own)))
             && own.Configuration.Members.Values.All(member => member.Place != n.Address))?.Address;
 
-    private bool HasMoved(ClusterNode former, NodeStatus own) => former.Name is { } name
+    private bool HasMoved(ClusterNode former, NodeStatus own) => former.Answer?.Node is { } name
         && own.Configuration.Members.TryGetValue(name, out var member) && ClusterMembers.At(member.Place)?.Name == name;
 
     /// <summary>

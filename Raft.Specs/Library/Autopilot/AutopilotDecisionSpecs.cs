@@ -58,6 +58,8 @@ public sealed class AutopilotDecisionSpecs
 
         Assert.Null(RunAutopilot(answering: 3, silentMs: 0).Lost);
         Assert.Equal("former:1", RunAutopilot(answering: 3, silentMs: 0).Lost);
+        // Akka.Cluster needs longer to call it unreachable.
+        Assert.Equal("former:1", RunAutopilotFor(seconds: 10, answering: 3, silentMs: 0).Lost);
     }
 
     [Fact]
