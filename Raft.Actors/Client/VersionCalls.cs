@@ -10,16 +10,29 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
 {
     private int _active = 1;                    // a version that is known to be active; none ever ends
 
-    public async ValueTask<bool> IsActive(int version, CancellationToken cancel) =>
-        version <= Volatile.Read(ref _active) || version <= (await Versions(cancel).ConfigureAwait(false)).Active;
+    public async ValueTask<bool> IsActive(int version, CancellationToken cancel)
+    {
+        if (version <= Volatile.Read(ref _active))
+            return true;
+        var all = await groups(cancel).ConfigureAwait(false);
+        List<Task<RaftVersions>> answers = [.. all.Select(group => VersionsOf(group, timeout, cancel))];
+        var together = Task.WhenAll(answers);
+        _ = together.ContinueWith(static failed => failed.Exception, TaskScheduler.Default);    // observes a failure
+        // One shard with an earlier version decides, so a shard without a leader need not fail the call.
+        await foreach (var answer in Task.WhenEach(answers).ConfigureAwait(false))
+        {
+            if (answer.IsCompletedSuccessfully && (await answer.ConfigureAwait(false)).Active < version)
+                return false;
+        }
+
+        return version <= Remember(await together.ConfigureAwait(false)).Active;
+    }
 
     public async Task<RaftVersions> Versions(CancellationToken cancel)
     {
         var all = await groups(cancel).ConfigureAwait(false);
-        var versions = Combine(
+        return Remember(
             await Task.WhenAll(all.Select(group => VersionsOf(group, timeout, cancel))).ConfigureAwait(false));
-        Volatile.Write(ref _active, Math.Max(_active, versions.Active));
-        return versions;
     }
 
     public async Task Activate(int version, bool onlyRehearses, CancellationToken cancel)
@@ -42,6 +55,13 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
                 case var other: throw new RaftRequestException(other);
             }
         }
+    }
+
+    private RaftVersions Remember(IReadOnlyList<RaftVersions> all)
+    {
+        var versions = Combine(all);
+        Volatile.Write(ref _active, Math.Max(_active, versions.Active));
+        return versions;
     }
 
     /// <summary>The versions of one group.</summary>
@@ -68,5 +88,8 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
     private static RaftVersions Combine(IReadOnlyList<RaftVersions> all) => new(
         all.Min(one => one.Active), all.Max(one => one.Newest), all.Min(one => one.Oldest),
         [.. all.SelectMany(one => one.NotUpgraded).Distinct()],
-        [.. all.SelectMany(one => one.WithOlderData).Distinct()]);
+        [.. all.SelectMany(one => one.WithOlderData).Distinct()])
+    {
+        ActiveInSome = all.Max(one => one.Active) is var most && all.Any(one => one.Active < most) ? most : 0,
+    };
 }

@@ -89,12 +89,18 @@ public sealed record RaftVersions(
     /// <summary>The query for the versions. The leader answers it, and not its state machine.</summary>
     internal static ReadOnlyMemory<byte> Query { get; } = new[] { Mark };
 
+    /// <summary>The latest version that is active in any shard, if the shards differ; otherwise 0.</summary>
+    internal int ActiveInSome { get; init; }
+
     /// <summary>The state of the upgrade, and the next step.</summary>
     public override string ToString() => Describe(coversAll: true);
 
     /// <summary>The same for one of several shards, which cannot speak for the others.</summary>
     internal string Describe(bool coversAll) => FormattableString.Invariant($"Version {Active} is active.") + (
-        Newest > Active && NotUpgraded.Count > 0
+        ActiveInSome > 0
+            ? FormattableString.Invariant(
+                $" Some shards already run version {ActiveInSome}, so do not roll back. Activate it in the others.")
+        : Newest > Active && NotUpgraded.Count > 0
             ? FormattableString.Invariant(
                 $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")

@@ -144,7 +144,10 @@ internal abstract class ClientVerb : Verb
         if (Set is not null && AsksFirstShard)
         {
             (_embedded, why) = await EmbeddedGroup.Find(client, roots, $"{name}-1", cancel);
-            return why is null ? null : Fail(line, why);
+            return why is null ? null
+                : why.Status != HttpStatusCode.BadRequest ? Fail(line, why)
+                : throw new UsageException(
+                    $"these hosts lack {name}-1, so they cannot answer for the whole set. Name one shard at a time");
         }
 
         return Set is null ? Fail(line, why)
