@@ -84,8 +84,8 @@ public sealed class RaftGroup : IClientSource
     /// <summary>The contents of a journal for persistent actors; null for any other group.</summary>
     internal Machines.IJournalContents? Journal { get; set; }
 
-    /// <summary>For a shard: starts its next node, with the same settings, after this one has stopped.</summary>
-    internal Func<RaftGroup>? StartAgain { get; set; }
+    /// <summary>For a shard: starts its next node after this one has stopped, with some newer addresses.</summary>
+    internal Func<ClusterConfiguration, RaftGroup>? StartAgain { get; set; }
 
     /// <summary>What the node shows to this process.</summary>
     internal Actors.Node.NodeLink Link => Own.Link;

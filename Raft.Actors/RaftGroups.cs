@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
@@ -307,9 +308,12 @@ public sealed class RaftGroupsExtension : IExtension
         RaftGroup shard, Func<IStateMachine> machine, Func<NodeSetup, NodeSetup> adjust, Config? config)
     {
         _ = Keeper;                             // from now on it takes the orders of other hosts
-        shard.StartAgain = () =>
+        shard.StartAgain = addresses =>
         {
-            var next = Start(shard.Name, shard.Settings, machine, adjust, config, shard.Link.Shard);
+            var listed = shard.Settings.InitialConfiguration;
+            var settings = listed.Members.IsEmpty ? shard.Settings
+                : shard.Settings with { InitialConfiguration = Reconfiguration.Move(listed, addresses) };
+            var next = Start(shard.Name, settings, machine, adjust, config, shard.Link.Shard);
             (next.Link.Release, next.ShutdownTransferLimit) = (shard.Link.Release, shard.ShutdownTransferLimit);
             return next;
         };

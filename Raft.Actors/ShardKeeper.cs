@@ -69,7 +69,7 @@ internal sealed class ShardKeeper
             if (order.Step != ShardStep.Check && _restores.GetValueOrDefault(order.Group) != order.Restore)
                 return ShardReport.Failed("another restore has taken the shard over, or the process has restarted");
             await (first?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
-            var aside = await Do(order.Step, shard, folder).ConfigureAwait(false);
+            var aside = await Do(order, shard, folder).ConfigureAwait(false);
             var (stored, last) = shard.Link.Members is { } present
                 ? (present, shard.Link.Health.Known(shard.Settings, cannotServe: false).LastIndex)
                 : (shard.Link.Recovered?.Members, shard.Link.Recovered?.LastIndex ?? 0);
@@ -102,14 +102,14 @@ internal sealed class ShardKeeper
     private static ClusterConfiguration Union(IEnumerable<ClusterConfiguration> all) =>
         ClusterConfiguration.Of(all.SelectMany(one => one.Members.Values).DistinctBy(one => one.Node));
 
-    private async Task<string> Do(ShardStep step, RaftGroup shard, StoredNodes folder)
+    private async Task<string> Do(ShardOrder order, RaftGroup shard, StoredNodes folder)
     {
-        switch (step)
+        switch (order.Step)
         {
             case ShardStep.Check: ReplicaCopy.CheckSpace(folder, IdOf(shard)); break;
             case ShardStep.Stop: await Stop(shard).ConfigureAwait(false); break;
             case ShardStep.SetAside: return await SetAside(shard, folder).ConfigureAwait(false);
-            case ShardStep.Start: shard.StartAgain!(); break;
+            case ShardStep.Start: shard.StartAgain!(order.Members); break;
             case ShardStep.Finish: folder.EndRestore(IdOf(shard)); break;
             default: break;
         }

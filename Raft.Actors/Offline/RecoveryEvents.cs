@@ -110,9 +110,12 @@ internal static class RecoveryEvents
                 + $"{string.Join(", ", members.Select(member => member.Node))}: set raft.node to its name");
         if (saved.LibraryLevel > FeatureLevel.KnownLibrary)
             throw new InvalidDataException("the backup is of a newer version of RaftAkka: restore it with that one");
+        // A member without the operator's least position must not lead the one that has it.
+        var mark = (header.Index << 32) ^ header.Checksum ^ SecondsOf(label ?? PositionBase.FirstDay) ^ numbering.Least
+            ^ (long)FieldHash.Sum(members, member => FieldHash.Empty.And(member.Node.Value).Value);
         var configuration = ClusterConfiguration
             .Of(members.Select(one => one with { Incarnation = 0, Levels = default }))
-            .In(EpochOf(header, members, label, numbering))
+            .In(ClusterConfiguration.EpochAfter(saved.Epoch, mark))
             .At(saved.Levels.And(next.AwaitedVoters > 0 ? Restarts : default).And(IsUpgraded(saved) ? Jumps : default))
             .From(saved.Base, next.AwaitedVoters);
         var jump = numbering.First(configuration, header.Index, now);
@@ -121,17 +124,6 @@ internal static class RecoveryEvents
         return new LedgerSnapshot(
             disk, Math.Max(backup.Term, SecondsOf(now)), VotedFor: null, header with { Configuration = configuration },
             Tail: [], backup.Image);
-    }
-
-    /// <summary>The epoch that <see cref="Restore"/> begins. Of the members, only the names count.</summary>
-    public static long EpochOf(
-        SnapshotHeader backup, IReadOnlyList<Member> members, DateTimeOffset? label = null,
-        Numbering numbering = default)
-    {
-        // A member without the operator's least position must not lead the one that has it.
-        var mark = (backup.Index << 32) ^ backup.Checksum ^ SecondsOf(label ?? PositionBase.FirstDay) ^ numbering.Least
-            ^ (long)FieldHash.Sum(members, member => FieldHash.Empty.And(member.Node.Value).Value);
-        return ClusterConfiguration.EpochAfter(backup.Configuration.Epoch, mark);
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Client;
+using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 
@@ -12,7 +13,8 @@ namespace Raft.Actors.Offline;
 /// </summary>
 /// <param name="shard">This process's latest node of the shard. It may have stopped.</param>
 /// <param name="without">The members that the operator gives up.</param>
-internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> without)
+/// <param name="again">Whether to go on although the shard has been restored since the backup was taken.</param>
+internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> without, bool again)
 {
     // Setting data aside copies the whole state.
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10), CopyLimit = TimeSpan.FromHours(1);
@@ -20,6 +22,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(shard.System);
     private readonly long _number = Random.Shared.NextInt64(1, long.MaxValue);
+    private ClusterConfiguration _addresses = ClusterConfiguration.Empty;
 
     private NodeId Self => shard.Settings.Node;
 
@@ -27,23 +30,31 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     private OfflineNode OwnDisk => new(shard.System, shard.Name, shard.Settings);
 
+    /// <summary>A state machine of the set. That of the shard itself may have failed.</summary>
+    private IStateMachine? Machine => _groups.ShardsOf(shard.Link.Shard!.Name).Select(one => one.Link.Machine)
+        .Where(created => created.IsCompletedSuccessfully).Select(created => created.Result)
+        .FirstOrDefault(machine => machine is not null);
+
+    /// <summary>What the operator must do after the restore of a backup, as a sentence; or null.</summary>
+    public string? NoteOn(Backup backup) => Machine is RaftMachine { Versions: var versions }
+        && versions.VersionAt(backup.Configuration.Level) is var version && version < versions.Known[^1]
+            ? FormattableString.Invariant($"The backup has version {version} of the state machine. ")
+                + "If a later one was active, activate it again: until then, the shard refuses its commands."
+            : null;
+
     /// <summary>Checks the backup and asks the members. This changes nothing.</summary>
-    /// <param name="backup">The backup.</param>
-    /// <param name="again">Whether the shard may go back to a backup from which it has been restored before.</param>
     /// <exception cref="InvalidDataException">The restore must not begin.</exception>
-    public async Task<ShardRestorePlan> Plan(Backup backup, bool again)
+    public async Task<ShardRestorePlan> Plan(Backup backup)
     {
         if (SetBackup.Misfit(backup.Snapshot, shard.Link.Shard!) is { } why)
             throw new InvalidDataException(why);
         if (backup.ClusterId != shard.Settings.ClusterId)
             throw new InvalidDataException(
                 $"the backup has the cluster id {backup.ClusterId}, and the shard has {shard.Settings.ClusterId}");
+        CheckLevel(backup.Configuration.Level);
         var reports = await AskAllHosts(backup.Configuration).ConfigureAwait(false);
-        if (!again && ShardRestorePlan.IsDone(backup.Snapshot.Snapshot, reports.Values))
-            throw new InvalidDataException(
-                $"{shard.Name} has already been restored from this backup, and may have acknowledged writes since. If "
-                + "that restore seemed to fail, check its members with raft status. To go back to the backup once "
-                + "more and lose those writes, add --again");
+        if (WhyNotAgain(backup, reports.Values) is { } repeated)
+            throw new InvalidDataException(repeated);
         var plan = ShardRestorePlan.Of(Self, reports, without);
         plan.CheckAddress(Self, reports, address => Address.Parse(RemotePeers.RootOf(address, Here)) == Here);
         var now = DateTimeOffset.UtcNow;
@@ -61,14 +72,19 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     /// <param name="plan">The result of <see cref="Plan"/>.</param>
     /// <param name="timeout">The time for the members to join, after the backup is restored.</param>
     /// <returns>The folder with the former data, for each member that had any.</returns>
+    /// <exception cref="InvalidDataException">The plan is outdated, and the shard goes on as it was.</exception>
     /// <exception cref="IOException">It has begun and is not complete. The message says what to do.</exception>
     public async Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout)
     {
         var stopped = await Require(plan.Members, ShardStep.Stop).ConfigureAwait(false);
-        if (!plan.StillFits(stopped.Values, without))
-            throw new IOException(
-                $"the members of {shard.Name} have changed since the restore was planned. No data has been changed, "
-                + "but the shard may not serve until you repeat the restore");
+        // Only stopped members cannot change any more. An earlier restore may have finished since they were asked.
+        if ((WhyNotAgain(backup, stopped.Values) ?? WhyNotAsPlanned(plan, stopped.Values)) is { } outdated)
+        {
+            await Require(plan.Members, ShardStep.Start).ConfigureAwait(false);
+            throw new InvalidDataException(outdated);
+        }
+
+        _addresses = ClusterConfiguration.Of(plan.Members);
         var emptied = await Require(plan.Members, ShardStep.SetAside).ConfigureAwait(false);
         var own = await _groups.Keeper.Serve(
             OrderFor(Self, ShardStep.Start), () => OwnDisk.Restore(backup, plan.Voters)).ConfigureAwait(false);
@@ -80,6 +96,28 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         await Ask(plan.Voters, ShardStep.Finish).ConfigureAwait(false);
         return emptied.Where(one => one.Value.Folder.Length > 0).ToDictionary(one => one.Key, one => one.Value.Folder);
     }
+
+    /// <summary>Refuses a backup that this release of the application could not start with.</summary>
+    private void CheckLevel(int level)
+    {
+        var machine = Machine;
+        if (level > machine?.Level)
+            throw new InvalidDataException("the backup is from a later release of the application: deploy that first");
+        if (machine is RaftMachine { Versions: var versions } && level < versions.LevelOf(versions.Known[0]))
+            throw new InvalidDataException(FormattableString.Invariant(
+                $"the backup is from before version {versions.Known[0]} of the state machine, and this release has ")
+                + "no earlier class. Take a later backup, or first deploy a release that can convert this one");
+    }
+
+    private string? WhyNotAgain(Backup backup, IEnumerable<ShardReport> reports) =>
+        again || !ShardRestorePlan.IsRestoredSince(backup.Snapshot.Snapshot, reports) ? null
+        : $"{shard.Name} has already been restored or recovered since this backup was taken, and may have "
+            + "acknowledged writes since. If a restore seemed to fail, check its members with raft status. To go "
+            + "back to the backup and lose those writes, add --again";
+
+    private string? WhyNotAsPlanned(ShardRestorePlan plan, IEnumerable<ShardReport> stopped) =>
+        plan.StillFits(stopped, without) ? null
+        : $"the members of {shard.Name} have changed since the restore was planned, so repeat it";
 
     /// <summary>Each report can name more hosts, or a more recent address of one that was asked before.</summary>
     private async Task<Dictionary<NodeId, ShardReport>> AskAllHosts(ClusterConfiguration backup)
@@ -128,7 +166,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     }
 
     private ShardOrder OrderFor(NodeId member, ShardStep step) =>
-        new(shard.Settings.ClusterId, shard.Name, member, step, _number);
+        new(shard.Settings.ClusterId, shard.Name, member, step, _number) { Members = _addresses };
 
     private async Task<Dictionary<NodeId, ShardReport>> Require(IEnumerable<Member> members, ShardStep step)
     {

@@ -33,12 +33,13 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
     }
 
     /// <summary>
-    /// Whether the shard has been restored from this backup before, and has had a leader since. It may then have
-    /// acknowledged writes, although the command that restored it has reported no success.
+    /// Whether the shard has been restored or recovered since a backup was taken, and has had a leader since. That may
+    /// have been this very restore, whose command has reported no success although clients write again.
     /// </summary>
-    public static bool IsDone(SnapshotHeader backup, IEnumerable<ShardReport> reports) =>
-        LatestFirst(reports).FirstOrDefault() is { Members: var now } latest && latest.LastTerm > backup.Term
-        && now.Epoch == RecoveryEvents.EpochOf(backup, [.. now.Voters.Select(node => now.Members[node])]);
+    public static bool IsRestoredSince(SnapshotHeader backup, IEnumerable<ShardReport> reports) =>
+        LatestFirst(reports).FirstOrDefault() is { } latest && latest.LastTerm > backup.Term
+        && ClusterConfiguration.RestartsIn(latest.Members.Epoch)
+            > ClusterConfiguration.RestartsIn(backup.Configuration.Epoch);
 
     /// <summary>Makes the plan.</summary>
     /// <param name="self">The node that restores the backup.</param>

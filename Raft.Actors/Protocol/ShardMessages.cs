@@ -25,7 +25,14 @@ internal enum ShardStep
 /// <param name="To">The member.</param>
 /// <param name="Step">What to do.</param>
 /// <param name="Restore">A random number that tells two restores of the shard apart.</param>
-internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, ShardStep Step, long Restore);
+internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, ShardStep Step, long Restore)
+{
+    /// <summary>
+    /// The members of the new history, or none. An emptied node starts with their addresses, because it votes only at
+    /// an address that it knows, and those in its settings may be outdated.
+    /// </summary>
+    public ClusterConfiguration Members { get; init; } = ClusterConfiguration.Empty;
+}
 
 /// <summary>The failures of a step that the restoring host tells apart.</summary>
 internal enum ShardRefusal

@@ -69,7 +69,7 @@ class SetCard {
       form("Restore this shard", (values) => this.#restore(values),
         field("Number of a shard", "shard", { ...required, type: "number", min: 1, max: this.shards }),
         field("Backup of the shard or of the set", "file", { ...required, type: "file" }),
-        field("Again, if it was restored from this backup before", "again", { type: "checkbox" })));
+        field("Also if it was restored since that backup", "again", { type: "checkbox" })));
   }
 
   /** An order returns null if the user has declined, or else an answer with a summary or a problem with a detail. */
@@ -98,10 +98,11 @@ class SetCard {
 
   async #restore({ shard, file, again }) {
     const group = `${this.name}-${Number(shard)}`;
+    this.orders.querySelector("[name=again]").checked = false;
     if (!confirm(`Restore ${group} from ${file.name}? It loses all writes after that backup.`))
       return null;
     const answer = await read(`groups/${encodeURIComponent(group)}/v1/restore?again=${Boolean(again)}`, { method: "POST", body: file });
-    return answer.setAside ? { summary: `${group} is restored up to ${answer.index}. Its former data is in the folder set-aside of each host.` } : answer;
+    return answer.setAside ? { summary: `${group} is restored up to ${answer.index}. Its former data is in the folder set-aside of each host. ${answer.note ?? ""}` } : answer;
   }
 
   async #backup() {

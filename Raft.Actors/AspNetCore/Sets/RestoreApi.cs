@@ -23,7 +23,7 @@ internal static class RestoreApi
         if (await Slow.Timeout(context, "dryRun", "again", "without") is not { } timeout)
             return;
         var (shard, target) = (site.Group, RequestReader.Target(context));
-        var without = target["without"]?.Split(',') ?? [];
+        var (without, again) = (target["without"]?.Split(',') ?? [], target["again"] == "true");
         if (shard.Link.Shard is null)
             await Problems.BadRequest(context, $"The group {shard.Name} is no shard. Stop it, and restore it then.");
         else if (!IsFlag(target["dryRun"]) || !IsFlag(target["again"]) || !without.All(NodeId.IsValid))
@@ -33,7 +33,7 @@ internal static class RestoreApi
         else if (shard.Link.Members is { Members.IsEmpty: false } known && !known.IsVoter(site.Self))
             await SetsApi.NoReplica(context, $"{shard.Name} with a vote");
         else
-            await Restore(shard, context, new(shard, [.. without.Select(name => new NodeId(name))]), timeout);
+            await Restore(shard, context, new(shard, [.. without.Select(name => new NodeId(name))], again), timeout);
     }
 
     private static bool IsFlag(string? value) => value is null or "true" or "false";
@@ -45,7 +45,7 @@ internal static class RestoreApi
         {
             await using var file = await Receive(shard, context);
             using var backup = Open(file, shard.Name);
-            var plan = await restore.Plan(backup, RequestReader.Target(context)["again"] == "true");
+            var plan = await restore.Plan(backup);
             hasBegun = RequestReader.Target(context)["dryRun"] != "true";
             // A client that leaves must not leave the shard stopped, so nothing cancels this.
             var done = hasBegun ? await restore.Run(backup, plan, timeout) : null;
@@ -53,12 +53,12 @@ internal static class RestoreApi
                 new RestoredShardBody(
                     shard.Name, backup.Index, shard.Settings.Node.Value,
                     [.. plan.Members.Select(one => one.Node.Value)],
-                    done?.ToDictionary(one => one.Key.Value, one => one.Value)),
+                    done?.ToDictionary(one => one.Key.Value, one => one.Value), restore.NoteOn(backup)),
                 SetJson.Bodies.RestoredShardBody);
         }
         catch (Exception failure) when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            await (hasBegun
+            await (hasBegun && failure is not InvalidDataException
                 ? Problems.Write(context, Problems.Unavailable("Not complete", failure.Message, "unknown"))
                 : Problems.Conflict(context, $"Nothing was changed: {failure.Message}."));
         }

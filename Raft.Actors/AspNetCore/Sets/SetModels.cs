@@ -78,8 +78,10 @@ internal sealed record SetChangeBody(string Summary, IReadOnlyList<ShardChangeBo
 /// <param name="Node">The host that has restored it.</param>
 /// <param name="Members">The members of the new history.</param>
 /// <param name="SetAside">The folder with the former data on each member; absent after a dry run.</param>
+/// <param name="Note">What the operator must do next, if anything.</param>
 internal sealed record RestoredShardBody(
-    string Name, long Index, string Node, IReadOnlyList<string> Members, IReadOnlyDictionary<string, string>? SetAside);
+    string Name, long Index, string Node, IReadOnlyList<string> Members, IReadOnlyDictionary<string, string>? SetAside,
+    string? Note);
 
 /// <summary>Reads and writes these bodies without reflection.</summary>
 [JsonSerializable(typeof(SetBody))]

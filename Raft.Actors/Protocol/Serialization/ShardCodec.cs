@@ -16,12 +16,14 @@ internal static class ShardCodec
         to.Node(3, order.To);
         to.Number(4, (int)order.Step);
         to.Number(5, order.Restore);
+        LogCodec.Write(to, 6, order.Members);
     }
 
     private static ShardOrder ReadOrder(WireReader from)
     {
         var (clusterId, group, step, restore) = ("", "", ShardStep.Check, 0L);
         NodeId? member = null;
+        var members = ClusterConfiguration.Empty;
         while (from.Next())
         {
             switch (from.Field)
@@ -31,6 +33,7 @@ internal static class ShardCodec
                 case 3: member = from.Node(); break;
                 case 4: step = (ShardStep)from.SmallNumber(); break;
                 case 5: restore = from.Number(); break;
+                case 6: members = LogCodec.ReadConfiguration(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
@@ -38,7 +41,10 @@ internal static class ShardCodec
         return new ShardOrder(
             clusterId, group, member ?? throw new WireException("the member's name is missing"),
             Enum.IsDefined(step) ? step : throw new WireException($"this version does not know the step {step}"),
-            restore);
+            restore)
+        {
+            Members = members,
+        };
     }
 
     private static void Write(WireWriter to, ShardReport report)

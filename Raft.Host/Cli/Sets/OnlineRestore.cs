@@ -28,7 +28,7 @@ internal sealed class OnlineRestore
 
     private readonly Option<bool> _again = new("--again")
     {
-        Description = "With --nodes: also if the shard has been restored from this backup before",
+        Description = "With --nodes: also if the shard has been restored or recovered since the backup was taken",
     };
 
     private readonly Option<string> _timeout = new("--timeout")
@@ -114,6 +114,8 @@ internal sealed class OnlineRestore
             Verb.WriteError(line, "nothing was changed (--dry-run)");
         foreach (var (node, folder) in done.SetAside ?? new Dictionary<string, string>())
             Verb.WriteError(line, $"the former data of {node} is in {folder}. Delete it when you no longer need it");
+        if (done.Note is { } note)
+            Verb.WriteError(line, note);
         return ExitCode.Done;
     }
 

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Raft.Actors;
+using Raft.Actors.Client;
 using Raft.Actors.Driver;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Specs.Host;
@@ -63,7 +65,7 @@ public sealed class SetCommandSpecs
             (string)done["setAside"]!["n1"]!);
         Assert.Contains("100", former.Output);
         await bank.Deposit(1, host: 1);
-        Assert.Contains("has already been restored from this backup", (await bank.Online(2, restore)).Error);
+        Assert.Contains("has already been restored", (await bank.Online(2, restore)).Error);
         Assert.Equal(6, await bank.Balance(1, host: 1));
         await bank.Online(0, [.. restore, "--again"]);
         Assert.Equal((long[])[106, 5, 106], await bank.Balances(host: 1));
@@ -98,6 +100,40 @@ public sealed class SetCommandSpecs
             return (await RaftGroups.Get(shard.System).Keeper
                 .Serve(new(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, step, restoreNumber))).Problem;
         }
+    }
+
+    [Fact]
+    public async Task A_restore_whose_plan_another_has_overtaken_changes_nothing_and_starts_the_shard_again()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0);
+        await bank.Deposit(5);
+        await bank.Online(0, "backup", bank.File, "--group", "bank-2");
+        using var backup = Backup.Open(File.OpenRead(bank.File));
+        var late = new ShardRestore(bank.Groups(0)[1], [], again: false);
+        var plan = await late.Plan(backup);
+        await bank.Online(0, "restore", bank.File, "--yes", "--group", "bank-2");
+        await bank.Deposit(1);
+
+        await Assert.ThrowsAsync<InvalidDataException>(() => late.Run(backup, plan, TimeSpan.FromMinutes(1)));
+
+        Assert.Equal(6, await bank.Balance(1));
+    }
+
+    [Fact]
+    public async Task An_emptied_replica_starts_with_the_addresses_of_the_restore()
+    {
+        await using var bank = await new BankHosts(founders: 2).Start(0, 1);
+        await bank.Deposit(5);
+        var (shard, moved) = (bank.Groups(0)[1], new Member(new NodeId("n1"), bank.AddressOf(2)));
+        var order = new ShardOrder(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, ShardStep.Stop, 1)
+        {
+            Members = ClusterConfiguration.Of(moved),
+        };
+
+        foreach (var step in (ShardStep[])[ShardStep.Stop, ShardStep.SetAside, ShardStep.Start])
+            Assert.Equal("", (await RaftGroups.Get(shard.System).Keeper.Serve(order with { Step = step })).Problem);
+
+        Assert.Equal(moved.Address, bank.Groups(0)[1].Settings.InitialConfiguration.Members[moved.Node].Address);
     }
 
     [Fact]

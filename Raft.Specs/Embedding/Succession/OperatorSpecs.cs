@@ -1,4 +1,5 @@
 using System.Net;
+using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -39,6 +40,7 @@ public sealed class OperatorSpecs
         Assert.Equal(
             "billing-1, one of 2 shards: Version 3 is active. This shard needs no earlier class, but keep it until no "
             + "other shard does.\n", one.Output);
+        Assert.Contains("Some shards already run version 3", (await Run(shop, "status")).Error);
         Assert.False(await billing.IsActive(3));
         await billing.Activate(3);
         Assert.True(await billing.IsActive(3));
@@ -52,6 +54,27 @@ public sealed class OperatorSpecs
     }
 
     [Fact]
+    public async Task One_stopped_shard_does_not_hide_that_a_version_is_not_active()
+    {
+        await using var shop = await Upgraded(_ => { });
+
+        await RaftGroups.Get(shop[0].GetRequiredService<ActorSystem>()).Find("billing-1")!.Stop();
+
+        Assert.False(await shop[0].GetRequiredService<IRaftClient<V3.Billing>>().IsActive(3));
+    }
+
+    [Fact]
+    public async Task A_restore_says_that_its_backup_is_from_before_an_activation()
+    {
+        await using var shop = await Upgraded(_ => { });
+        var file = Path.Combine(shop.Folder, "billing.raft");
+        Assert.Equal(0, (await Run(shop, "backup", file, "--timeout", "60s")).Code);
+        await shop[0].GetRequiredService<IRaftClient<V3.Billing>>().Activate(3);
+
+        Assert.Contains("The backup has version 2", (await Run(shop, "restore", file, "--yes")).Error);
+    }
+
+    [Fact]
     public async Task A_process_with_only_some_shards_does_not_answer_for_the_set()
     {
         await using var shop = await new ShopCluster().Start();
@@ -62,7 +85,9 @@ public sealed class OperatorSpecs
 
         Assert.True(refused.Code == 1, refused.Output + refused.Error);
         Assert.Contains("lacks billing-2, billing-3", refused.Error, StringComparison.Ordinal);
-        Assert.Contains("billing-1, one of 3 shards: Version 2", (await Run(shop, "status")).Error);
+        await Wait.For(
+            "the status of the one shard", () => Run(shop, "status"),
+            status => status.Error.Contains("billing-1, one of 3 shards: Version 2", StringComparison.Ordinal));
     }
 
     /// <summary>An application with the third release, and two shards with subscriptions of version 2.</summary>

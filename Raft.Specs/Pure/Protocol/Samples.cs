@@ -70,7 +70,10 @@ internal sealed class Samples(int seed)
         },
         [typeof(ReplicaDeleted)] = s => new ReplicaDeleted(s.Configuration()),
         [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
-        [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number()),
+        [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number())
+        {
+            Members = s.Configuration(),
+        },
         [typeof(ShardReport)] = s => new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text())
         {
             Hosts = s.Configuration(),

@@ -224,18 +224,17 @@ public sealed class SetRuleSpecs
     }
 
     [Fact]
-    public void A_restore_is_done_when_the_history_of_its_backup_has_had_a_leader()
+    public void A_shard_counts_as_restored_once_it_has_had_a_leader_whatever_its_members_are_now()
     {
         var backup = new SnapshotHeader(9, 2, 0, Four, 0, 0);
-        var voters = ShardRestorePlan.Of(A, Reports(), []).Voters;
-        var restored = ClusterConfiguration.Of(voters).In(RecoveryEvents.EpochOf(backup, voters));
+        var restored = ClusterConfiguration.Of(Four.Members[A]).In(ClusterConfiguration.EpochAfter(Four.Epoch, 5));
         var waiting = new ShardReport("", restored, LastIndex: 9) { LastTerm = 2 };
         var led = waiting with { LastIndex = 10, LastTerm = 7 };
 
-        Assert.False(ShardRestorePlan.IsDone(backup, [led with { Members = Four }]));
-        Assert.False(ShardRestorePlan.IsDone(backup, [waiting]));
-        Assert.True(ShardRestorePlan.IsDone(backup, [waiting, led]));
-        Assert.False(ShardRestorePlan.IsDone(backup with { Index = 8 }, [waiting, led]));
+        Assert.False(ShardRestorePlan.IsRestoredSince(backup, [led with { Members = Four }]));
+        Assert.False(ShardRestorePlan.IsRestoredSince(backup, [waiting]));
+        Assert.True(ShardRestorePlan.IsRestoredSince(backup, [waiting, led]));
+        Assert.False(ShardRestorePlan.IsRestoredSince(backup with { Configuration = restored }, [waiting, led]));
     }
 
     [Fact]
