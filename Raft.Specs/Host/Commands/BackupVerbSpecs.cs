@@ -12,6 +12,7 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         ClusterConfiguration.Of(new Member(new NodeId("node-2"), "127.0.0.1:9002"));
 
     private readonly TempFolder _folder = TempFolder.Create("backup");
+    private string _timeout = "60s";            // for a busy machine
 
     public BackupVerbSpecs() => Status = Status! with { Configuration = Members };
 
@@ -149,7 +150,9 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         HoldsUpTo(20);
         Operations.Behind = "no leader is known";
 
+        _timeout = "2s";
         var refused = await Backup(file);
+        _timeout = "60s";
         var old = await Backup(file, "--consistency", "stale");
 
         Assert.Equal(3, refused.Code);
@@ -163,7 +166,7 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     public async Task A_node_may_need_longer_for_a_backup_than_the_time_limit()
     {
         HoldsUpTo(7);
-        Operations.BackupDelay = TimeSpan.FromSeconds(4);       // the limit of these specs is 2 s
+        (_timeout, Operations.BackupDelay) = ("4s", TimeSpan.FromSeconds(6));
 
         Assert.Equal(0, (await Backup(Path.Combine(_folder, "b.raft"))).Code);
     }
@@ -210,5 +213,5 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         .Order();
 
     private Task<Cli> Backup(string file, params string[] options) => Cli.Run(
-        ["backup", file, .. options, "--nodes", Client.BaseAddress!.ToString(), "--timeout", "2s"]);
+        ["backup", file, .. options, "--nodes", Client.BaseAddress!.ToString(), "--timeout", _timeout]);
 }

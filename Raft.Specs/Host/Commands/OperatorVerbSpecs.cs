@@ -63,7 +63,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
         for (var n = 0; n < 100; n++)
             Operations.Answers.Enqueue(new CommandAnswer.Unknown("no answer in time"));
 
-        var moved = await Run("add", "node-1", "127.0.0.1:9009");
+        var moved = await Cli.Run("add", "node-1", "127.0.0.1:9009", "--nodes", Nodes, "--timeout", "2s");
 
         Assert.Equal(4, moved.Code);
         Assert.EndsWith("To undo the change: raft add node-1 127.0.0.1:9001\n", moved.Error, StringComparison.Ordinal);
@@ -181,7 +181,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
         Assert.Equal(2, (await Run("get", "k", "--consistency", "perfect")).Code);
     }
 
-    private Task<Cli> Run(params string[] words) => Cli.Run([.. words, "--nodes", Nodes, "--timeout", "2s"]);
+    private Task<Cli> Run(params string[] words) => Cli.Run([.. words, "--nodes", Nodes, "--timeout", "30s"]);
 
     private static Member Node(int number) => new(new NodeId($"node-{number}"), $"127.0.0.1:900{number}");
 

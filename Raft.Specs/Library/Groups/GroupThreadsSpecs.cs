@@ -120,13 +120,14 @@ public sealed class GroupThreadsSpecs
         await using var hosts = new GroupHosts();
         var section = hosts.Systems[0].Settings.Config.GetConfig("raft");
         var settings = RaftSettings.Create(section) with { Node = new NodeId("other") };
-        var node = await StartAndDestroy("g");
+        List<WeakReference> nodes = [];
+        for (var n = 0; n < 8; n++)
+            nodes.Add(await StartAndDestroy($"g{n}"));
 
-        await StartAndDestroy("next");          // a shared actor refers to the sender of its last message
-
-        // The last reference to the node can take half a minute to go.
-        await Wait.Until("the node is collected", IsCollected, limit: MaxWait * 2);
-        Assert.True(await hosts[0].Destroy("g"));
+        // A shared actor or an idle thread may still refer to the last node that it has served, but a leak keeps all.
+        // Other references can take half a minute to go.
+        await Wait.Until("half of the nodes are collected", AreCollected, limit: MaxWait * 2);
+        Assert.True(await hosts[0].Destroy("g0"));
 
         async Task<WeakReference> StartAndDestroy(string name)
         {
@@ -137,10 +138,10 @@ public sealed class GroupThreadsSpecs
             return new WeakReference(group.Link);
         }
 
-        bool IsCollected()
+        bool AreCollected()
         {
             GC.Collect();
-            return !node.IsAlive;
+            return nodes.Count(node => node.IsAlive) <= nodes.Count / 2;
         }
     }
 
