@@ -3,6 +3,7 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Driver;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
@@ -60,7 +61,10 @@ internal sealed class ShardKeeper
             return ShardReport.Failed("only the library's own plug-ins can set the data of one shard aside");
         if (order.Step == ShardStep.Check && shard.Link.Members is null && !shard.Stopped.IsCompleted)
             return ShardReport.Failed("it is still reading its disk, so try again when it has started");
-        if (!_busy.TryAdd(order.Group, true))
+        if (order.Step == ShardStep.Check && WhyCannotOpen(MachineOf(shard), order.BackupLevel) is { } misfit)
+            return ShardReport.Failed(misfit);
+        // A check must not make a step of a running restore fail.
+        if (order.Step == ShardStep.Check ? _busy.ContainsKey(order.Group) : !_busy.TryAdd(order.Group, true))
             return ShardReport.Busy;
         try
         {
@@ -93,9 +97,22 @@ internal sealed class ShardKeeper
         }
         finally
         {
-            _busy.TryRemove(order.Group, out _);
+            if (order.Step != ShardStep.Check)
+                _busy.TryRemove(order.Group, out _);
         }
     }
+
+    /// <summary>A state machine of a shard's set, or null. That of the shard itself may have failed.</summary>
+    public IStateMachine? MachineOf(RaftGroup shard) => RaftGroups.Get(_system).ShardsOf(shard.Link.Shard!.Name)
+        .Select(one => one.Link.Machine).Where(created => created.IsCompletedSuccessfully)
+        .Select(created => created.Result).FirstOrDefault(machine => machine is not null);
+
+    private static string? WhyCannotOpen(IStateMachine? machine, int level) =>
+        level > machine?.Level ? "the backup is from a later release of the application, so deploy that first"
+        : machine is RaftMachine { Versions: var versions } && level < versions.LevelOf(versions.Known[0])
+            ? FormattableString.Invariant($"the backup is from before version {versions.Known[0]} of the state machine")
+                + ", and its release has no earlier class. Take a later backup, or deploy a release that can convert it"
+        : null;
 
     private static string IdOf(RaftGroup shard) => StoredNode.IdOf(shard.Name, shard.Settings.Node);
 

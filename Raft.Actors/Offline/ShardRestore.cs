@@ -23,6 +23,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(shard.System);
     private readonly long _number = Random.Shared.NextInt64(1, long.MaxValue);
     private ClusterConfiguration _addresses = ClusterConfiguration.Empty;
+    private int _level;
 
     private NodeId Self => shard.Settings.Node;
 
@@ -30,13 +31,9 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     private OfflineNode OwnDisk => new(shard.System, shard.Name, shard.Settings);
 
-    /// <summary>A state machine of the set. That of the shard itself may have failed.</summary>
-    private IStateMachine? Machine => _groups.ShardsOf(shard.Link.Shard!.Name).Select(one => one.Link.Machine)
-        .Where(created => created.IsCompletedSuccessfully).Select(created => created.Result)
-        .FirstOrDefault(machine => machine is not null);
-
     /// <summary>What the operator must do after the restore of a backup, as a sentence; or null.</summary>
-    public string? NoteOn(Backup backup) => Machine is RaftMachine { Versions: var versions }
+    public string? NoteOn(Backup backup) =>
+        _groups.Keeper.MachineOf(shard) is RaftMachine { Versions: var versions }
         && versions.VersionAt(backup.Configuration.Level) is var version && version < versions.Known[^1]
             ? FormattableString.Invariant($"The backup has version {version} of the state machine. ")
                 + "If a later one was active, activate it again: until then, the shard refuses its commands."
@@ -51,7 +48,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         if (backup.ClusterId != shard.Settings.ClusterId)
             throw new InvalidDataException(
                 $"the backup has the cluster id {backup.ClusterId}, and the shard has {shard.Settings.ClusterId}");
-        CheckLevel(backup.Configuration.Level);
+        _level = backup.Configuration.Level;
         var reports = await AskAllHosts(backup.Configuration).ConfigureAwait(false);
         if (WhyNotAgain(backup, reports.Values) is { } repeated)
             throw new InvalidDataException(repeated);
@@ -95,18 +92,6 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         // A marker that stays does no harm: the data of its node takes precedence.
         await Ask(plan.Voters, ShardStep.Finish).ConfigureAwait(false);
         return emptied.Where(one => one.Value.Folder.Length > 0).ToDictionary(one => one.Key, one => one.Value.Folder);
-    }
-
-    /// <summary>Refuses a backup that this release of the application could not start with.</summary>
-    private void CheckLevel(int level)
-    {
-        var machine = Machine;
-        if (level > machine?.Level)
-            throw new InvalidDataException("the backup is from a later release of the application: deploy that first");
-        if (machine is RaftMachine { Versions: var versions } && level < versions.LevelOf(versions.Known[0]))
-            throw new InvalidDataException(FormattableString.Invariant(
-                $"the backup is from before version {versions.Known[0]} of the state machine, and this release has ")
-                + "no earlier class. Take a later backup, or first deploy a release that can convert this one");
     }
 
     private string? WhyNotAgain(Backup backup, IEnumerable<ShardReport> reports) =>
@@ -166,7 +151,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     }
 
     private ShardOrder OrderFor(NodeId member, ShardStep step) =>
-        new(shard.Settings.ClusterId, shard.Name, member, step, _number) { Members = _addresses };
+        new(shard.Settings.ClusterId, shard.Name, member, step, _number) { Members = _addresses, BackupLevel = _level };
 
     private async Task<Dictionary<NodeId, ShardReport>> Require(IEnumerable<Member> members, ShardStep step)
     {
@@ -185,7 +170,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         if (member.Node == Self)
             return await _groups.Keeper.Serve(OrderFor(Self, step)).ConfigureAwait(false);
         if (IsOlder(member.Node))
-            return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
+            return ShardReport.Unreached("it needs RaftAkka 0.5.0 or later, so upgrade it first");
         var keeper = shard.System.ActorSelection(
             $"{RemotePeers.RootOf(member.Address, Here)}/user/{ShardKeeper.ActorName}");
         var limit = step switch
@@ -202,15 +187,15 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
             {
                 if ((await Ask(member, ShardStep.Check).ConfigureAwait(false)).Refusal != ShardRefusal.Busy
                     && !await Arrives(answer).ConfigureAwait(false))
-                    return ShardReport.Failed($"its process at {member.Address} has ended or does not respond");
+                    return ShardReport.Unreached($"its process at {member.Address} has ended or does not respond");
             }
 
             return await answer.ConfigureAwait(false) as ShardReport
-                ?? ShardReport.Failed("its answer does not have the cluster's secret");
+                ?? ShardReport.Unreached("its answer does not have the cluster's secret");
         }
         catch (AskTimeoutException)
         {
-            return ShardReport.Failed($"it does not respond at {member.Address}");
+            return ShardReport.Unreached($"it does not respond at {member.Address}");
         }
     }
 

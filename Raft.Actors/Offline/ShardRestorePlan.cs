@@ -119,14 +119,14 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
 
     private static void CheckHost(NodeId node, ShardReport report, bool isMember, bool isGivenUp)
     {
-        var problem = report.Problem;
+        var mayBeGone = report.Refusal is ShardRefusal.Unreached or ShardRefusal.NoNode;
         // If it leads, it would claim the emptied members for the old history.
-        if (isGivenUp && isMember && problem.Length == 0)
+        if (isGivenUp && isMember && !mayBeGone)
             throw new InvalidDataException($"{node} is not gone: it responds. Stop its host, or let it take part");
-        if (!isGivenUp && problem.Length > 0 && (isMember || report.Refusal != ShardRefusal.NoNode))
+        if (!isGivenUp && report.Problem.Length > 0 && (isMember || report.Refusal != ShardRefusal.NoNode))
             throw new InvalidDataException(
-                $"{node} {(isMember ? "cannot take part" : "may have the shard")}: {problem}. Only if it is gone for "
-                + $"good, restore the shard without it (--without {node})");
+                $"{node} {(isMember ? "cannot take part" : "may have the shard")}: {report.Problem}"
+                + (mayBeGone ? $". Only if it is gone for good, restore the shard without it (--without {node})" : ""));
     }
 
     /// <summary>The reports with a log. A restored log is shorter, but begins at a later position.</summary>

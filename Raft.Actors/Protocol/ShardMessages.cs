@@ -32,6 +32,9 @@ internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, Sha
     /// an address that it knows, and those in its settings may be outdated.
     /// </summary>
     public ClusterConfiguration Members { get; init; } = ClusterConfiguration.Empty;
+
+    /// <summary>The feature level of the backup, which the host's state machine must be able to open.</summary>
+    public int BackupLevel { get; init; }
 }
 
 /// <summary>The failures of a step that the restoring host tells apart.</summary>
@@ -45,6 +48,9 @@ internal enum ShardRefusal
 
     /// <summary>The host has not finished the last order.</summary>
     Busy,
+
+    /// <summary>No valid answer has come, so the host may be gone.</summary>
+    Unreached,
 }
 
 /// <summary>The answer to a <see cref="ShardOrder"/>.</summary>
@@ -73,6 +79,9 @@ internal sealed record ShardReport(string Problem, ClusterConfiguration Members,
 
     /// <summary>The members of the shards that serve on this host. Their addresses are up to date.</summary>
     public ClusterConfiguration Current { get; init; } = ClusterConfiguration.Empty;
+
+    /// <summary>What stands for the report of a host that has sent none.</summary>
+    public static ShardReport Unreached(string problem) => Failed(problem) with { Refusal = ShardRefusal.Unreached };
 
     /// <summary>The report of a step that has failed.</summary>
     public static ShardReport Failed(string problem) => new(problem, ClusterConfiguration.Empty);

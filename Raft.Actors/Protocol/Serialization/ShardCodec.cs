@@ -17,13 +17,14 @@ internal static class ShardCodec
         to.Number(4, (int)order.Step);
         to.Number(5, order.Restore);
         LogCodec.Write(to, 6, order.Members);
+        to.Number(7, order.BackupLevel);
     }
 
     private static ShardOrder ReadOrder(WireReader from)
     {
         var (clusterId, group, step, restore) = ("", "", ShardStep.Check, 0L);
         NodeId? member = null;
-        var members = ClusterConfiguration.Empty;
+        var (members, level) = (ClusterConfiguration.Empty, 0);
         while (from.Next())
         {
             switch (from.Field)
@@ -34,6 +35,7 @@ internal static class ShardCodec
                 case 4: step = (ShardStep)from.SmallNumber(); break;
                 case 5: restore = from.Number(); break;
                 case 6: members = LogCodec.ReadConfiguration(from.Message()); break;
+                case 7: level = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
@@ -44,6 +46,7 @@ internal static class ShardCodec
             restore)
         {
             Members = members,
+            BackupLevel = level,
         };
     }
 

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Specs.Embedding.Admin;
 using Raft.Specs.Host;
 
@@ -72,6 +73,10 @@ public sealed class OperatorSpecs
         await shop[0].GetRequiredService<IRaftClient<V3.Billing>>().Activate(3);
 
         Assert.Contains("The backup has version 2", (await Run(shop, "restore", file, "--yes")).Error);
+        var shard = RaftGroups.Get(shop[0].GetRequiredService<ActorSystem>()).Find("billing-2")!;
+        var later = new ShardOrder(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, ShardStep.Check, 1);
+        var report = await RaftGroups.Get(shard.System).Keeper.Serve(later with { BackupLevel = 1004 });
+        Assert.StartsWith("the backup is from a later release", report.Problem);
     }
 
     [Fact]

@@ -73,6 +73,7 @@ internal sealed class Samples(int seed)
         [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number())
         {
             Members = s.Configuration(),
+            BackupLevel = s._random.Next(),
         },
         [typeof(ShardReport)] = s => new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text())
         {

@@ -86,7 +86,7 @@ public sealed class SetRuleSpecs
     public void The_restore_of_a_shard_needs_every_member_but_a_minority_that_is_given_up()
     {
         var reports = Reports();
-        reports[C] = ShardReport.Failed("it does not respond");
+        reports[C] = ShardReport.Unreached("it does not respond");
 
         Assert.Equal([A, B], ShardRestorePlan.Of(A, reports, [C]).Voters.Select(member => member.Node));
         Assert.Contains("c cannot take part", Refusal(A));
@@ -94,6 +94,9 @@ public sealed class SetRuleSpecs
         Assert.Contains("would be no voter", Refusal(D, C));
         Assert.Contains("is not a member", Refusal(A, new NodeId("e")));
         Assert.Contains("d is not gone", Refusal(A, C, D));
+        reports[C] = ShardReport.Failed("its disk is full");
+        Assert.Contains("c is not gone", Refusal(A, C));
+        Assert.Equal("c cannot take part: its disk is full", Refusal(A));
 
         string Refusal(NodeId self, params NodeId[] without) =>
             Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(self, reports, without)).Message;
@@ -148,7 +151,7 @@ public sealed class SetRuleSpecs
         Assert.StartsWith("a, b, c are a majority of another history", Refusal(D));
         reports[B] = reports[C] = new ShardReport("", moved);
         Assert.Equal(D, Assert.Single(ShardRestorePlan.Of(D, reports, []).Members).Node);
-        reports[e] = ShardReport.Failed("it does not respond");
+        reports[e] = ShardReport.Unreached("it does not respond");
         Assert.StartsWith("e may have the shard", Refusal(D));
 
         string Refusal(NodeId self) =>
@@ -165,7 +168,7 @@ public sealed class SetRuleSpecs
         Assert.Equal([D, e], Asked(new() { [e] = empty }, backup: Four));
         Assert.Equal([D, e, A, B, C], Asked(new() { [e] = empty, [D] = empty }, backup: Four));
 
-        reports[A] = reports[B] = reports[C] = ShardReport.Failed("it does not respond");
+        reports[A] = reports[B] = reports[C] = ShardReport.Unreached("it does not respond");
         Assert.Contains("may have the shard", Refusal());
         reports[B] = new ShardReport("", Four, LastIndex: 9);
         Assert.Contains("Send the backup to a host that is: a, b, c", Refusal());
