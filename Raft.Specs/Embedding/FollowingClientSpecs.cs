@@ -13,6 +13,7 @@ using static Raft.Specs.Embedding.LoopbackGroup;
 namespace Raft.Specs.Embedding;
 
 /// <summary>A client in a process without a node finds its group, over real connections.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class FollowingClientSpecs
 {
     [Fact]
@@ -37,7 +38,6 @@ public sealed class FollowingClientSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_client_does_not_move_to_another_group_while_its_own_is_down()
     {
         await using var own = new LoopbackGroup();

@@ -7,6 +7,7 @@ using static Raft.Specs.Released.Errands;
 namespace Raft.Specs.Released;
 
 /// <summary>A user's machine continues from what <see cref="FrozenWriter"/> wrote with each release.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class FrozenMachineSpecs
 {
     public static TheoryData<string> Versions => Release.Since("0.3.0");

@@ -10,6 +10,7 @@ using Raft.AspNetCore;
 namespace Raft.Specs.Embedding.Admin;
 
 /// <summary>Who may use the routes of <c>MapRaft</c>.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class OperatorAccessSpecs
 {
     private const string Group = "/groups/{group}", Member = Group + "/nodes/{member}";
@@ -115,7 +116,6 @@ public sealed class OperatorAccessSpecs
     [InlineData("GET", "same-site", "https://blog.shop.example", 403)]
     [InlineData("GET", null, "http://evil.example", 403)]
     [InlineData("POST", "same-origin", "https://proxy.example", 200)]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Another_site_cannot_use_the_login(string method, string? site, string? origin, int status)
     {
         await using var shop = await new ShopCluster().Start();

@@ -6,6 +6,7 @@ using static Raft.Specs.Embedding.Succession.BillingCluster;
 namespace Raft.Specs.Embedding.Succession;
 
 /// <summary>The end of an old class, and whole rollouts.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class RetirementSpecs
 {
     [Fact]

@@ -7,6 +7,7 @@ using Raft.Specs.Host.Security;
 namespace Raft.Specs.Host.Service;
 
 /// <summary>One table of operations and users, for HTTP, gRPC and the gateway, tokens and certificates.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class AccessTableSpecs : ServiceFixture
 {
     private const long LeaseOfA = 1, LeaseOfB = 2;

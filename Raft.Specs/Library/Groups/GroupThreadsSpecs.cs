@@ -9,6 +9,7 @@ using static Raft.Specs.Library.Groups.GroupHosts;
 namespace Raft.Specs.Library.Groups;
 
 /// <summary>The threads that the groups of a process share, and what a stopped group leaves behind.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class GroupThreadsSpecs
 {
     [Fact]
@@ -114,7 +115,6 @@ public sealed class GroupThreadsSpecs
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_destroyed_group_leaves_nothing_in_memory_and_the_call_can_be_repeated()
     {
         await using var hosts = new GroupHosts();

@@ -19,6 +19,7 @@ using Mutable = Shop.Mutable;
 namespace Raft.Specs.Library.Groups;
 
 /// <summary>Typed shards in Akka.Hosting.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class HostedShardsSpecs : IDisposable
 {
     private static readonly string[] Accounts = ["ana", "bob", "eve", "joe"];

@@ -20,6 +20,7 @@ using Raft.Specs.Tidy;
 namespace Raft.Specs.Library.Remoting;
 
 /// <summary>The library in the Akka.Remote of an application, on real sockets.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class GuestSpecs : IDisposable
 {
     private const string Tcp = "akka.remote.dot-netty.tcp";
@@ -73,7 +74,6 @@ public sealed class GuestSpecs : IDisposable
     }
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_frame_that_takes_longer_than_the_failure_detector_allows_keeps_its_connection()
     {
         await using var here = Peer.Start("raft", OwnTransport

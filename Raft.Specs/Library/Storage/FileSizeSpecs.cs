@@ -4,6 +4,7 @@ using Raft.Actors.Storage;
 namespace Raft.Specs.Library.Storage;
 
 /// <summary>A file becomes smaller when most of its data is deleted.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class FileSizeSpecs : IDisposable
 {
     private const long MiB = 1 << 20;
