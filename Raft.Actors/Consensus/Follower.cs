@@ -156,7 +156,9 @@ internal sealed class Follower : Role
     /// </summary>
     private void OnVoteReply(NodeId from, VoteReply reply, Turn turn)
     {
-        if (reply.LogEndIndex == 0 && Replica is { Founding.IsOpen: true, Leader: null, MayLead: true }
+        // If an election has begun since the question, another one would only depose its winner.
+        if (reply.LogEndIndex == 0 && reply.Asked > Ledger.Term
+            && Replica is { Founding.IsOpen: true, Leader: null, MayLead: true }
             && !Replica.Founding.Waits(turn.Now) && !Replica.IsInLease(turn.Now))
             Candidate.StartPreVote(Replica, "no leader is known", turn);
         if (!Replica.LacksEntries)

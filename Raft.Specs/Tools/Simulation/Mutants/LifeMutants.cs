@@ -58,6 +58,8 @@ internal static class LifeMutants
             "Reconfiguration.TakesVote(Configuration, change)", "(change.Voters.Count == 0)"),
         new("a lost disk is added without effect", nameof(MembershipChange),
             "{ HasOtherDisk: true }", "{ Match: < 0 }"),
+        new("a late answer starts a second founding election", nameof(Follower), " && reply.Asked > Ledger.Term", "")
+        { Spec = nameof(FirstElectionSpecs) },
         new("a majority founds although all must", nameof(Founding), "== Founders.All", "== null"),
         new("a stale read misses the node's own log", nameof(RequestServer), "!Replica.HasReplayed", "rights < 0"),
         new("a stale read passes the write that ends the replay", nameof(NodeDriver),
