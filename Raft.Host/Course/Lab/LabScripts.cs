@@ -51,6 +51,8 @@ internal static class LabScripts
 
         await Task.Delay(node.Interval, stop);
         var before = await variable.Get(stop);
+        if (!before.IsAnswered)
+            throw new LabException($"the value was not read: {before.Outcome}");
         LabNode.Check(await variable.Set(before.Value.Exists ? "second value" : "first value", stop));
         await node.Note("Done writing VARIABLE");
         await node.Note("Check the .log and .state_machine files!");

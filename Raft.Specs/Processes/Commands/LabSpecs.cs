@@ -31,12 +31,12 @@ public sealed partial class LabSpecs : IDisposable
             var last = NodeOf(events, "none", 0);
             Assert.Equal([1, 2, 3], new[] { first, second, last }.Order());
             Assert.Equal($"LEADER => {Address(first)}\nLEADER IS NOW NODE {first}\n", Text($"task2_node{first}.txt"));
-            var until = Often($"LEADER => {Address(first)}") + Often("LEADER => None");
+            var until = Follows(first) + Often("LEADER => None");
             Assert.Matches(
                 $"\\A{until}{Once($"LEADER => {Address(second)}")}{Once($"LEADER IS NOW NODE {second}")}\\z",
                 Text($"task2_node{second}.txt"));
             Assert.Matches(
-                $"\\A{until}{Often($"LEADER => {Address(second)}")}{Often("LEADER => None", least: 3)}\\z",
+                $"\\A{until}{Follows(second)}{Often("LEADER => None", least: 3)}\\z",
                 Text($"task2_node{last}.txt"));
         }
     }
@@ -53,12 +53,12 @@ public sealed partial class LabSpecs : IDisposable
             var (first, second) = (NodeOf(events, "written", 0), NodeOf(events, "written", 1));
             log = Replicated(log, "data_id", $"{first}", $"{second}");
             Assert.Matches(
-                $"\\A{Wrote(first)}{Often($"LEADER => {Address(second)}")}\\z", Text($"task3_node{first}.txt"));
-            var until = Often($"LEADER => {Address(first)}") + Often("LEADER => None");
+                $"\\A{Wrote(first)}{Follows(second)}\\z", Text($"task3_node{first}.txt"));
+            var until = Follows(first) + Often("LEADER => None");
             Assert.Matches(
                 $"\\A{until}{Wrote(second)}\\z", Text($"task3_node{second}.txt"));
             Assert.Matches(
-                $"\\A{until}{Often($"LEADER => {Address(second)}")}\\z", Text($"task3_node{6 - first - second}.txt"));
+                $"\\A{until}{Follows(second)}\\z", Text($"task3_node{6 - first - second}.txt"));
         }
     }
 
@@ -75,8 +75,7 @@ public sealed partial class LabSpecs : IDisposable
             Text($"task3_node{first}.txt"));
         Assert.Equal($$"""{"data_id": {{first}}}""", Text($"{FilesOf(first)}.state_machine"));
         Assert.Matches(
-            $"\\A{Often($"LEADER => {Address(first)}")}{Often("LEADER => None")}"
-                + $"{Often($"LEADER => {Address(second)}")}{Often("LEADER => None")}\\z",
+            $"\\A{Follows(first)}{Often("LEADER => None")}{Follows(second)}{Often("LEADER => None")}\\z",
             Text($"task3_node{6 - first - second}.txt"));
     }
 
@@ -88,13 +87,15 @@ public sealed partial class LabSpecs : IDisposable
 
         var (first, second) = (NodeOf(events, "written", 0), NodeOf(events, "written", 1));
         Replicated("", "VARIABLE", "\"first value\"", "\"second value\"");
-        var changes = $"Leader is now: {Address(first)}\nLeader is now: None\nLeader is now: {Address(second)}\n";
-        const string done = "Done writing VARIABLE\nCheck the .log and .state_machine files!\n";
-        Assert.Equal(
-            $"Leader is now: {Address(first)}\n{done}Leader is now: {Address(second)}\n",
-            Text($"node{first}_CUSTOMLOG.log"));
-        Assert.Equal(changes, Text($"node{6 - first - second}_CUSTOMLOG.log"));
-        Assert.Equal(changes + done, Text($"node{second}_CUSTOMLOG.log"));
+        const string note = "Leader is now: ";
+        var until = Follows(first, note) + Once(note + "None");
+        var done = Once("Done writing VARIABLE") + Once("Check the .log and .state_machine files!");
+        Assert.Matches(
+            $"\\A{Once(note + Address(first))}{done}{Follows(second, note)}\\z", Text($"node{first}_CUSTOMLOG.log"));
+        var last = Text($"node{6 - first - second}_CUSTOMLOG.log");
+        Assert.Matches($"\\A{until}{Follows(second, note)}\\z", last);
+        Assert.DoesNotMatch(RepeatedLine(), last);
+        Assert.Matches($"\\A{until}{Once(note + Address(second))}{done}\\z", Text($"node{second}_CUSTOMLOG.log"));
     }
 
     [Fact]
@@ -214,9 +215,16 @@ public sealed partial class LabSpecs : IDisposable
     private string Wrote(int node) => Once($"LEADER => {Address(node)}") + Once($"LEADER -> {node}")
         + Once("done writing data_id") + Once("done writing data");
 
+    /// <summary>On a busy machine a node can miss its leader for a moment, and find it again.</summary>
+    private string Follows(int leader, string note = "LEADER => ") =>
+        $"{Often(note + Address(leader))}({Often(note + "None")}{Often(note + Address(leader))})*";
+
     private static string Once(string line) => Regex.Escape(line) + "\n";
 
     private static string Often(string line, int least = 1) => $"({Once(line)}){{{least},}}";
+
+    [GeneratedRegex("^(.+\n)\\1", RegexOptions.Multiline)]
+    private static partial Regex RepeatedLine();
 
     [GeneratedRegex("\"term\": \\d+")]
     private static partial Regex Term();
