@@ -6,6 +6,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Threads;
 using static Akka.Cluster.ClusterEvent;
 
 namespace Raft.Actors.Autopilot;

@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Threads;
 
 namespace Raft.Actors.Node;
 

@@ -7,6 +7,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Storage;
+using Raft.Actors.Threads;
 
 namespace Raft.Actors.Node;
 

@@ -85,7 +85,7 @@ internal sealed class EventTable : IDisposable
     public void Begin() => _begin.ExecuteNonQuery();
 
     /// <summary>Commits the transaction. When this method returns, the transaction is durable.</summary>
-    public void Commit() => _commit.ExecuteNonQuery();
+    public void Commit() => CombinedWrites.Commit(_file.Handle!, () => _commit.ExecuteNonQuery());
 
     /// <summary>Adds an event to the transaction.</summary>
     public void Insert(IPersistentRepresentation e)

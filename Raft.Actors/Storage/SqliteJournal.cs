@@ -5,6 +5,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
+using Raft.Actors.Threads;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Storage;
 
@@ -29,6 +31,8 @@ public sealed class SqliteJournal : ActorBase
     private static readonly TimeSpan ReplayStep = TimeSpan.FromMilliseconds(5);
 
     private readonly Config _config;
+    private readonly HostLoad _load = HostLoad.Of(Context.System);
+    private readonly TransactionPace _pace = new(static () => MachineClock.Instance.Now);
     private readonly List<WriteMessages> _waiting = [];
     private readonly Queue<ReplayMessages> _replays = new();
     private NodeLock? _lock;
@@ -55,10 +59,18 @@ public sealed class SqliteJournal : ActorBase
                 if (_waiting.Count == 1)
                     Self.Tell(StoreWaiting.Instance);
                 break;
+            // Not on Windows, where the shortest sleep takes 16 ms.
+            case StoreWaiting when _pace.TakePause() is > 0 and var pause && !OperatingSystem.IsWindows():
+                Thread.Sleep(pause);            // with a timer, each write meanwhile would wake this thread
+                Self.Tell(StoreWaiting.Instance);
+                break;
             case StoreWaiting: Store(); break;
             case CheckpointDue: Checkpoint(); break;
             case DeleteMessagesTo delete: Delete(delete, hasDeleted: false); break;
-            case ForgetActor forget: Forget(forget.PersistenceId); break;
+            case ForgetActor forget:
+                Store();                        // the actor may have stopped during its write
+                Forget(forget.PersistenceId);
+                break;
             case ContinueShrink shrink: Delete(shrink.Request, hasDeleted: true); break;
             case ReplayMessages replay:
                 Store();                        // the actor may have stopped during its write, and starts again
@@ -122,6 +134,7 @@ public sealed class SqliteJournal : ActorBase
             return;
         WriteMessages[] writes = [.. _waiting];
         _waiting.Clear();
+        _pace.Begins(writes.Length, _load.Crowd);
         var refused = Insert(writes);
         if (refused is not null && writes.Length > 1)
         {

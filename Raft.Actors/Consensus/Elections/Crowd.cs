@@ -23,6 +23,8 @@ internal readonly record struct Crowd(int Groups, TimeSpan Lag)
 
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(20);
 
+    private static readonly TimeSpan LongestTransactionInterval = TimeSpan.FromMilliseconds(5);
+
     /// <summary>Whether the process has so many groups that these rules apply.</summary>
     public bool IsMany => Groups >= Many;
 
@@ -43,6 +45,12 @@ internal readonly record struct Crowd(int Groups, TimeSpan Lag)
     /// half of the traffic of many groups.
     /// </summary>
     public TimeSpan CommitIndexDelay(ConsensusSettings settings) => Shorter(Patience, settings.HeartbeatInterval);
+
+    /// <summary>
+    /// The least time between the transactions of a shared journal. It is a small part of the lag, so it adds little to
+    /// a write, and cannot keep the lag up when the load has ended.
+    /// </summary>
+    public TimeSpan TransactionInterval => IsMany ? Shorter(Lag / 4, LongestTransactionInterval) : TimeSpan.Zero;
 
     /// <summary>
     /// The factor for a candidate's timeout, after elections that have timed out. A majority had answered their

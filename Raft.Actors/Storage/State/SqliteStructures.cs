@@ -18,6 +18,12 @@ internal static class SqliteStructures
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     public delegate int TruncateCall(nint file, long length);
 
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    public delegate int SyncCall(nint file, int flags);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    public delegate int SizeCall(nint file, nint size);
+
     /// <summary>Whether a file is open, and its table has all functions of this version.</summary>
     public static bool HasAllFunctions(nint file) =>
         file != 0 && Marshal.ReadIntPtr(file) is not 0 and var table && Marshal.ReadInt32(table) >= StructureVersion;

@@ -4,6 +4,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
+using Raft.Actors.Threads;
 using static Raft.Specs.Library.Groups.GroupHosts;
 
 namespace Raft.Specs.Library.Groups;

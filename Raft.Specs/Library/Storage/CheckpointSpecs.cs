@@ -44,6 +44,20 @@ public sealed class CheckpointSpecs() : TestKit(ConfigurationFactory.ParseString
         Assert.InRange(new FileInfo(journal.Place + "-wal").Length, 2 * MiB, 3 * MiB);
     }
 
+    [Theory]
+    [InlineData(60_000, 1)]
+    [InlineData(400_000, 4)]
+    public void A_commit_writes_its_pages_together(int bytes, int calls)
+    {
+        using var journal = new Journal(this);
+        var before = journal.Disk.Writes;
+
+        journal.Store(bytes);
+
+        Assert.Equal(calls, journal.Disk.Writes - before);
+        journal.ExpectAllAfterPowerFailure();
+    }
+
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_commit_reports_each_failed_write() => WithEachFailingWrite((journal, fail) =>

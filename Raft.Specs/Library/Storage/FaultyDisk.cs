@@ -209,9 +209,6 @@ internal sealed class FaultyDisk : IDisposable
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate int DeleteFile(nint vfs, nint name, int isSynced);
 
-    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
-    private delegate int SyncCall(nint file, int flags);
-
     /// <summary>The durable bytes of a file, and the writes since its last sync.</summary>
     private sealed class StoredFile(FaultyDisk disk, MemoryStream durable)
     {

@@ -85,6 +85,24 @@ public sealed class SqliteJournalSpecs : StoragePluginSpecs
     }
 
     [Fact]
+    public void A_forgotten_actor_keeps_no_write_that_was_requested_before()
+    {
+        var journal = Start<SqliteJournal>();
+        var stopped = Writer("a");
+        var first = new FirstAnswer(Sys, () =>
+        {
+            stopped.Write(journal, 1, "x");
+            journal.Tell(new SqliteJournal.ForgetActor("a"), TestActor);
+        });
+
+        journal.Tell(new ReplayMessages(1, 0, 0, "other", first));
+
+        ExpectMsg<DeleteMessagesSuccess>(MaxWait);
+        stopped.ExpectStored(1);
+        Assert.Empty(Texts());
+    }
+
+    [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_node_writes_while_others_read_a_long_journal()
     {

@@ -49,8 +49,8 @@ public sealed class StorageFaultSpecs() : TestKit(Akka.Configuration.Configurati
                 Props.Create<SqliteJournal>(config).WithDispatcher("raft.journal-dispatcher"));
             Recover(journal, life);
             disk.FailingSyncs = random.Next(3) == 0 ? 0.05 : 0;
-            disk.StepsLeft = random.Next(2) == 0 ? random.Next(1, 120) : null;
-            disk.FailingWrite = random.Next(3) == 0 ? disk.Writes + random.Next(1, 120) : null;
+            disk.StepsLeft = random.Next(2) == 0 ? random.Next(1, 60) : null;
+            disk.FailingWrite = random.Next(3) == 0 ? disk.Writes + random.Next(1, 60) : null;
             _mostLetters = random.Next(6) == 0 ? 150_000 : 9000;        // large events fill the write-ahead log
             for (var writes = random.Next(60); writes > 0 && Write(journal); writes--)
             {

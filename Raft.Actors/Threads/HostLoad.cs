@@ -2,7 +2,7 @@ using Akka.Actor;
 using Raft.Actors.Consensus;
 using Raft.Actors.Timing;
 
-namespace Raft.Actors.Node;
+namespace Raft.Actors.Threads;
 
 /// <summary>
 /// Counts the nodes of an actor system, and estimates how long they wait for threads, the journal and their peers. The
