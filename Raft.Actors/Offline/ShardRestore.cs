@@ -169,8 +169,6 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     {
         if (member.Node == Self)
             return await _groups.Keeper.Serve(OrderFor(Self, step)).ConfigureAwait(false);
-        if (IsOlder(member.Node))
-            return ShardReport.Unreached("it needs RaftAkka 0.5.0 or later, so upgrade it first");
         var keeper = shard.System.ActorSelection(
             $"{RemotePeers.RootOf(member.Address, Here)}/user/{ShardKeeper.ActorName}");
         var limit = step switch
@@ -181,6 +179,13 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         };
         try
         {
+            if (IsOlder(member.Node))
+            {
+                // Akka.NET itself answers this, so an older host that runs does not count as gone.
+                await keeper.Ask<ActorIdentity>(new Identify(null), AnswerLimit).ConfigureAwait(false);
+                return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
+            }
+
             var answer = keeper.Ask<object>(OrderFor(member.Node, step), limit);
             // A copy may take long, but only while its host says that it is at work.
             while (step == ShardStep.SetAside && !await Arrives(answer).ConfigureAwait(false))

@@ -7,7 +7,7 @@ using static Raft.Actors.Storage.State.SqliteStructures;
 namespace Raft.Actors.Storage;
 
 /// <summary>
-/// Writes the pages of a commit to the write-ahead log with one system call. SQLite makes two for each page, and each
+/// Writes the pages of a commit to the write-ahead log with few system calls. SQLite makes two for each page, and each
 /// group in a transaction adds a page. Every call also wakes the file watchers of the folder.
 /// </summary>
 /// <remarks>

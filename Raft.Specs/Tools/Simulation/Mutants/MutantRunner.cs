@@ -134,7 +134,9 @@ internal sealed class MutantRunner
     private static Assembly Load(CSharpCompilation compilation)
     {
         using var image = new MemoryStream();
-        var emitted = compilation.Emit(image);
+        var library = typeof(Actors.RaftSettings).Assembly;
+        var emitted = compilation.Emit(image, manifestResources: library.GetManifestResourceNames().Select(
+            name => new ResourceDescription(name, () => library.GetManifestResourceStream(name)!, isPublic: true)));
         if (!emitted.Success)
             throw new InvalidOperationException("a mutant does not compile: " + string.Join(
                 '\n', emitted.Diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error).Take(20)));
