@@ -1,4 +1,6 @@
+using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Serialization;
 using Raft.Persistence.Machine;
@@ -11,6 +13,7 @@ namespace Raft.Persistence;
 internal sealed class Payloads(ExtendedActorSystem system, string plugin)
 {
     private readonly string? _byDefault = system.Settings.Config.GetString($"{plugin}.serializer", null);
+    private bool _hasWarned;
 
     // With the transport, an actor reference keeps the address of its process.
     public Payload Write(object value) => Serialization.WithTransport(
@@ -22,7 +25,12 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
     public object Read(Payload payload)
     {
         if (payload.Serializer is { } id)
-            return system.Serialization.Deserialize(payload.Bytes.ToArray(), id, payload.Manifest);
+        {
+            var value = system.Serialization.Deserialize(payload.Bytes.ToArray(), id, payload.Manifest);
+            WarnIfLeftToJson(value, id);
+            return value;
+        }
+
         var type = Type.GetType(payload.Manifest, throwOnError: true)!;
         return Serialization.WithTransport(
             system, (payload, type, serializer: system.Serialization.FindSerializerForType(type, _byDefault)),
@@ -35,5 +43,34 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
         return new Persistent(
             Read(body.Payload), stored.Number, id, body.AdapterManifest ?? body.Payload.Manifest, false,
             ActorRefs.NoSender, body.Writer, body.Ticks);
+    }
+
+    /// <summary>
+    /// A type falls back to JSON when the setting that chose its serializer is lost, as in a move from another plug-in.
+    /// Nothing fails then, but JSON drops private fields.
+    /// </summary>
+    private void WarnIfLeftToJson(object? value, int storedWith)
+    {
+        if (_hasWarned || value is null || _byDefault is not (null or "" or "json")
+            || SerializerOf(value) is not NewtonSoftJsonSerializer json || json.Identifier == storedWith)
+            return;
+        _hasWarned = true;
+        system.Log.Warning(
+            "{0} has stored {1} with the serializer {2}, but would now write it as JSON, which loses private fields. "
+            + "Unless you want that, restore the serialization binding or the plug-in's setting 'serializer' before "
+            + "actors write. With WithRaftPersistence, that setting is RaftJournalOptions.Serializer",
+            plugin, value.GetType(), storedWith);
+    }
+
+    private Serializer? SerializerOf(object value)
+    {
+        try
+        {
+            return system.Serialization.FindSerializerFor(value, _byDefault);
+        }
+        catch (SerializationException)
+        {
+            return null;                        // the system refuses types without a binding, so a write would fail
+        }
     }
 }

@@ -38,7 +38,8 @@ public static class SqlCopy
         var target = new RaftContent(client, options.CopiesSnapshots, cancel);
         var copied = (await client.Run(new BeginImport()).ConfigureAwait(false)).Number;
         var tally = new CopyTally(SqlCopyStage.Copying, progress);
-        await target.Write(tally.Events(source, copied)).ConfigureAwait(false);
+        var events = LeftOnSql.WarnOfSerializer(system, options, tally.Events(source, copied));
+        await target.Write(events).ConfigureAwait(false);
         await target.Write(tally.Entities(source)).ConfigureAwait(false);
         await target.Write(tally.Snapshots(source)).ConfigureAwait(false);
         var report = await CopyTally.Compare(

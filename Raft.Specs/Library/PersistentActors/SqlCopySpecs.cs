@@ -1,7 +1,10 @@
 using System.Data.Common;
+using Akka.Actor;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
+using Akka.Serialization;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 using Raft.Actors.Configuration;
@@ -54,6 +57,27 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         Assert.Equal(JournalProblem.Importing, closed.Problem);
         await SqlCopy.Import(raft.System, database);
         Assert.Equal(await Content(source), await Content(raft));
+    }
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("akka.persistence.journal.raft.serializer = loose", 0)]
+    public async Task The_import_and_a_recovery_warn_if_a_type_would_be_left_to_JSON(string setting, int warnings)
+    {
+        var known = $"akka.actor.serializers.loose = \"{typeof(LooseSerializer).FullName}, Raft.Specs\"";
+        var file = NewFile;
+        await systems.Start($"{known}\n{SqlPlugin.On(file, "serializer = loose")}")
+            .Write("a", 1, new Note("bound"), new Loose(), new Loose());
+        var raft = systems.Node($"{known}\n{setting}\n{OnRaft}\nakka {{ loglevel = WARNING, loggers = [] }}");
+        var log = new JsonWarnings();
+        raft.System.EventStream.Subscribe(log, typeof(Warning));
+        using var database = Connect(file);
+
+        await SqlCopy.Import(raft.System, database, options: new() { CopiesSnapshots = false });
+        Assert.Equal(warnings, log.Count);
+        await raft.Replay("a");
+
+        Assert.Equal(2 * warnings, log.Count);
     }
 
     [Theory]
@@ -158,6 +182,36 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         Assert.IsType<WriteMessageSuccess>(Assert.Single(await target.TryWrite("gone", 4, "d")));
         Assert.Equal("d", Assert.Single(await target.AllEvents(Offset.Sequence(1509))).Event);
         await Task.WhenAll(source.System.Terminate(), raft.System.Terminate(), target.System.Terminate());
+    }
+
+    /// <summary>An event without a binding.</summary>
+    private sealed record Loose;
+
+    private sealed class LooseSerializer(ExtendedActorSystem system) : Serializer(system)
+    {
+        public override int Identifier => -4712;
+
+        public override bool IncludeManifest => false;
+
+        public override byte[] ToBinary(object obj) => [1];
+
+        public override object FromBinary(byte[] bytes, Type type) => new Loose();
+    }
+
+    /// <summary>Counts on the thread that logs, so a spec need not wait.</summary>
+    private sealed class JsonWarnings : MinimalActorRef
+    {
+        public int Count { get; private set; }
+
+        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "warnings";
+
+        public override IActorRefProvider Provider => throw new NotSupportedException("there is no actor system");
+
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            if ($"{message}".Contains("would now write it as JSON", StringComparison.Ordinal))
+                Count++;
+        }
     }
 }
 
