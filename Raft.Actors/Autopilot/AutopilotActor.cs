@@ -194,8 +194,11 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     private void End(OrderEnded ended)
     {
         _isOrdering = false;
-        if (ended.Answer is not CommandAnswer.Committed)
-            _log.Warning("Group {0}: this did not succeed yet: {1}: {2}", _group, ended.Reason, ended.Answer);
+        if (ended.Answer is CommandAnswer.Committed)
+            return;
+        // Busy is normal while another change is in progress, and hundreds of shards would each warn of it.
+        var level = ended.Answer is CommandAnswer.Busy ? LogLevel.InfoLevel : LogLevel.WarningLevel;
+        _log.Log(level, null, "Group {0}: this did not succeed yet: {1}: {2}", _group, ended.Reason, ended.Answer);
     }
 
     private sealed record CheckNow : INoSerializationVerificationNeeded
