@@ -1,4 +1,4 @@
-using System.Runtime.Serialization;
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
@@ -12,23 +12,45 @@ namespace Raft.Persistence;
 /// <param name="plugin">The plug-in. Its setting <c>serializer</c> is for types without a binding.</param>
 internal sealed class Payloads(ExtendedActorSystem system, string plugin)
 {
+    private const int JsonId = 1;               // of Akka.NET's default serializer
+
     private readonly string? _byDefault = system.Settings.Config.GetString($"{plugin}.serializer", null);
-    private bool _hasWarned;
+
+    /// <summary>The types that were read from a serializer other than JSON, with its id; null once warned.</summary>
+    private readonly ConcurrentDictionary<Type, int?> _storedWith = [];
 
     // With the transport, an actor reference keeps the address of its process.
     public Payload Write(object value) => Serialization.WithTransport(
-        system, (value, serializer: system.Serialization.FindSerializerFor(value, _byDefault)),
+        system, (value, serializer: Choose(system.Serialization, value)),
         static one => new Payload(
             one.serializer.Identifier, Serialization.ManifestFor(one.serializer, one.value) ?? "",
             one.serializer.ToBinary(one.value)));
+
+    /// <summary>
+    /// The serializer that writes a value. A type falls back to JSON when the setting that chose its serializer is
+    /// lost, as in a move from another plug-in. Nothing fails then, so this warns.
+    /// </summary>
+    public Serializer Choose(Serialization serializers, object value)
+    {
+        var chosen = serializers.FindSerializerFor(value, _byDefault);
+        if (chosen.Identifier == JsonId && _storedWith.GetValueOrDefault(value.GetType()) is { } id
+            && _storedWith.TryUpdate(value.GetType(), null, id))
+            system.Log.Warning(
+                "{0} has {1} stored with the serializer id {2}, but now writes it as JSON, which loses private fields. "
+                + "Unless you want that, restore its serialization binding, or set the plug-in's 'serializer' to a "
+                + "name in akka.actor.serializers. With WithRaftPersistence, use RaftJournalOptions.Serializer",
+                plugin, value.GetType(), id);
+        return chosen;
+    }
 
     public object Read(Payload payload)
     {
         if (payload.Serializer is { } id)
         {
             var value = system.Serialization.Deserialize(payload.Bytes.ToArray(), id, payload.Manifest);
-            WarnIfLeftToJson(value, id);
-            return value;
+            if (value is not null && id != JsonId)
+                _storedWith.TryAdd(value.GetType(), id);
+            return value!;
         }
 
         var type = Type.GetType(payload.Manifest, throwOnError: true)!;
@@ -43,34 +65,5 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
         return new Persistent(
             Read(body.Payload), stored.Number, id, body.AdapterManifest ?? body.Payload.Manifest, false,
             ActorRefs.NoSender, body.Writer, body.Ticks);
-    }
-
-    /// <summary>
-    /// A type falls back to JSON when the setting that chose its serializer is lost, as in a move from another plug-in.
-    /// Nothing fails then, but JSON drops private fields.
-    /// </summary>
-    private void WarnIfLeftToJson(object? value, int storedWith)
-    {
-        if (_hasWarned || value is null || _byDefault is not (null or "" or "json")
-            || SerializerOf(value) is not NewtonSoftJsonSerializer json || json.Identifier == storedWith)
-            return;
-        _hasWarned = true;
-        system.Log.Warning(
-            "{0} has stored {1} with the serializer {2}, but would now write it as JSON, which loses private fields. "
-            + "Unless you want that, restore the serialization binding or the plug-in's setting 'serializer' before "
-            + "actors write. With WithRaftPersistence, that setting is RaftJournalOptions.Serializer",
-            plugin, value.GetType(), storedWith);
-    }
-
-    private Serializer? SerializerOf(object value)
-    {
-        try
-        {
-            return system.Serialization.FindSerializerFor(value, _byDefault);
-        }
-        catch (SerializationException)
-        {
-            return null;                        // the system refuses types without a binding, so a write would fail
-        }
     }
 }

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence.Journal;
 using Raft.Actors.Configuration;
-using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
 
@@ -12,32 +11,6 @@ namespace Raft.Persistence;
 /// </summary>
 internal static class LeftOnSql
 {
-    private const int SampleStep = 1000;
-
-    /// <summary>
-    /// Passes events on, and reads the first ones and then some as an actor would. So <see cref="Payloads"/> warns of a
-    /// lost serializer setting while nothing has been written with the wrong one.
-    /// </summary>
-    public static IAsyncEnumerable<(long Offset, JournalEvent Event)> WarnOfSerializer(
-        ActorSystem system, SqlCopyOptions options, IAsyncEnumerable<(long Offset, JournalEvent Event)> events)
-    {
-        var (payloads, count) = (new Payloads((ExtendedActorSystem)system, options.JournalId), 0L);
-        return events.Select(one =>
-        {
-            try
-            {
-                if (++count <= SampleStep || count % SampleStep == 0)
-                    payloads.Read(EventBody.Read(one.Event.Body).Payload);
-            }
-            catch (Exception unknown) when (unknown is not OutOfMemoryException)
-            {
-                // A program that only copies has none of the application's types. Their recovery warns instead.
-            }
-
-            return one;
-        });
-    }
-
     /// <summary>For a source with tags. It is no error, because actors can also tag their events themselves.</summary>
     public static void WarnWithoutAdapters(ActorSystem system, SqlCopyOptions options)
     {

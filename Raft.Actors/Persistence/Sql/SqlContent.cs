@@ -30,7 +30,7 @@ internal sealed class SqlContent(SqlDatabase sql, SqlTables tables, bool isSourc
                 last = new EventRow(
                     row.GetInt64(8), row.GetString(3), row.GetInt64(4),
                     new EventBody(PayloadIn(row), row.GetInt64(5), TextIn(row, 6), null),
-                    [.. TextIn(row, 7).Split(tables.Separator, StringSplitOptions.RemoveEmptyEntries)]);
+                    TagsIn(TextIn(row, 7)));
             }
 
             if (!row.IsDBNull(9))
@@ -65,6 +65,15 @@ internal sealed class SqlContent(SqlDatabase sql, SqlTables tables, bool isSourc
     public async Task<long> LastOffset() => Math.Max(
         await sql.Number($"SELECT max({tables.Events["ordering"]}) FROM {tables.Events}").ConfigureAwait(false),
         await sql.LastGenerated(tables.Events).ConfigureAwait(false));
+
+    /// <summary>The plug-in writes its separator before and after the tags too, so another one shows there.</summary>
+    private List<string> TagsIn(string text) =>
+        text is [var first, _, .., var last] && !char.IsLetterOrDigit(first) && !char.IsLetterOrDigit(last)
+        && !text.StartsWith(tables.Separator, StringComparison.Ordinal)
+            ? throw new InvalidDataException(
+                $"The tags \"{text}\" are not separated by \"{tables.Separator}\". Give the actor system the "
+                + "tag-separator with which Akka.Persistence.Sql has written them, and import again.")
+            : [.. text.Split(tables.Separator, StringSplitOptions.RemoveEmptyEntries)];
 
     private static string TextIn(DbDataReader row, int column) => row.IsDBNull(column) ? "" : row.GetString(column);
 

@@ -38,10 +38,11 @@ public static class SqlCopy
         var target = new RaftContent(client, options.CopiesSnapshots, cancel);
         var copied = (await client.Run(new BeginImport()).ConfigureAwait(false)).Number;
         var tally = new CopyTally(SqlCopyStage.Copying, progress);
-        var events = LeftOnSql.WarnOfSerializer(system, options, tally.Events(source, copied));
+        var events = SerializerCheck.Of(system, options.JournalId, tally.Events(source, copied));
         await target.Write(events).ConfigureAwait(false);
         await target.Write(tally.Entities(source)).ConfigureAwait(false);
-        await target.Write(tally.Snapshots(source)).ConfigureAwait(false);
+        var snapshots = SerializerCheck.Of(system, options.JournalId, tally.Snapshots(source));
+        await target.Write(snapshots).ConfigureAwait(false);
         var report = await CopyTally.Compare(
             source, target, hasWriters: true, progress,
             "The journal stays closed. Stop all writers of the database, and import again; if they have deleted "

@@ -60,24 +60,48 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
     }
 
     [Theory]
-    [InlineData("", 1)]
-    [InlineData("akka.persistence.journal.raft.serializer = loose", 0)]
-    public async Task The_import_and_a_recovery_warn_if_a_type_would_be_left_to_JSON(string setting, int warnings)
+    [InlineData("null", "null", 2, 1)]
+    [InlineData("Loose", "loose", 1, 1)]        // Akka.NET ignores an unknown name
+    [InlineData("loose", "null", 1, 0)]
+    [InlineData("loose", "loose", 0, 0)]
+    public async Task The_import_and_a_write_warn_of_a_type_that_is_left_to_JSON(
+        string journal, string snapshots, int inImport, int inWrites)
     {
-        var known = $"akka.actor.serializers.loose = \"{typeof(LooseSerializer).FullName}, Raft.Specs\"";
-        var file = NewFile;
-        await systems.Start($"{known}\n{SqlPlugin.On(file, "serializer = loose")}")
-            .Write("a", 1, new Note("bound"), new Loose(), new Loose());
-        var raft = systems.Node($"{known}\n{setting}\n{OnRaft}\nakka {{ loglevel = WARNING, loggers = [] }}");
-        var log = new JsonWarnings();
-        raft.System.EventStream.Subscribe(log, typeof(Warning));
-        using var database = Connect(file);
+        var (raft, log) = await ImportLoose(journal, snapshots);
+        Assert.Equal(inImport, log.Count);
 
-        await SqlCopy.Import(raft.System, database, options: new() { CopiesSnapshots = false });
-        Assert.Equal(warnings, log.Count);
+        await raft.Replay("a");
+        await raft.Write("a", 4, new Loose(), new Loose(), new Note("bound"));
+
+        Assert.Equal(inImport + inWrites, log.Count);
+    }
+
+    [Fact]
+    public async Task Neither_the_import_nor_a_recovery_decides_the_serializer_for_another_plug_in()
+    {
+        var (raft, _) = await ImportLoose("null", "loose");
+
         await raft.Replay("a");
 
-        Assert.Equal(2 * warnings, log.Count);
+        Assert.IsType<LooseSerializer>(raft.System.Serialization.FindSerializerFor(new Loose(), "loose"));
+    }
+
+    [Fact]
+    public async Task An_import_refuses_tags_with_another_separator_and_continues_with_the_right_one()
+    {
+        const string comma = "tag-separator = \",\"";
+        var (file, folder) = (NewFile, systems.NewPath());
+        var source = await Filled(file, $"{Old}, {comma}");
+        var first = systems.Node(folder: folder);
+        using var database = Connect(file);
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => SqlCopy.Import(first.System, database));
+
+        Assert.Contains("tag-separator", refusal.Message);
+        await first.System.Terminate();
+        var raft = systems.Node($"{SqlPlugin.On(file, $"{Old}, {comma}")}\n{OnRaft}", folder);
+        await SqlCopy.Import(raft.System, database);
+        Assert.Equal(await Content(source), await Content(raft));
     }
 
     [Theory]
@@ -184,6 +208,26 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         await Task.WhenAll(source.System.Terminate(), raft.System.Terminate(), target.System.Terminate());
     }
 
+    private async Task<(JournalProbe Raft, JsonWarnings Log)> ImportLoose(string journal, string snapshots)
+    {
+        var known = $"akka.actor.serializers.loose = \"{typeof(LooseSerializer).FullName}, Raft.Specs\"";
+        var file = NewFile;
+        var source = systems.Start($"{known}\n{SqlPlugin.On(file, "serializer = loose")}");
+        await source.Write("a", 1, new Note("bound"), new Loose(), new Loose());
+        await source.Save("a", 1, new Loose());
+        var raft = systems.Node($$"""
+            {{known}}
+            {{RaftPersistence.JournalId}}.serializer = {{journal}}
+            {{RaftPersistence.SnapshotStoreId}}.serializer = {{snapshots}}
+            akka { loglevel = WARNING, loggers = [] }
+            """);
+        var log = new JsonWarnings();
+        raft.System.EventStream.Subscribe(log, typeof(Warning));
+        using var database = Connect(file);
+        await SqlCopy.Import(raft.System, database);
+        return (raft, log);
+    }
+
     /// <summary>An event without a binding.</summary>
     private sealed record Loose;
 
@@ -209,7 +253,7 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
 
         protected override void TellInternal(object message, IActorRef sender)
         {
-            if ($"{message}".Contains("would now write it as JSON", StringComparison.Ordinal))
+            if ($"{message}".Contains("now writes it as JSON", StringComparison.Ordinal))
                 Count++;
         }
     }
