@@ -45,7 +45,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
                     peers.Remove(node);
             }
 
-            peers[member.Node] = (member, system.Provider.ResolveActorRef(PathOf(member.Address)));
+            peers[member.Node] = (member, NodeAt(member.Address));
             _senders.Remove(member.Node);
         }
 
@@ -115,5 +115,10 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
             ? address
             : $"{peer.Protocol}://{peer.System}@{HostNames.WithPortInAkka(address)}";
 
-    private string PathOf(string address) => RootOf(address, system.Provider.DefaultAddress) + LocalPath(group);
+    // Akka.Remote caches the actor of a path that is given as a string, in each thread. That would keep this process's
+    // node in memory after it has stopped, and return it in place of the next one.
+    private IActorRef NodeAt(string address) =>
+        ActorPath.TryParse(RootOf(address, system.Provider.DefaultAddress) + LocalPath(group), out var path)
+            ? system.Provider.ResolveActorRef(path)
+            : system.DeadLetters;
 }

@@ -124,9 +124,9 @@ public sealed class GroupThreadsSpecs
         for (var n = 0; n < 8; n++)
             nodes.Add(await StartAndDestroy($"g{n}"));
 
-        // A shared actor or an idle thread may still refer to the last node that it has served, but a leak keeps all.
-        // Other references can take half a minute to go.
-        await Wait.Until("half of the nodes are collected", AreCollected, limit: MaxWait * 2);
+        // A shared actor may still refer to the last node that it has served, but a leak keeps all. Akka's scheduler
+        // keeps a cancelled timer for some seconds.
+        await Wait.Until("half of the nodes are collected", AreCollected, limit: MaxWait);
         Assert.True(await hosts[0].Destroy("g0"));
 
         async Task<WeakReference> StartAndDestroy(string name)

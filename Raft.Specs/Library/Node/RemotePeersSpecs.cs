@@ -80,6 +80,23 @@ public sealed class RemotePeersSpecs : TestKit
     }
 
     [Fact]
+    public void A_thread_that_has_served_a_stopped_node_finds_the_next_one()
+    {
+        foreach (var peers in (RemotePeers[])[_peers, new(_system, "g")])
+        {
+            var guardian = ActorOf(Props.Create(() => new Parent(TestActor)), RaftGuardian.NameOf("g"));
+            var node = ExpectMsg<IActorRef>(Limit);
+            peers.UpdateMembers(ClusterConfiguration.Of([new(Moved, $"{_system.Provider.DefaultAddress}")]));
+
+            peers.Send(Moved, new Identify(null), TestActor);
+
+            Assert.Equal(node, ExpectMsg<ActorIdentity>(Limit).Subject);
+            Sys.Stop(guardian);
+            Assert.True(SpinWait.SpinUntil(() => _system.Guardian.GetChild([guardian.Path.Name]).IsNobody(), Limit));
+        }
+    }
+
+    [Fact]
     public void Two_processes_that_send_as_one_member_by_turns_are_reported_with_both_addresses()
     {
         SetMembers(("n1", 1));
@@ -107,6 +124,14 @@ public sealed class RemotePeersSpecs : TestKit
     {
         public Guardian(TaskCompletionSource<object> first) =>
             Context.ActorOf(Props.Create(() => new Node(first)), RaftGuardian.NodeName);
+
+        protected override void OnReceive(object message) => Unhandled(message);
+    }
+
+    /// <summary>Has the path of a node's guardian, and reports its child.</summary>
+    private sealed class Parent : UntypedActor
+    {
+        public Parent(IActorRef spec) => spec.Tell(Context.ActorOf(Props.Empty, RaftGuardian.NodeName));
 
         protected override void OnReceive(object message) => Unhandled(message);
     }
