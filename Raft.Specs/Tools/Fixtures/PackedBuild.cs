@@ -6,8 +6,8 @@ namespace Raft.Specs.Processes;
 /// <summary>A folder with packages that are packed from the output of this build.</summary>
 internal sealed class PackedBuild : IDisposable
 {
-    // A command takes seconds. The rest is for a busy machine.
-    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(5);
+    // The slowest command builds the site, which takes minutes. The rest is for a busy machine.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(20);
 
     // …/Raft.Specs/bin/CONFIGURATION/net10.0/
     private static readonly string Configuration =
