@@ -12,7 +12,8 @@ namespace Raft.Persistence;
 /// <param name="plugin">The plug-in. Its setting <c>serializer</c> is for types without a binding.</param>
 internal sealed class Payloads(ExtendedActorSystem system, string plugin)
 {
-    private const int JsonId = 1;               // of Akka.NET's default serializer
+    /// <summary>The id of Akka.NET's default serializer.</summary>
+    public const int JsonId = 1;
 
     private readonly string? _byDefault = system.Settings.Config.GetString($"{plugin}.serializer", null);
 

@@ -40,8 +40,9 @@ internal sealed class SerializerCheck(ExtendedActorSystem system, string plugin)
     {
         try
         {
-            if (++_count <= SampleStep || _count % SampleStep == 0)
-                _payloads.Choose(_serializers.Value, _payloads.Read(payloadOf(one)));
+            if ((++_count <= SampleStep || _count % SampleStep == 0)
+                && payloadOf(one) is { Serializer: not (null or Payloads.JsonId) } payload)
+                _payloads.Choose(_serializers.Value, _payloads.Read(payload));
         }
         catch (Exception unknown) when (unknown is not OutOfMemoryException)
         {

@@ -66,14 +66,21 @@ internal sealed class SqlContent(SqlDatabase sql, SqlTables tables, bool isSourc
         await sql.Number($"SELECT max({tables.Events["ordering"]}) FROM {tables.Events}").ConfigureAwait(false),
         await sql.LastGenerated(tables.Events).ConfigureAwait(false));
 
-    /// <summary>The plug-in writes its separator before and after the tags too, so another one shows there.</summary>
     private List<string> TagsIn(string text) =>
-        text is [var first, _, .., var last] && !char.IsLetterOrDigit(first) && !char.IsLetterOrDigit(last)
-        && !text.StartsWith(tables.Separator, StringComparison.Ordinal)
-            ? throw new InvalidDataException(
-                $"The tags \"{text}\" are not separated by \"{tables.Separator}\". Give the actor system the "
-                + "tag-separator with which Akka.Persistence.Sql has written them, and import again.")
-            : [.. text.Split(tables.Separator, StringSplitOptions.RemoveEmptyEntries)];
+        [.. text.Split(SeparatorOf(text), StringSplitOptions.RemoveEmptyEntries)];
+
+    /// <summary>
+    /// The plug-in writes its separator before and after the tags too. So a row shows it, also if the setting has
+    /// changed since, or is missing in this actor system.
+    /// </summary>
+    private string SeparatorOf(string tags)
+    {
+        if (tags.StartsWith(tables.Separator, StringComparison.Ordinal))
+            return tables.Separator;
+        var longest = tags.Take(tags.Length / 2).TakeWhile(one => !char.IsLetterOrDigit(one)).Count();
+        return Enumerable.Range(1, longest).Select(length => tags[..length])
+            .LastOrDefault(start => tags.EndsWith(start, StringComparison.Ordinal), tables.Separator);
+    }
 
     private static string TextIn(DbDataReader row, int column) => row.IsDBNull(column) ? "" : row.GetString(column);
 

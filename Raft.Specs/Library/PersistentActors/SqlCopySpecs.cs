@@ -86,22 +86,24 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         Assert.IsType<LooseSerializer>(raft.System.Serialization.FindSerializerFor(new Loose(), "loose"));
     }
 
-    [Fact]
-    public async Task An_import_refuses_tags_with_another_separator_and_continues_with_the_right_one()
+    [Theory]
+    [InlineData(",", "Csv")]
+    [InlineData(", ", "Both")]
+    public async Task An_import_splits_the_tags_of_each_row_at_its_own_separator(string separator, string mode)
     {
-        const string comma = "tag-separator = \",\"";
-        var (file, folder) = (NewFile, systems.NewPath());
-        var source = await Filled(file, $"{Old}, {comma}");
-        var first = systems.Node(folder: folder);
+        var file = NewFile;
+        await systems.Sql(file, Layout(";")).Write("a", 1, new Tagged("old", new[] { "red", "a,b" }));
+        await systems.Sql(file, Layout(separator)).Write("a", 2, new Tagged("new", new[] { "_red_", "_a;b_" }));
+        var raft = systems.Node();
         using var database = Connect(file);
 
-        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => SqlCopy.Import(first.System, database));
+        await SqlCopy.Import(raft.System, database, options: new() { CopiesSnapshots = false });
 
-        Assert.Contains("tag-separator", refusal.Message);
-        await first.System.Terminate();
-        var raft = systems.Node($"{SqlPlugin.On(file, $"{Old}, {comma}")}\n{OnRaft}", folder);
-        await SqlCopy.Import(raft.System, database);
-        Assert.Equal(await Content(source), await Content(raft));
+        Assert.Equal(
+            ["a,b red", "_a;b_ _red_"],
+            (await raft.AllEvents()).Select(one => string.Join(' ', one.Tags.Order(StringComparer.Ordinal))));
+
+        string Layout(string text) => $"tag-write-mode = {mode}, tag-read-mode = Csv, tag-separator = \"{text}\"";
     }
 
     [Theory]
