@@ -179,13 +179,11 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         };
         try
         {
-            if (IsOlder(member.Node))
-            {
-                // Akka.NET itself answers this, so an older host that runs does not count as gone.
-                await keeper.Ask<ActorIdentity>(new Identify(null), AnswerLimit).ConfigureAwait(false);
+            // Akka.NET itself answers this, so an older host that runs does not count as gone. If there is a keeper,
+            // the host has been upgraded since, or another one has its address.
+            if (IsOlder(member.Node) && await keeper.Ask<ActorIdentity>(new Identify(null), AnswerLimit)
+                .ConfigureAwait(false) is { Subject: null })
                 return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
-            }
-
             var answer = keeper.Ask<object>(OrderFor(member.Node, step), limit);
             // A copy may take long, but only while its host says that it is at work.
             while (step == ShardStep.SetAside && !await Arrives(answer).ConfigureAwait(false))

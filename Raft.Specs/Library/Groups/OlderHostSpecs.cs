@@ -1,0 +1,37 @@
+using Akka.Actor;
+using Raft.Actors;
+using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
+using static Raft.Specs.Library.Groups.GroupHosts;
+
+namespace Raft.Specs.Library.Groups;
+
+/// <summary>The restore of a shard with a member whose recorded version cannot take part.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class OlderHostSpecs
+{
+    [Fact]
+    public async Task A_host_counts_as_older_only_while_it_has_no_keeper_and_then_cannot_be_given_up()
+    {
+        await using var hosts = new GroupHosts(voters: 3);
+        var shard = ((int[])[FeatureLevel.KnownLibrary, FeatureLevel.KnownLibrary, 1]).Select(Start).ToList()[0];
+        var older = hosts.MemberOf(2).Node;
+        await Write(shard.Client);
+        await Wait.Until("its level is recorded", () => shard.Link.Members?.Members[older] is { Incarnation: not 0 });
+        using var backup = await shard.Client.Backup(MaxWait);
+        Assert.Equal(3, (await Plan()).Members.Count());
+
+        var keeper = await hosts.Systems[2].ActorSelection($"/user/{ShardKeeper.ActorName}").ResolveOne(MaxWait);
+        await keeper.GracefulStop(MaxWait);
+
+        Assert.Contains("upgrade it first", (await Assert.ThrowsAsync<InvalidDataException>(() => Plan())).Message);
+        Assert.Contains("is not gone", (await Assert.ThrowsAsync<InvalidDataException>(() => Plan(older))).Message);
+
+        RaftGroup Start(int level, int host) => hosts[host].StartShard(
+            "s", 1, 1, RaftSettings.Create(hosts[host].Config.GetConfig("raft")) with { LibraryLevel = level },
+            Ballast.Create);
+
+        Task<ShardRestorePlan> Plan(params NodeId[] without) =>
+            new ShardRestore(shard, without, again: false).Plan(backup);
+    }
+}
