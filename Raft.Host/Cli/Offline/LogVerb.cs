@@ -80,18 +80,23 @@ internal sealed class LogVerb : ClientVerb
     private async Task<int> RunningAsFiles(ParseResult line, CancellationToken cancel)
     {
         using var cluster = Cluster(line);
-        var (written, last) = (0, (HttpAnswer?)null);
-        foreach (var node in (await cluster.GetStatus(cancel)).Where(node => node.Status is not null))
+        var (nodes, last) = (await cluster.GetStatus(cancel), (HttpAnswer?)null);
+        List<string> leftOut = [];
+        foreach (var node in nodes)
         {
-            var (files, answer) = await RaftosExport.Read(cluster, node.Address, cancel);
-            last = answer;
+            RaftosFiles? files = null;
+            if (node.Status is not null)
+                (files, last) = await RaftosExport.Read(cluster, node.Address, cancel);
             if (files is null)
-                continue;
-            Write(line, files);
-            written++;
+                leftOut.Add($"{node.Address.Authority} is left out: {node.Error ?? last!.Problem.Detail}");
+            else
+                Write(line, files);
         }
-        if (written > 0)
+        if (leftOut.Count < nodes.Count)
+        {
+            leftOut.ForEach(reason => WriteError(line, reason));
             return ExitCode.Done;
+        }
         if (last is not null)
             return Fail(line, last);
         WriteError(line, "no node responds");

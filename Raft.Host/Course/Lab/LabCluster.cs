@@ -20,7 +20,7 @@ internal sealed class LabCluster : IAsyncDisposable
     private readonly LabSettings _settings;
     private readonly LabScreen _screen;
     private readonly List<DemoNode> _nodes;
-    private readonly HashSet<int> _led = [];
+    private readonly List<int> _led = [];
 
     /// <param name="settings">The task.</param>
     /// <param name="stay">Whether nodes continue when their script is done.</param>
@@ -105,7 +105,12 @@ internal sealed class LabCluster : IAsyncDisposable
     public Task WaitForEnd(int node, CancellationToken stop) => Until(
         $"node {node} ends", () => !_nodes[node - 1].IsRunning, stop);
 
-    public async ValueTask DisposeAsync() => await Task.WhenAll(_nodes.Select(node => node.Stop(StopGrace)));
+    /// <summary>Stops the leader last, because the others would note its absence in their files.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var together in _nodes.GroupBy(node => node.Number == _led.LastOrDefault()).OrderBy(one => one.Key))
+            await Task.WhenAll(together.Select(node => node.Stop(StopGrace)));
+    }
 
     private async Task Until(string what, Func<bool> holds, CancellationToken stop)
     {

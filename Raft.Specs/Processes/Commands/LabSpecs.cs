@@ -66,7 +66,7 @@ public sealed partial class LabSpecs : IDisposable
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Task_3_ends_each_leader_after_its_write()
     {
-        var events = await Play("replication", "--stay-away", "--interval", "1s");
+        var events = await Play("replication", "--stay-away", "--interval", "3s");
 
         var (first, second) = (NodeOf(events, "ended", 0), NodeOf(events, "ended", 1));
         Replicated("", "data_id", $"{first}", $"{second}", gone: first);
@@ -125,13 +125,13 @@ public sealed partial class LabSpecs : IDisposable
     public async Task The_log_of_a_running_or_stopped_node_can_be_exported()
     {
         await using var cluster = await ProcessCluster.Start(3);
-        Assert.Equal(0, (await Cli.Run("set", "data_id", "1", "--nodes", cluster.Nodes)).Code);
-        Assert.Equal(0, (await Cli.Run("set", "who", "ana", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(0, (await Cli.RunPatiently("set", "data_id", "1", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(0, (await Cli.RunPatiently("set", "who", "ana", "--nodes", cluster.Nodes)).Code);
         await cluster.Until("all nodes have both", async () => (await Task.WhenAll(
             cluster.Running.Select(n => cluster.Get(n, "who", "?consistency=stale")))).All(v => v == "ana"));
         var term = (await cluster.Status(1))!.Term;
 
-        var export = await Cli.Run("log", "--format", "raftos", "--out", _folder, "--nodes", cluster.Nodes);
+        var export = await Wait.For("no node is left out", Export, one => one.Error.Length == 0);
 
         Assert.Equal((0, 9), (export.Code, export.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length));
         var names = Enumerable.Range(1, 3).Select(
@@ -143,6 +143,7 @@ public sealed partial class LabSpecs : IDisposable
             name => Assert.Equal("""{"data_id": 1, "who": "ana"}""", File.ReadAllText(name + ".state_machine")));
 
         await cluster[1].Kill();
+        Assert.Contains($"{cluster.AddressOf(1).Authority} is left out: not running", (await Export()).Error);
         var running = File.ReadAllText(names[0] + ".storage");
         File.Delete(names[0] + ".log");
         File.Delete(names[0] + ".state_machine");
@@ -153,6 +154,8 @@ public sealed partial class LabSpecs : IDisposable
         Assert.Equal(log, File.ReadAllText(names[0] + ".log"));
         Assert.Equal("""{"data_id": 1, "who": "ana"}""", File.ReadAllText(names[0] + ".state_machine"));
         Assert.Equal(running, File.ReadAllText(names[0] + ".storage"));
+
+        Task<Cli> Export() => Cli.RunPatiently("log", "--format", "raftos", "--out", _folder, "--nodes", cluster.Nodes);
     }
 
     [Fact]

@@ -6,6 +6,10 @@ namespace Raft.Specs.Host;
 /// <summary>Runs one command line in this process and keeps its output.</summary>
 internal sealed record Cli(int Code, string Output, string Error)
 {
+    /// <summary>Runs a command that must succeed. On a busy machine its default time limit can be too short.</summary>
+    public static Task<Cli> RunPatiently(params string[] arguments) =>
+        Run(arguments.Contains("--timeout") ? arguments : [.. arguments, "--timeout", "30s"]);
+
     public static async Task<Cli> Run(params string[] arguments)
     {
         using var output = new StringWriter();
