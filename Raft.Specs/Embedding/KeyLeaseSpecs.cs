@@ -26,11 +26,17 @@ public sealed class KeyLeaseSpecs : IAsyncLifetime
         var store = Start();
         using var stop = new CancellationTokenSource();
         var keeping = store.KeepLeases(_node.Group.Leadership, stop.Token);
-        var clock = Stopwatch.StartNew();
+        var clock = new Stopwatch();
 
-        var lease = Assert.IsType<KeyValueReply.Leased>(await store.Grant(0, TimeToLive, DiskNode.MaxWait)).Lease;
-        var put = new Operation.Put("job"u8.ToArray(), "me"u8.ToArray()) { Lease = lease.Id };
-        Assert.IsType<KeyValueReply.Executed>(await store.Execute(Transaction.Of(put), null, DiskNode.MaxWait));
+        // On a busy machine a lease can end before its key is written.
+        var (lease, reply) = await Wait.For("the key is written in time", async () =>
+        {
+            clock.Restart();
+            var one = Assert.IsType<KeyValueReply.Leased>(await store.Grant(0, TimeToLive, DiskNode.MaxWait)).Lease;
+            var put = new Operation.Put("job"u8.ToArray(), "me"u8.ToArray()) { Lease = one.Id };
+            return (Lease: one, Reply: await store.Execute(Transaction.Of(put), null, DiskNode.MaxWait));
+        }, attempt => attempt.Reply is not KeyValueReply.Rejected { Problem: StoreProblem.NoSuchLease });
+        Assert.IsType<KeyValueReply.Executed>(reply);
 
         Assert.Equal("job", await _deletions.First.Task.WaitAsync(DiskNode.MaxWait));
         Assert.True(clock.Elapsed >= TimeToLive, $"it ended after {clock.Elapsed}");

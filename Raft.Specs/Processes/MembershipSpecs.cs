@@ -25,10 +25,10 @@ public sealed class MembershipSpecs
         await cluster.Until("the newcomers wait to be added", async () =>
             (await Task.WhenAll(cluster.Status(6), cluster.Status(7), cluster.Status(8))).All(
                 status => status is not null));
-        await using var writer = Writer.Of(cluster);
+        await using var writer = Writer.Of(cluster, ProcessCluster.MaxWait);
         await writer.Continues(cluster.Logs);
 
-        var changed = await cluster.Send(1, HttpMethod.Put, "/v1/members?timeout=15s", List(cluster, 6, 7, 8));
+        var changed = await cluster.Send(1, HttpMethod.Put, "/v1/members?timeout=50s", List(cluster, 6, 7, 8));
         var logs = string.Concat(cluster.Running.Select(node => $"\nnode-{node}:\n{cluster[node].Output}"));
         Assert.True(changed.Status == 200, $"{changed.Body}{logs}");
         foreach (var gone in new[] { 1, 2, 3, 4, 5 })
@@ -49,7 +49,7 @@ public sealed class MembershipSpecs
         var leader = await cluster.Leader();
         var others = cluster.Running.Where(node => node != leader).ToList();
 
-        var removed = await Cli.Run("remove", $"node-{leader}", "--nodes", cluster.Nodes);
+        var removed = await Cli.RunPatiently("remove", $"node-{leader}", "--nodes", cluster.Nodes);
         Assert.Equal(new Cli(0, $"node-{leader} removed\n", ""), removed);
         await cluster.Until("another one leads", async () =>
             await cluster.Status(others[0]) is { Leader: { } heir } && heir != $"node-{leader}");
@@ -60,7 +60,8 @@ public sealed class MembershipSpecs
             $"node-{leader} was removed from the cluster. To add it: raft add node-{leader} "
             + cluster.PeerAddressOf(leader), StringComparison.Ordinal)));
 
-        var added = await Cli.Run("add", $"node-{leader}", cluster.PeerAddressOf(leader), "--nodes", cluster.Nodes);
+        var added = await Cli.RunPatiently(
+            "add", $"node-{leader}", cluster.PeerAddressOf(leader), "--nodes", cluster.Nodes);
         Assert.Equal(new Cli(0, $"node-{leader} added as voter\n", ""), added);
         await cluster.Until("the others log each change of the members", () => Task.FromResult(
             cluster[others[0]].Output.Split("R108  members: ")[1..].Select(line => line.Split('\n')[0].Trim()).ToArray()
@@ -77,15 +78,15 @@ public sealed class MembershipSpecs
         var leader = await cluster.Leader();
         var other = 3 - leader;
 
-        Assert.Equal(0, (await Cli.Run("remove", $"node-{leader}", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(0, (await Cli.RunPatiently("remove", $"node-{leader}", "--nodes", cluster.Nodes)).Code);
         await cluster[leader].Kill();
         await cluster.Until("the other one leads", async () => await cluster.Status(other) is { Role: "leader" });
         using (var put = await cluster.Put(other, "alone", "yes"))
             Assert.True(put.IsSuccessStatusCode);
 
         cluster.Start(leader);
-        Assert.Equal(0, (await Cli.Run("add", $"node-{leader}", cluster.PeerAddressOf(leader), "--nodes", cluster.Nodes,
-            "--timeout", "15s")).Code);
+        Assert.Equal(0, (await Cli.RunPatiently(
+            "add", $"node-{leader}", cluster.PeerAddressOf(leader), "--nodes", cluster.Nodes)).Code);
         // A node answers its peers before it listens for clients.
         await cluster.Until("it listens", async () => await cluster.Status(leader) is not null);
         Assert.Equal("yes", await cluster.Get(leader, "alone"));
@@ -100,15 +101,16 @@ public sealed class MembershipSpecs
         await using var cluster = await ProcessCluster.Start(3);
         var leader = await cluster.Leader();
         var other = cluster.Running.First(node => node != leader);
-        var opened = await cluster.Send(leader, HttpMethod.Post, "/v1/sessions");
+        var opened = await cluster.Send(leader, HttpMethod.Post, "/v1/sessions?timeout=50s");
         var session = $"{opened.Body.GetProperty("session").GetInt64()}";
-        var first = await cluster.Send(leader, HttpMethod.Put, "/v1/kv/k?ifIndex=0", "one", Place(session, 1));
+        var first = await cluster.Send(
+            leader, HttpMethod.Put, "/v1/kv/k?ifIndex=0&timeout=50s", "one", Place(session, 1));
 
         await cluster[leader].Kill();
         var again = await cluster.Send(
-            other, HttpMethod.Put, "/v1/kv/k?ifIndex=0&timeout=15s", "one", Place(session, 1));
-        var next = await cluster.Send(other, HttpMethod.Put, "/v1/kv/k", "two", Place(session, 2));
-        var strange = await cluster.Send(other, HttpMethod.Put, "/v1/kv/k", "three", Place("999999", 1));
+            other, HttpMethod.Put, "/v1/kv/k?ifIndex=0&timeout=50s", "one", Place(session, 1));
+        var next = await cluster.Send(other, HttpMethod.Put, "/v1/kv/k?timeout=50s", "two", Place(session, 2));
+        var strange = await cluster.Send(other, HttpMethod.Put, "/v1/kv/k?timeout=50s", "three", Place("999999", 1));
 
         Assert.Equal((200, 200, 200), (first.Status, again.Status, next.Status));
         Assert.Equal(first.Body.ToString(), again.Body.ToString());

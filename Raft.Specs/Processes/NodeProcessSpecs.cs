@@ -41,6 +41,7 @@ public sealed class NodeProcessSpecs
     public async Task A_node_logs_one_line_for_each_change_of_role()
     {
         await using var cluster = await ProcessCluster.Start(1);
+        await cluster[1].WaitForOutput("node-1 leads");
 
         var lines = cluster[1].Output.TrimEnd().Split('\n');
 

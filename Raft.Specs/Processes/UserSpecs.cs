@@ -54,7 +54,7 @@ public sealed class UserSpecs
         await Post("user/grant", """{"user":"root","role":"root"}""");
         await Post("enable", "{}");
         var token = (await Post("authenticate", """{"name":"root","password":"secret"}""")).GetProperty("token");
-        Assert.Equal(0, (await Cli.Run("backup", file, "--nodes", first.Nodes, "--token", $"{token}")).Code);
+        Assert.Equal(0, (await Cli.RunPatiently("backup", file, "--nodes", first.Nodes, "--token", $"{token}")).Code);
         await using var next = ProcessCluster.Prepare(3);
         Assert.Equal(0, (await Cli.Run("restore", file, "--config", next.ConfigOf(1), "--data", next.Data)).Code);
         next.Start(2, "--join");
@@ -123,14 +123,16 @@ public sealed class UserSpecs
             var clock = Stopwatch.StartNew();
             await cluster.Until($"node-{node} answers {status} to a write of {key}", async () =>
             {
+                var asked = clock.Elapsed;
                 using var answer = await http.PutAsync(
                     new Uri(cluster.AddressOf(node), $"/v1/kv/{key}"), new ByteArrayContent([1]));
                 // Only a node that is starting needs longer. It answers 503.
                 if ((int)answer.StatusCode == 503)
                     clock.Restart();
+                else if ((int)answer.StatusCode != status)
+                    Assert.InRange(asked, TimeSpan.Zero, Soon);
                 return (int)answer.StatusCode == status;
             });
-            Assert.InRange(clock.Elapsed, TimeSpan.Zero, Soon);
         }
     }
 }

@@ -79,7 +79,9 @@ internal sealed class BankHosts(int founders = 3) : IAsyncDisposable
 
     /// <summary>Runs the raft command against the first host.</summary>
     public Task<Cli> Raft(params string[] arguments) =>
-        Cli.Run([.. arguments, "--nodes", Shop.Root(), "--token", "admin"]);
+        arguments is ["restore", ..]            // its own limit is longer
+            ? Cli.Run([.. arguments, "--nodes", Shop.Root(), "--token", "admin"])
+            : Cli.RunPatiently([.. arguments, "--nodes", Shop.Root(), "--token", "admin"]);
 
     /// <summary>Runs the raft command on the folder of the first host, and expects an exit code.</summary>
     public async Task<Cli> Offline(int code, params string[] arguments) => Ends(code, await Cli.Run(

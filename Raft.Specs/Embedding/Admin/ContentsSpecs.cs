@@ -44,7 +44,8 @@ public sealed class ContentsSpecs
             "both have failed", () => shop.Json("/v1/effects", node),
             list => Rows(list, "lastError").Count(error => error.EndsWith(Failure)) == 2);
         var overview = await Wait.For(
-            "the overview has it", () => shop.Overview(node), groups => Rows(groups, "health") is ["degraded"]);
+            "the overview has it", () => shop.Overview(node),
+            groups => Rows(groups, "health") is ["degraded"] && Rows(groups, "problem")[0].Contains(Failure));
         var (ids, timers) = (Rows(stuck, "id"), await shop.Json("/v1/timers", node));
         await shop.Json($"/v1/effects/{ids[1]}", node, "DELETE");
         await Wait.For(
@@ -56,7 +57,6 @@ public sealed class ContentsSpecs
 
         Assert.Equal(["ship {\"Id\":\"ana\"}", "ship {\"Id\":\"bob\"}"], Rows(stuck, "type", "json"));
         Assert.Equal(["follower"], Rows(overview, "role"));
-        Assert.Contains(Failure, Rows(overview, "problem")[0], StringComparison.Ordinal);
         Assert.Equal(["remind ana", "remind bob"], Rows(timers, "name"));
         Assert.InRange((long)timers["items"]![0]!["dueInMs"]! / 60_000, 290, 300);
         Assert.Contains($"the admin gives up the effect {ids[1]}", log, StringComparison.Ordinal);

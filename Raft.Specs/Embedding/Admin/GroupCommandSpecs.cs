@@ -179,5 +179,5 @@ public sealed class GroupCommandSpecs
         result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('\t')[column]);
 
     private static Task<Cli> Run(ShopCluster shop, string verb) =>
-        Cli.Run(verb, "--nodes", shop.Root(), "--group", shop.Name, "--token", "admin");
+        Cli.RunPatiently(verb, "--nodes", shop.Root(), "--group", shop.Name, "--token", "admin");
 }

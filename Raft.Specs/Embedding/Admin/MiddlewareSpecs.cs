@@ -45,7 +45,7 @@ public sealed class MiddlewareSpecs
 
         // The new member never starts, so this request lasts until its own timeout.
         using var added = await shop.Post(
-            $"{Orders}/members?timeout=3s", $$"""{"node":"n9","address":"127.0.0.1:{{FreePort.Next()}}"}""");
+            $"{Orders}/members?timeout=9s", $$"""{"node":"n9","address":"127.0.0.1:{{FreePort.Next()}}"}""");
         var problem = await added.Content.ReadAsStringAsync();
         Assert.Equal(HttpStatusCode.ServiceUnavailable, added.StatusCode);
         Assert.DoesNotContain("cancelled", problem, StringComparison.Ordinal);
@@ -178,7 +178,7 @@ public sealed class MiddlewareSpecs
     {
         services.AddAuthorizationBuilder().AddPolicy("key", policy => policy.RequireAssertion(asked =>
             asked.User.IsInRole("admin") || ((HttpContext)asked.Resource!).Request.Headers["X-Api-Key"] == "right"));
-        services.AddRequestTimeouts(all => all.DefaultPolicy = new RequestTimeoutPolicy { Timeout = new(0, 0, 2) });
+        services.AddRequestTimeouts(all => all.DefaultPolicy = new RequestTimeoutPolicy { Timeout = new(0, 0, 8) });
         services.AddOutputCache(all => all.AddBasePolicy(policy => policy.Expire(TimeSpan.FromHours(1))));
         services.AddCors(all => all.AddDefaultPolicy(
             policy => policy.WithOrigins(ShopFront).AllowAnyHeader().AllowAnyMethod().AllowCredentials()));

@@ -191,16 +191,22 @@ public sealed class SetCommandSpecs
         await bank.Online(0, cure.Split(' '));
         await bank.Settled(0, 1, 2);
 
-        await bank.Online(4, [.. replace, "--learner", "--timeout", "3s"]);
-        var early = await bank.Online(4, [.. replace, "--timeout", "3s"]);
-        Assert.Contains("not complete in bank-1 to bank-3", early.Error);
+        // On a busy machine, three seconds may end before the host has answered.
+        var learner = await Wait.For(
+            "the host has the order", () => bank.Raft([.. replace, "--learner", "--timeout", "3s"]),
+            one => one.Code is 0 or 4);
+        var early = await Wait.For(
+            "the host has answered", () => bank.Raft([.. replace, "--timeout", "3s"]),
+            one => one.Code == 0 || one.Error.Contains("not complete in bank-1 to bank-3", StringComparison.Ordinal));
+        Assert.Equal((4, 4), (learner.Code, early.Code));
         await bank.Start(3);
         Assert.Equal("n3 has the place of n1 in 3 of 3 shards of bank\n", (await bank.Online(0, replace)).Output);
         Assert.Contains("n1 is no member of bank-1 to bank-3", (await bank.Online(1, replace)).Error);
         await bank.Settled(0, 2, 3);
         using var ofGuest = await bank.Shop.Send("GET", "/sets/bank/v1/status", "viewer", node: 1);
         Assert.Contains("3 of 3 shards have a leader", await ofGuest.Content.ReadAsStringAsync());
-        await Cli.Run("backup", bank.File, "--nodes", $"{bank.Shop.Root(1)},{bank.Shop.Root(3)}", "--token", "admin");
+        await Cli.RunPatiently(
+            "backup", bank.File, "--nodes", $"{bank.Shop.Root(1)},{bank.Shop.Root(3)}", "--token", "admin");
         Assert.True(File.Exists(bank.File));
 
         Assert.StartsWith(

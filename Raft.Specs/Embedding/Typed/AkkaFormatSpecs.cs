@@ -47,7 +47,7 @@ public sealed class AkkaFormatSpecs : TestKit
         var marked = new Sum<Yet>(one => one.Amount * one.Times, Sys);
 
         EventFilter.Warning(contains: "New.Times")
-            .ExpectOne(() => Assert.Equal(0, machine.Apply(OfAkka(new New(4, 0)))));
+            .ExpectOne(Wait.Limit, () => Assert.Equal(0, machine.Apply(OfAkka(new New(4, 0)))));
         Assert.Equal(12, marked.Apply(Renamed(OfAkka(new Old(4)), "+Old", "+Yet")));
     }
 

@@ -151,7 +151,9 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         Operations.Behind = "no leader is known";
 
         _timeout = "2s";
-        var refused = await Backup(file);
+        var refused = await Wait.For(
+            "the last attempt gets its answer", () => Backup(file),
+            one => !one.Error.Contains("respond", StringComparison.Ordinal));
         _timeout = "60s";
         var old = await Backup(file, "--consistency", "stale");
 

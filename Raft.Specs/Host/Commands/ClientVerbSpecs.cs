@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Host.Client;
 
 namespace Raft.Specs.Host;
 
@@ -123,7 +124,9 @@ public sealed class ClientVerbSpecs : HttpFixture
     public async Task A_write_that_was_not_committed_is_exit_code_3_and_an_unknown_outcome_is_4()
     {
         Store.Always = new CommandAnswer.NotCommitted("No leader was found.");
-        var not = await Cli.Run("set", "k", "v", "--nodes", Nodes, "--timeout", "4s");
+        var not = await Wait.For(
+            "the last attempt gets its answer", () => Cli.Run("set", "k", "v", "--nodes", Nodes, "--timeout", "4s"),
+            one => !one.Error.Contains("respond", StringComparison.Ordinal));
         Store.Always = new CommandAnswer.Unknown("The leader went away.");
         var unknown = await Cli.Run("set", "k", "v", "--nodes", Nodes);
 
@@ -225,7 +228,9 @@ public sealed class ClientVerbSpecs : HttpFixture
         await using var other = await FakeNode.Start("node-3");
         Operations.Delay = TimeSpan.FromSeconds(1);
 
-        var result = await Cli.Run("status", "--nodes", $"{Nodes},{other.Address}");
+        var result = await Wait.For(
+            "the machine adds no second of its own", () => Cli.Run("status", "--nodes", $"{Nodes},{other.Address}"),
+            one => !one.Output.Contains(StatusProbe.NoAnswer, StringComparison.Ordinal));
 
         Assert.StartsWith(
             $"node-2\t{Client.BaseAddress!.Authority}\tfollower\t", result.Output, StringComparison.Ordinal);

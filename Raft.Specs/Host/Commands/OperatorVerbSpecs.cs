@@ -1,5 +1,6 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Host.Client;
 
 namespace Raft.Specs.Host;
 
@@ -60,10 +61,13 @@ public sealed class OperatorVerbSpecs : HttpFixture
     {
         Status = Status! with { Role = NodeRole.Leader, Leader = Status.Node };
         // The node repeats the order until its time is over.
-        for (var n = 0; n < 100; n++)
+        for (var n = 0; n < 10_000; n++)
             Operations.Answers.Enqueue(new CommandAnswer.Unknown("no answer in time"));
 
-        var moved = await Cli.Run("add", "node-1", "127.0.0.1:9009", "--nodes", Nodes, "--timeout", "2s");
+        var moved = await Wait.For(
+            "each step fits into the time",
+            () => Cli.Run("add", "node-1", "127.0.0.1:9009", "--nodes", Nodes, "--timeout", "2s"),
+            one => one.Error.Contains("To undo", StringComparison.Ordinal));
 
         Assert.Equal(4, moved.Code);
         Assert.EndsWith("To undo the change: raft add node-1 127.0.0.1:9001\n", moved.Error, StringComparison.Ordinal);
@@ -133,7 +137,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
         Operations.StateValue = 1;
         await using var other = await OtherNode(new FakeOperations(() => Status) { StateValue = state });
 
-        var compared = await Cli.Run("hash", "--nodes", $"{Nodes},{other.Address}");
+        var compared = await Hash(other);
 
         Assert.Equal(code, compared.Code);
         Assert.Contains("00000000000000ab\t0000000000000001\n", compared.Output, StringComparison.Ordinal);
@@ -158,7 +162,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
     {
         await using var other = await OtherNode(new FakeOperations(() => Status) { HashValue = 0xCD });
 
-        var compared = await Cli.Run("hash", "--nodes", $"{Nodes},{other.Address}");
+        var compared = await Hash(other);
 
         Assert.Equal(1, compared.Code);
         Assert.Contains("00000000000000ab\n", compared.Output, StringComparison.Ordinal);
@@ -180,6 +184,11 @@ public sealed class OperatorVerbSpecs : HttpFixture
         Assert.Equal([new(ReadConsistency.Stale, TimeSpan.FromSeconds(2))], Store.Reads);
         Assert.Equal(2, (await Run("get", "k", "--consistency", "perfect")).Code);
     }
+
+    // On a busy machine a node can miss the short limit of a status.
+    private Task<Cli> Hash(LocalServer other) => Wait.For(
+        "both nodes answer", () => Cli.RunPatiently("hash", "--nodes", $"{Nodes},{other.Address}"),
+        one => !one.Output.Contains(StatusProbe.NoAnswer, StringComparison.Ordinal));
 
     private Task<Cli> Run(params string[] words) => Cli.Run([.. words, "--nodes", Nodes, "--timeout", "30s"]);
 

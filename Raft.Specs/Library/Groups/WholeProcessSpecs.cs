@@ -67,7 +67,7 @@ public sealed class WholeProcessSpecs(ITestOutputHelper output)
         var hosts = new GroupHosts(3, hocon: $$"""
             akka.remote.dot-netty.tcp.transport-class = "{{typeof(RaftTcpTransport).FullName}}, Raft.Actors"
             akka.remote.use-dispatcher = raft.group-dispatcher
-            raft.election-timeout { min = 2s, max = 2500ms }
+            raft.election-timeout { min = 5s, max = 5500ms }
             """);
         var groups = Enumerable.Range(0, 3).Select(host => hosts[host].Start("g", Ballast.Create)).ToList();
         Task.WaitAll(groups.Select(group => Write(group.Client)));
@@ -77,7 +77,7 @@ public sealed class WholeProcessSpecs(ITestOutputHelper output)
             ThreadPool.QueueUserWorkItem(_ => release.Wait());
         var behind = Task.Run(() => { });
 
-        Assert.False(behind.Wait(TimeSpan.FromSeconds(6)));     // more than two election timeouts
+        Assert.False(behind.Wait(TimeSpan.FromSeconds(12)));    // more than two election timeouts
         var write = groups[0].Node.Ask(new ClientCommand(BitConverter.GetBytes(1)));
 
         Assert.True(write.Wait(MaxWait));

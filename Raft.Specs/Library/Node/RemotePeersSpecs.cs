@@ -101,11 +101,12 @@ public sealed class RemotePeersSpecs : TestKit
     {
         SetMembers(("n1", 1));
 
-        EventFilter.Error(contains: "n1: the member at 127.0.0.1:1, and another one at 127.0.0.1:2").ExpectOne(() =>
-        {
-            foreach (var port in (int[])[3, 1, 2, 1, 2, 1, 2])
-                _peers.RecordSender(Moved, new Sender(_system, At(port)));
-        });
+        EventFilter.Error(contains: "n1: the member at 127.0.0.1:1, and another one at 127.0.0.1:2").ExpectOne(
+            Limit, () =>
+            {
+                foreach (var port in (int[])[3, 1, 2, 1, 2, 1, 2])
+                    _peers.RecordSender(Moved, new Sender(_system, At(port)));
+            });
     }
 
     private sealed class Sender(ExtendedActorSystem system, Address address) : MinimalActorRef

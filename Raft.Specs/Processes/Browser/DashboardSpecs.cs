@@ -213,7 +213,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         {
             var result = await DemoPage.Text(page, "#result");
             // On a busy machine a user would try again.
-            if (result.StartsWith("No answer", StringComparison.Ordinal))
+            if (await page.Locator("#result.bad").CountAsync() > 0)
                 await page.Keyboard.PressAsync("Enter");
             return result.StartsWith($"markup = {value}, committed at index", StringComparison.Ordinal);
         });
@@ -308,10 +308,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     public async Task With_reduced_motion_no_message_moves()
     {
         var page = await demo.Open(calm: true);
-        await page.FillAsync("#key", "calm");
-        await page.ClickAsync("button[value=set]");
-        await Wait.Until("it is set",
-            async () => (await DemoPage.Text(page, "#result")).StartsWith("calm", StringComparison.Ordinal));
+        await Write(page, "calm", "yes");
 
         Assert.Equal(0, await page.Locator("#ring .dots > *").CountAsync());
     }

@@ -46,7 +46,12 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
         await Task.WhenAll(Enumerable.Range(0, 60).Select(n => shop.Orders().Send(new PlaceOrder($"<i>{n}", 1, true))));
         await Expect(page.Locator("#tile-failing b")).ToHaveTextAsync("60");
         await Expect(page.Locator("#tile-timers b")).ToHaveTextAsync("60");
-        await Expect(page.Locator("#tile-latency b")).ToHaveTextAsync(Duration());
+        // The page measures only between two readings in a row, and on a busy machine it can miss one.
+        await Wait.Until("a latency is shown", async () =>
+        {
+            await shop.Orders().Send(new PlaceOrder("more", 1));
+            return Duration().IsMatch(await DemoPage.Text(page, "#tile-latency b"));
+        });
         await Expect(page.Locator("#problems")).ToContainTextAsync("the carrier <b>is closed</b>");
         await ShootAll(page, "group-overview");
 

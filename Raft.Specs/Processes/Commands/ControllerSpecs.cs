@@ -26,7 +26,7 @@ public sealed class ControllerSpecs : IAsyncLifetime
             _processes.Add(HostProcess.Start([
                 "node", "--config", Path.Combine(AppContext.BaseDirectory, "hocon", "common.conf"), "--data", _folder,
                 // Long election timeouts, so that only the spec causes elections, also on a busy machine.
-                "--set", "raft.election-timeout.min=1500ms", "--set", "raft.election-timeout.max=3000ms",
+                "--set", "raft.election-timeout.min=4s", "--set", "raft.election-timeout.max=6s",
                 "--set", $"raft.node=Node{n}",
                 "--set", $"raft.host.http.port={_httpPorts[n - 1]}",
                 "--set", "raft.host.controller.enabled=on",

@@ -20,7 +20,8 @@ public sealed class InitSpecs : IDisposable
         try
         {
             await Elected([], "http");
-            Assert.Equal(new Cli(0, "ana set to 4\n", ""), await Cli.Run("set", "ana", "4", "--nodes", Urls("http")));
+            Assert.Equal(
+                new Cli(0, "ana set to 4\n", ""), await Cli.RunPatiently("set", "ana", "4", "--nodes", Urls("http")));
         }
         finally
         {
@@ -60,7 +61,7 @@ public sealed class InitSpecs : IDisposable
             Assert.Equal(
                 new Cli(0, "node-4 added as voter\n", ""), await Run([.. add, "--timeout", "50s"], admin));
             await nodes[^1].WaitForOutput("listens:");           // a node can be a voter before it serves clients
-            Assert.Equal(new Cli(0, "4\n", ""), await Cli.Run(
+            Assert.Equal(new Cli(0, "4\n", ""), await Cli.RunPatiently(
                 ["get", "ana", "--nodes", $"https://127.0.0.1:{_port + 3}", .. reader]));
         }
         finally
@@ -94,7 +95,8 @@ public sealed class InitSpecs : IDisposable
             () => $"{status}");
     }
 
-    private Task<Cli> Run(string[] verb, string[] access) => Cli.Run([.. verb, "--nodes", Urls("https"), .. access]);
+    private Task<Cli> Run(string[] verb, string[] access) =>
+        Cli.RunPatiently([.. verb, "--nodes", Urls("https"), .. access]);
 
     private string Urls(string scheme) =>
         string.Join(',', Enumerable.Range(0, 2).Select(n => $"{scheme}://127.0.0.1:{_port + n}"));

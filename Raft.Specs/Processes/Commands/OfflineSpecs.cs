@@ -80,7 +80,7 @@ public sealed class OfflineSpecs
         for (var n = 0; n < 20; n++)
             using (await old.Put(1, $"key-{n}", $"value-{n}")) { }
         var file = Path.Combine(old.Folder, "monday.raft");
-        var backup = await Cli.Run("backup", file, "--nodes", old.Nodes);
+        var backup = await Cli.RunPatiently("backup", file, "--nodes", old.Nodes);
         Assert.Equal((0, ""), (backup.Code, backup.Error));
 
         await using var cluster = ProcessCluster.Prepare(3);

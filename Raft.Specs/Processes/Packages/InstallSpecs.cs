@@ -51,7 +51,8 @@ public sealed class InstallSpecs : IDisposable
         await using var demo = HostProcess.StartFile(
             raft, "demo", "--data", Path.Combine(_folder.Path, "data"), "--port-offset", $"{offset}");
         await demo.WaitForOutput("Ctrl-C stops all of them");
-        await using var set = HostProcess.StartFile(raft, "set", "ana", "4", "--nodes", $"127.0.0.1:{8001 + offset}");
+        var nodes = string.Join(',', Enumerable.Range(8001 + offset, 3).Select(port => $"127.0.0.1:{port}"));
+        await using var set = HostProcess.StartFile(raft, "set", "ana", "4", "--nodes", nodes, "--timeout", "50s");
 
         Assert.Equal((0, "ana set to 4\n"), (await set.Exit(ProcessCluster.MaxWait), set.Output));
         demo.Signal("TERM");

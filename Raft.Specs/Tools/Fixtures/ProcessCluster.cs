@@ -25,6 +25,9 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public const string UsualElections =
         "raft { heartbeat-interval = 100ms, election-timeout { min = 500ms, max = 1000ms } }\n";
 
+    // A node's default limit is shorter than a stall and an election on a busy machine.
+    private const string Patiently = "?timeout=30s";
+
     private readonly HttpClient _http = new() { Timeout = MaxWait };
     private readonly int[] _httpPorts;
     private readonly int[] _peerPorts;
@@ -201,7 +204,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>The metrics of a node in the format of Prometheus.</summary>
     public Task<string> Metrics(int node) => _http.GetStringAsync(new Uri(AddressOf(node), "/metrics"));
 
-    public async Task<HttpResponseMessage> Put(int node, string key, string value, string query = "") =>
+    public async Task<HttpResponseMessage> Put(int node, string key, string value, string query = Patiently) =>
         await _http.PutAsync(
             new Uri(AddressOf(node), $"/v1/kv/{key}{query}"), new ByteArrayContent(Encoding.UTF8.GetBytes(value)));
 
@@ -221,7 +224,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     }
 
     /// <summary>The value of a key on a node, or null if the key does not exist.</summary>
-    public async Task<string?> Get(int node, string key, string query = "")
+    public async Task<string?> Get(int node, string key, string query = Patiently)
     {
         using var response = await _http.GetAsync(new Uri(AddressOf(node), $"/v1/kv/{key}{query}"));
         if (response.StatusCode == System.Net.HttpStatusCode.NotFound)

@@ -59,7 +59,7 @@ internal sealed class MixedCluster : IAsyncDisposable
 
     /// <summary>Writes a backup with the program of the release.</summary>
     public Task Backup(string file) =>
-        ProductBuild.Run(_released, "backup", file, "--nodes", Nodes.Nodes, "--token", Token);
+        ProductBuild.Run(_released, "backup", file, "--nodes", Nodes.Nodes, "--token", Token, "--timeout", "30s");
 
     /// <summary>Returns to a backup: stops all nodes, restores one, and starts the others empty.</summary>
     public async Task Restore(string file, bool isReleased)
