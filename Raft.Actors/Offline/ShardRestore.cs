@@ -169,8 +169,9 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     {
         if (member.Node == Self)
             return await _groups.Keeper.Serve(OrderFor(Self, step)).ConfigureAwait(false);
-        var keeper = shard.System.ActorSelection(
-            $"{RemotePeers.RootOf(member.Address, Here)}/user/{ShardKeeper.ActorName}");
+        var user = $"{RemotePeers.RootOf(member.Address, Here)}/user";
+        var keeper = shard.System.ActorSelection($"{user}/{ShardKeeper.ActorName}");
+        var silent = ShardReport.Unreached($"it does not respond at {member.Address}");
         var limit = step switch
         {
             ShardStep.Stop => ShardKeeper.StopLimit + AnswerLimit,
@@ -179,11 +180,16 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         };
         try
         {
-            // Akka.NET itself answers this, so an older host that runs does not count as gone. If there is a keeper,
-            // the host has been upgraded since, or another one has its address.
-            if (IsOlder(member.Node) && await keeper.Ask<ActorIdentity>(new Identify(null), AnswerLimit)
-                .ConfigureAwait(false) is { Subject: null })
-                return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
+            // An older host that runs does not count as gone. If it has a keeper, it has been upgraded since, or
+            // another host has its address.
+            if (IsOlder(member.Node))
+            {
+                if (!await Exists(shard.System.ActorSelection(user)).ConfigureAwait(false))
+                    return silent;
+                if (!await Exists(keeper).ConfigureAwait(false))
+                    return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
+            }
+
             var answer = keeper.Ask<object>(OrderFor(member.Node, step), limit);
             // A copy may take long, but only while its host says that it is at work.
             while (step == ShardStep.SetAside && !await Arrives(answer).ConfigureAwait(false))
@@ -198,9 +204,13 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         }
         catch (AskTimeoutException)
         {
-            return ShardReport.Unreached($"it does not respond at {member.Address}");
+            return silent;
         }
     }
+
+    /// <summary>Every version answers this. Without a connection, the dead letters answer with no actor.</summary>
+    private static async Task<bool> Exists(ActorSelection actor) =>
+        await actor.Ask<ActorIdentity>(new Identify(null), AnswerLimit).ConfigureAwait(false) is { Subject: not null };
 
     private async Task<bool> Arrives(Task answer) =>
         await Task.WhenAny(answer, Task.Delay(AnswerLimit / 2, shard.Time)).ConfigureAwait(false) == answer;

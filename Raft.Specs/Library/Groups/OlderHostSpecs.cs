@@ -11,7 +11,7 @@ namespace Raft.Specs.Library.Groups;
 public sealed class OlderHostSpecs
 {
     [Fact]
-    public async Task A_host_counts_as_older_only_while_it_has_no_keeper_and_then_cannot_be_given_up()
+    public async Task An_older_host_can_be_given_up_only_if_it_is_gone_and_takes_part_if_it_has_a_keeper()
     {
         await using var hosts = new GroupHosts(voters: 3);
         var shard = ((int[])[FeatureLevel.KnownLibrary, FeatureLevel.KnownLibrary, 1]).Select(Start).ToList()[0];
@@ -26,6 +26,16 @@ public sealed class OlderHostSpecs
 
         Assert.Contains("upgrade it first", (await Assert.ThrowsAsync<InvalidDataException>(() => Plan())).Message);
         Assert.Contains("is not gone", (await Assert.ThrowsAsync<InvalidDataException>(() => Plan(older))).Message);
+
+        await hosts.Systems[2].Terminate();
+        Assert.Equal(2, (await Plan(older)).Members.Count());
+
+        await hosts.Restart(2);
+        _ = hosts[2].Keeper;                    // now a host without this shard has the address
+        var next = hosts.Systems[0].ActorSelection($"{hosts.AddressOf(2)}/user/{ShardKeeper.ActorName}");
+        await Wait.Until("it is connected", () => next.ResolveOne(TimeSpan.FromSeconds(5))
+            .ContinueWith(found => found.IsCompletedSuccessfully, TaskScheduler.Default));
+        Assert.Equal(2, (await Plan(older)).Members.Count());
 
         RaftGroup Start(int level, int host) => hosts[host].StartShard(
             "s", 1, 1, RaftSettings.Create(hosts[host].Config.GetConfig("raft")) with { LibraryLevel = level },
