@@ -24,7 +24,7 @@ public sealed class StopSpecs
     {
         await using var cluster = await ProcessCluster.Start(3, 0, LongTimeouts);
         var leader = await cluster.Leader();
-        await using var writer = Writer.Of(cluster, ProcessCluster.MaxWait);
+        await using var writer = Writer.Of(cluster, TimeSpan.FromSeconds(13));      // less than an election timeout
         await writer.Continues(cluster.Logs);
 
         cluster[leader].Signal("TERM");

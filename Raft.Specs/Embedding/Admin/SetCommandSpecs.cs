@@ -193,7 +193,7 @@ public sealed class SetCommandSpecs
 
         // On a busy machine, three seconds may end before the host has answered.
         var learner = await Wait.For(
-            "the host has the order", () => bank.Raft([.. replace, "--learner", "--timeout", "3s"]),
+            "the order is sent", () => bank.Raft([.. replace, "--learner", "--timeout", "3s"]),
             one => one.Code is 0 or 4);
         var early = await Wait.For(
             "the host has answered", () => bank.Raft([.. replace, "--timeout", "3s"]),
