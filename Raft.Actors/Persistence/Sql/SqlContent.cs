@@ -71,16 +71,12 @@ internal sealed class SqlContent(SqlDatabase sql, SqlTables tables, bool isSourc
 
     /// <summary>
     /// The plug-in writes its separator before and after the tags too. So a row shows it, also if the setting has
-    /// changed since, or is missing in this actor system.
+    /// changed since, or is missing in this actor system. Only the usual separators count: the plug-in's predecessor
+    /// wrote none around the tags, and <c>/orders/</c> can be a tag.
     /// </summary>
-    private string SeparatorOf(string tags)
-    {
-        if (tags.StartsWith(tables.Separator, StringComparison.Ordinal))
-            return tables.Separator;
-        var longest = tags.Take(tags.Length / 2).TakeWhile(one => !char.IsLetterOrDigit(one)).Count();
-        return Enumerable.Range(1, longest).Select(length => tags[..length])
-            .LastOrDefault(start => tags.EndsWith(start, StringComparison.Ordinal), tables.Separator);
-    }
+    private string SeparatorOf(string tags) =>
+        tags is [var first and (',' or ';' or '|'), .., var last] && first == last
+        && !tags.StartsWith(tables.Separator, StringComparison.Ordinal) ? $"{first}" : tables.Separator;
 
     private static string TextIn(DbDataReader row, int column) => row.IsDBNull(column) ? "" : row.GetString(column);
 

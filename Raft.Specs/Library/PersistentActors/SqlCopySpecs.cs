@@ -88,19 +88,20 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
 
     [Theory]
     [InlineData(",", "Csv")]
-    [InlineData(", ", "Both")]
+    [InlineData("||", "Both")]
     public async Task An_import_splits_the_tags_of_each_row_at_its_own_separator(string separator, string mode)
     {
         var file = NewFile;
         await systems.Sql(file, Layout(";")).Write("a", 1, new Tagged("old", new[] { "red", "a,b" }));
         await systems.Sql(file, Layout(separator)).Write("a", 2, new Tagged("new", new[] { "_red_", "_a;b_" }));
+        await systems.Sql(file, Layout("")).Write("a", 3, new Tagged("bare", new[] { "/orders/eu/" }));
         var raft = systems.Node();
         using var database = Connect(file);
 
         await SqlCopy.Import(raft.System, database, options: new() { CopiesSnapshots = false });
 
         Assert.Equal(
-            ["a,b red", "_a;b_ _red_"],
+            ["a,b red", "_a;b_ _red_", "/orders/eu/"],
             (await raft.AllEvents()).Select(one => string.Join(' ', one.Tags.Order(StringComparer.Ordinal))));
 
         string Layout(string text) => $"tag-write-mode = {mode}, tag-read-mode = Csv, tag-separator = \"{text}\"";
