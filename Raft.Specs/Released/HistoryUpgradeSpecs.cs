@@ -66,7 +66,8 @@ public sealed class HistoryUpgradeSpecs : IAsyncLifetime
         foreach (var node in (int[])[1, 2])
         {
             Directory.Delete(Path.Combine(Nodes.Data, $"node-{node}"), recursive: true);
-            Nodes.Start(node, "--set", "raft.snapshot.retain-entries=0");
+            // On machines of their own they would not see the folder of the third node.
+            Nodes.Start(node, "--set", "raft.snapshot.retain-entries=0", "--set", "raft.ignore-other-data=on");
         }
 
         Assert.NotEqual(history, await SharedHistory());

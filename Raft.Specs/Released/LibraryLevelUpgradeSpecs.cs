@@ -78,12 +78,12 @@ public sealed class LibraryLevelUpgradeSpecs : IAsyncLifetime
         var state = await Ask(3, "read");
         Assert.InRange(long.Parse(state.Split('@')[1], null), before, DateTimeOffset.UtcNow.ToUnixTimeSeconds());
 
-        // First only the journal has the level, and then a snapshot.
-        foreach (var reason in (string[])["does not know the entry kind 5", "format version 4"])
+        // A node takes a snapshot when the level rises. Until that is complete, only its journal has the level.
+        foreach (var reason in (string[])["does not know the entry kind 5|format version 4", "format version 4"])
         {
             await Start(3, _old);
             await _running[3].WaitForOutput("stopped: ");
-            Assert.Contains(reason, _running[3].Output);
+            Assert.Matches(reason, _running[3].Output);
             await Start(3, _present);
             Assert.Equal((state, state), (await Ask(3, "read"), await Ask(2, "read")));
             Assert.StartsWith("Committed", await Ask(3, "snapshot"));
