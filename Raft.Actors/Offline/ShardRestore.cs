@@ -27,7 +27,9 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     private NodeId Self => shard.Settings.Node;
 
-    private Address Here => ((ExtendedActorSystem)shard.System).Provider.DefaultAddress;
+    private IActorRefProvider Provider => ((ExtendedActorSystem)shard.System).Provider;
+
+    private Address Here => Provider.DefaultAddress;
 
     private OfflineNode OwnDisk => new(shard.System, shard.Name, shard.Settings);
 
@@ -169,8 +171,9 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     {
         if (member.Node == Self)
             return await _groups.Keeper.Serve(OrderFor(Self, step)).ConfigureAwait(false);
-        var user = $"{RemotePeers.RootOf(member.Address, Here)}/user";
-        var keeper = shard.System.ActorSelection($"{user}/{ShardKeeper.ActorName}");
+        // Akka.Remote's untrusted mode would drop a selection, and a host that runs would count as gone.
+        var user = Provider.ResolveActorRef(ActorPath.Parse($"{RemotePeers.RootOf(member.Address, Here)}/user"));
+        var keeper = Provider.ResolveActorRef(user.Path / ShardKeeper.ActorName);
         var silent = ShardReport.Unreached($"it does not respond at {member.Address}");
         var limit = step switch
         {
@@ -184,7 +187,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
             // another host has its address.
             if (IsOlder(member.Node))
             {
-                if (!await Exists(shard.System.ActorSelection(user)).ConfigureAwait(false))
+                if (!await Exists(user).ConfigureAwait(false))
                     return silent;
                 if (!await Exists(keeper).ConfigureAwait(false))
                     return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
@@ -209,7 +212,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     }
 
     /// <summary>Every version answers this. Without a connection, the dead letters answer with no actor.</summary>
-    private static async Task<bool> Exists(ActorSelection actor) =>
+    private static async Task<bool> Exists(IActorRef actor) =>
         await actor.Ask<ActorIdentity>(new Identify(null), AnswerLimit).ConfigureAwait(false) is { Subject: not null };
 
     private async Task<bool> Arrives(Task answer) =>

@@ -13,7 +13,7 @@ public sealed class OlderHostSpecs
     [Fact]
     public async Task An_older_host_can_be_given_up_only_if_it_is_gone_and_takes_part_if_it_has_a_keeper()
     {
-        await using var hosts = new GroupHosts(voters: 3);
+        await using var hosts = new GroupHosts(voters: 3, hocon: "akka.remote.untrusted-mode = on");
         var shard = ((int[])[FeatureLevel.KnownLibrary, FeatureLevel.KnownLibrary, 1]).Select(Start).ToList()[0];
         var older = hosts.MemberOf(2).Node;
         await Write(shard.Client);
@@ -32,9 +32,9 @@ public sealed class OlderHostSpecs
 
         await hosts.Restart(2);
         _ = hosts[2].Keeper;                    // now a host without this shard has the address
-        var next = hosts.Systems[0].ActorSelection($"{hosts.AddressOf(2)}/user/{ShardKeeper.ActorName}");
-        await Wait.Until("it is connected", () => next.ResolveOne(TimeSpan.FromSeconds(5))
-            .ContinueWith(found => found.IsCompletedSuccessfully, TaskScheduler.Default));
+        var next = ((ExtendedActorSystem)hosts.Systems[0]).Provider.ResolveActorRef($"{hosts.AddressOf(2)}/user");
+        await Wait.Until("it is connected", () => next.Ask<ActorIdentity>(new Identify(1), TimeSpan.FromSeconds(5))
+            .ContinueWith(one => one.IsCompletedSuccessfully && one.Result.Subject is not null, TaskScheduler.Default));
         Assert.Equal(2, (await Plan(older)).Members.Count());
 
         RaftGroup Start(int level, int host) => hosts[host].StartShard(
