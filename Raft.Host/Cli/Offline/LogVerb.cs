@@ -48,7 +48,7 @@ internal sealed class LogVerb : ClientVerb
             "raft log --count 5              # the last five entries",
             "raft log --from 800 --count 20 --nodes 127.0.0.1:8002   # the log of that node",
             "raft log --config hocon/node-1.conf --data data         # of a stopped node",
-            "raft log --format raftos        # every node's .log, .storage and .state_machine, into this folder")
+            "raft log --format raftos        # the .log, .storage and .state_machine of each node in --nodes")
     {
         _offline.AddTo(this, GroupOption);
         Add(_from);
