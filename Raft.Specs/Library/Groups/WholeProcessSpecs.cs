@@ -67,6 +67,8 @@ public sealed class WholeProcessSpecs(ITestOutputHelper output)
         var hosts = new GroupHosts(3, hocon: $$"""
             akka.remote.dot-netty.tcp.transport-class = "{{typeof(RaftTcpTransport).FullName}}, Raft.Actors"
             akka.remote.use-dispatcher = raft.group-dispatcher
+            # Akka.Remote's own heartbeats need the pool: see "Threads" in hosting.md.
+            akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 120s
             raft.election-timeout { min = 5s, max = 5500ms }
             """);
         var groups = Enumerable.Range(0, 3).Select(host => hosts[host].Start("g", Ballast.Create)).ToList();
