@@ -171,10 +171,11 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     {
         if (member.Node == Self)
             return await _groups.Keeper.Serve(OrderFor(Self, step)).ConfigureAwait(false);
-        // Akka.Remote's untrusted mode would drop a selection, and a host that runs would count as gone.
-        var user = Provider.ResolveActorRef(ActorPath.Parse($"{RemotePeers.RootOf(member.Address, Here)}/user"));
-        var keeper = Provider.ResolveActorRef(user.Path / ShardKeeper.ActorName);
         var silent = ShardReport.Unreached($"it does not respond at {member.Address}");
+        if (!ActorPath.TryParse($"{RemotePeers.RootOf(member.Address, Here)}/user", out var user))
+            return silent;
+        // Akka.Remote's untrusted mode would drop a selection, and a host that runs would count as gone.
+        var keeper = Provider.ResolveActorRef(user / ShardKeeper.ActorName);
         var limit = step switch
         {
             ShardStep.Stop => ShardKeeper.StopLimit + AnswerLimit,
@@ -187,7 +188,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
             // another host has its address.
             if (IsOlder(member.Node))
             {
-                if (!await Exists(user).ConfigureAwait(false))
+                if (!await Exists(Provider.ResolveActorRef(user)).ConfigureAwait(false))
                     return silent;
                 if (!await Exists(keeper).ConfigureAwait(false))
                     return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
@@ -213,7 +214,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     /// <summary>Every version answers this. Without a connection, the dead letters answer with no actor.</summary>
     private static async Task<bool> Exists(IActorRef actor) =>
-        await actor.Ask<ActorIdentity>(new Identify(null), AnswerLimit).ConfigureAwait(false) is { Subject: not null };
+        await actor.Ask<ActorIdentity>(new Identify(null), AnswerLimit).ConfigureAwait(false)
+            is { Subject: not (null or Nobody) };
 
     private async Task<bool> Arrives(Task answer) =>
         await Task.WhenAny(answer, Task.Delay(AnswerLimit / 2, shard.Time)).ConfigureAwait(false) == answer;

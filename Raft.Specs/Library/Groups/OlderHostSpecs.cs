@@ -34,7 +34,9 @@ public sealed class OlderHostSpecs
         _ = hosts[2].Keeper;                    // now a host without this shard has the address
         var next = ((ExtendedActorSystem)hosts.Systems[0]).Provider.ResolveActorRef($"{hosts.AddressOf(2)}/user");
         await Wait.Until("it is connected", () => next.Ask<ActorIdentity>(new Identify(1), TimeSpan.FromSeconds(5))
-            .ContinueWith(one => one.IsCompletedSuccessfully && one.Result.Subject is not null, TaskScheduler.Default));
+            .ContinueWith(
+                one => one is { IsCompletedSuccessfully: true, Result.Subject: not (null or Nobody) },
+                TaskScheduler.Default));
         Assert.Equal(2, (await Plan(older)).Members.Count());
 
         RaftGroup Start(int level, int host) => hosts[host].StartShard(
