@@ -17,7 +17,7 @@ namespace Raft.Host.Nodes;
 /// <param name="Nodes">The authorities for nodes; null without TLS between them.</param>
 /// <param name="Tokens">The tokens and their rights.</param>
 internal sealed record NodeSecurity(
-    ReloadedFiles<HttpTls>? Http, PeerTls? Peers, ReloadedFiles<Trust>? Nodes, AccessTokens Tokens)
+    IReloaded<HttpTls>? Http, PeerTls? Peers, IReloaded<Trust>? Nodes, AccessTokens Tokens)
 {
     private const string Acceptance = "raft.host.security.i-accept-that-anyone-can-read-and-write";
     private const string HttpSection = "raft.host.http.tls";
@@ -46,12 +46,15 @@ internal sealed record NodeSecurity(
     ];
 
     /// <summary>Reads the files and checks them.</summary>
+    /// <param name="config">The whole configuration.</param>
+    /// <param name="clock">The clock for checks of the certificates' files; null for the system's.</param>
     /// <exception cref="RaftConfigException">Something is missing or cannot be used.</exception>
-    public static NodeSecurity Create(Config config)
+    public static NodeSecurity Create(Config config, TimeProvider? clock = null)
     {
-        var (own, nodes) = PeerFilesOf(config);
+        clock ??= TimeProvider.System;
+        var (own, nodes) = PeerFilesOf(config, clock);
         var peers = own is null ? null : new PeerTls(own.Current, nodes!.Current);
-        var (http, clients) = (HttpTlsOf(config), CertificateRights.Create(config));
+        var (http, clients) = (HttpTlsOf(config, clock), CertificateRights.Create(config));
         if (http?.Current().Clients is null && (clients.AllUsers || clients.ByName.Count > 0))
             throw new RaftConfigException(
                 $"{HttpSection}.client-authority", "",
@@ -80,7 +83,7 @@ internal sealed record NodeSecurity(
         return used;
 
         static string? Unused(string? problem) =>
-            problem is null ? null : $"has a changed file that the node cannot use, since that {problem}";
+            problem is null ? null : $"has a changed file that the node cannot use, because the file {problem}";
 
         static NodeCertificate Describe(string use, X509Certificate2 one, string? refusal) =>
             new(use, one.NotAfter.ToUniversalTime()) { Start = one.NotBefore.ToUniversalTime(), Refusal = refusal };
@@ -157,14 +160,20 @@ internal sealed record NodeSecurity(
         config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl")
         && !config.GetBoolean("akka.remote.dot-netty.tcp.ssl.suppress-validation");
 
-    private static ReloadedFiles<HttpTls>? HttpTlsOf(Config config)
+    private static IReloaded<HttpTls>? HttpTlsOf(Config config, TimeProvider clock)
     {
         if (IdentityOf(config, HttpSection) is null)
             return null;
-        var clients = config.GetString($"{HttpSection}.client-authority", "").Length > 0;
         var isOptional = !new SettingsReader(config).Switch($"{HttpSection}.require-client-certificate");
         X509Certificate2? shown = null;
-        return Reloaded(config, HttpSection, ["certificate", "key", "client-authority", "revoked"], () =>
+        if (config.GetString($"{HttpSection}.client-authority", "").Length == 0)
+            return Reloaded(config, HttpSection, ["certificate", "key"], () => new HttpTls(Next(), null), clock);
+        return new ReloadedPair<PemIdentity, Trust, HttpTls>(
+            Reloaded(config, HttpSection, ["certificate", "key"], Next, clock),
+            TrustOf(config, HttpSection, "client-authority", clock),
+            (identity, clients) => new HttpTls(identity, clients with { IsOptional = isOptional }));
+
+        PemIdentity Next()
         {
             var identity = IdentityOf(config, HttpSection)!;
             // A valid certificate stays in use until its successor is valid too.
@@ -175,13 +184,12 @@ internal sealed record NodeSecurity(
                 throw new RaftConfigException(
                     $"{HttpSection}.certificate", config.GetString($"{HttpSection}.certificate"), wrong);
             shown = identity.Certificate;
-            return new HttpTls(
-                identity,
-                clients ? TrustOf(config, HttpSection, "client-authority") with { IsOptional = isOptional } : null);
-        });
+            return identity;
+        }
     }
 
-    private static (ReloadedFiles<PemIdentity>? Own, ReloadedFiles<Trust>? Nodes) PeerFilesOf(Config config)
+    private static (ReloadedFiles<PemIdentity>? Own, IReloaded<Trust>? Nodes) PeerFilesOf(
+        Config config, TimeProvider clock)
     {
         if (IdentityOf(config, PeerSection) is null)
             return (null, null);
@@ -189,10 +197,9 @@ internal sealed record NodeSecurity(
         if (config.GetString(key, "").Length == 0)
             throw new RaftConfigException(
                 key, "", "names no file: it must name the CA that signed the nodes' certificates");
-        var nodes = Reloaded(
-            config, PeerSection, ["authority", "revoked"], () => TrustOf(config, PeerSection, "authority"));
+        var nodes = TrustOf(config, PeerSection, "authority", clock);
         var own = Reloaded(
-            config, PeerSection, ["certificate", "key"], () => OwnIdentity(config, nodes.Current()));
+            config, PeerSection, ["certificate", "key"], () => OwnIdentity(config, nodes.Current()), clock);
         return (own, nodes);
     }
 
@@ -217,20 +224,26 @@ internal sealed record NodeSecurity(
         return identity;
     }
 
-    private static ReloadedFiles<T> Reloaded<T>(Config config, string section, string[] names, Func<T> read)
+    private static ReloadedFiles<T> Reloaded<T>(
+        Config config, string section, string[] names, Func<T> read, TimeProvider clock)
         where T : class
     {
         var files = names.Select(name => config.GetString($"{section}.{name}", "")).Where(file => file.Length > 0);
-        return new ReloadedFiles<T>(section, [.. files], read, TimeProvider.System);
+        return new ReloadedFiles<T>(section, [.. files], read, clock);
     }
 
-    private static Trust TrustOf(Config config, string section, string authority)
+    private static ReloadedPair<X509Certificate2Collection, RevocationList, Trust> TrustOf(
+        Config config, string section, string authority, TimeProvider clock)
     {
         var (key, revokedKey) = ($"{section}.{authority}", $"{section}.revoked");
         var (file, revoked) = (config.GetString(key), config.GetString(revokedKey, ""));
-        return new Trust(
-            PemFiles.Certificates(file, Wrong(key, file)),
-            revoked.Length > 0 ? RevocationList.Read(revoked, Wrong(revokedKey, revoked)) : RevocationList.Empty);
+        return new(
+            Reloaded(config, section, [authority], () => PemFiles.Certificates(file, Wrong(key, file)), clock),
+            Reloaded(config, section, ["revoked"], Revoked, clock),
+            (authorities, list) => new Trust(authorities, list));
+
+        RevocationList Revoked() =>
+            revoked.Length > 0 ? RevocationList.Read(revoked, Wrong(revokedKey, revoked)) : RevocationList.Empty;
     }
 
     private static PemIdentity? IdentityOf(Config config, string section)

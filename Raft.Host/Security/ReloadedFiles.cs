@@ -7,7 +7,7 @@ namespace Raft.Host.Security;
 /// have no effect.
 /// </summary>
 /// <typeparam name="T">The type of the value.</typeparam>
-internal sealed class ReloadedFiles<T>
+internal sealed class ReloadedFiles<T> : IReloaded<T>
     where T : class
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
@@ -33,13 +33,10 @@ internal sealed class ReloadedFiles<T>
         _current = read();
     }
 
-    /// <summary>Gets null if a new value is used, or the reason why changed files are not used.</summary>
     public Action<string?> Changed { get; set; } = _ => { };
 
-    /// <summary>Why the files are not used as they are now, as of the last <see cref="Current"/>; or null.</summary>
     public string? Problem => _problem.Length > 0 ? _problem : null;
 
-    /// <summary>The current value. It can be a second old.</summary>
     public T Current()
     {
         var (now, checkedAt) = (_clock.GetTimestamp(), Volatile.Read(ref _checkedAt));

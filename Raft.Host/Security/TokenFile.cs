@@ -20,7 +20,7 @@ internal sealed class TokenFile
         _file = new ReloadedFiles<List<KnownToken>>(Key, [path], Read, clock);
     }
 
-    /// <inheritdoc cref="ReloadedFiles{T}.Changed"/>
+    /// <inheritdoc cref="IReloaded{T}.Changed"/>
     public Action<string?> Changed
     {
         set => _file.Changed = value;

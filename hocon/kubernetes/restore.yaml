@@ -3,7 +3,8 @@
 # 1. Stop the nodes, and delete their volumes. Take snapshots of them first if you may need their data.
 #      kubectl scale statefulset raft --replicas 0
 #      kubectl delete persistentvolumeclaim data-raft-0 data-raft-1 data-raft-2
-# 2. Write the name of your image below, start this pod, and give it the file.
+# 2. Write the name of your image below, start this pod, and give it the file. If an earlier version has restored this
+#    store since the backup was taken, add --least-revision to the arguments: see "raft restore --help".
 #      kubectl apply --filename restore.yaml
 #      kubectl cp monday.raft raft-restore:/backup/backup.raft --container upload
 #      kubectl exec raft-restore --container upload -- touch /backup/complete

@@ -73,6 +73,44 @@ public sealed class ReloadSpecs : IDisposable
             .Where(one => one?.Code == Actors.Protocol.ProblemCode.CertificateRefused).Select(one => one!.Sentence);
     }
 
+    [CertificateTheory]
+    [InlineData("http", "client-authority", "next certificate")]
+    [InlineData("http", "client-authority", "key")]
+    [InlineData("http", "client-authority", "authority")]
+    [InlineData("peers", "authority", "next certificate")]
+    [InlineData("peers", "authority", "authority")]
+    public void A_revocation_takes_effect_while_another_file_cannot_be_used(string use, string setting, string unusable)
+    {
+        var (certificate, key) = _authority.Sign("node");
+        var (stolen, _) = _authority.Sign("stolen");
+        var list = _authority.Revoke(_authority.Sign("earlier").Certificate);
+        var security = Raft.Host.Nodes.NodeSecurity.Create(Akka.Configuration.ConfigurationFactory.ParseString(
+            $$"""
+            raft.host.{{use}}.tls {
+              certificate = "{{certificate}}", key = "{{key}}", {{setting}} = "{{_authority.File}}"
+              revoked = "{{list}}"
+            }
+            """.Replace('\\', '/')).WithFallback(Raft.Host.Nodes.NodePlan.Reference()), _clock);
+        using var shown = X509Certificate2.CreateFromPem(File.ReadAllText(stolen));
+        Assert.Null(Problem());
+
+        _authority.Days = (1, 10);
+        if (unusable == "next certificate")
+            _authority.Sign("node");
+        else
+            File.WriteAllText(unusable == "key" ? key : _authority.File, "half a copy");
+        Assert.Equal(list, _authority.Revoke(stolen));
+        _clock.NowMs += 1000;
+
+        Assert.Equal("is revoked", Problem());
+        Assert.Contains(
+            security.Certificates("127.0.0.1"),
+            one => one.Refusal?.StartsWith("has a changed file", StringComparison.Ordinal) == true);
+
+        string? Problem() => PemFiles.Problem(
+            shown, [], security.Peers?.Nodes() ?? security.Http!.Current().Clients!, false, forClients: true);
+    }
+
     [CertificateFact]
     public void A_revoked_certificate_is_refused()
     {
