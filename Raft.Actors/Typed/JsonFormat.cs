@@ -138,6 +138,14 @@ internal sealed class JsonFormat
     /// <summary>The stored members of a type; none if it is a collection, or if a converter writes it.</summary>
     public IList<JsonPropertyInfo> MembersOf(Type type) => _options.GetTypeInfo(type).Properties;
 
+    /// <summary>How the subclasses of a type are stored; null if it has none.</summary>
+    public JsonPolymorphismOptions? FamilyOf(Type type) => _options.GetTypeInfo(type).PolymorphismOptions;
+
+    /// <summary>Whether the numbers of a member are stored as strings.</summary>
+    public bool QuotesNumbers(Type type, JsonPropertyInfo member) =>
+        (member.NumberHandling ?? _options.GetTypeInfo(type).NumberHandling)?.HasFlag(JsonNumberHandling.WriteAsString)
+            == true;
+
     /// <summary>The JSON of the value that a member gets if it is not stored; null if it must be stored.</summary>
     public string? DefaultOf(Type type, JsonPropertyInfo member) =>
         member.IsRequired || _options.GetTypeInfo(type).CreateObject?.Invoke() is not { } empty

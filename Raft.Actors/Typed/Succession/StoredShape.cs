@@ -77,6 +77,8 @@ internal sealed class StoredShape(JsonFormat format, int known)
 
             if (ConverterOf(same.AttributeProvider) != ConverterOf(member.AttributeProvider))
                 return $"{path} has another JsonConverter";
+            if (format.QuotesNumbers(old, same) != format.QuotesNumbers(next, member))
+                return $"{path} has another JsonNumberHandling";
             if (Compare(same.PropertyType, member.PropertyType, path) is { } found)
                 return found;
             if (same.IsGetNullable && !member.IsGetNullable)
@@ -85,6 +87,9 @@ internal sealed class StoredShape(JsonFormat format, int known)
             if (Math.Max(JsonContracts.VersionOf(same), JsonContracts.VersionOf(member)) > 1
                 && format.DefaultOf(old, same) != format.DefaultOf(next, member))
                 return $"{path} has another default, or none";
+            // A pending timer can outlive the class that wrote it. The mark is then the only record of that default.
+            if (JsonContracts.VersionOf(same) > 1 && JsonContracts.VersionOf(member) == 1)
+                return $"{path} has lost its [Since]";
         }
 
         return before.Keys.FirstOrDefault() is { } gone ? $"{place}.{gone} is gone" : null;
@@ -92,10 +97,13 @@ internal sealed class StoredShape(JsonFormat format, int known)
 
     private string? CompareSubclasses(Type old, Type next, string place)
     {
-        var before = TypeNames.Below(old).Where(one => one.Value != old).ToDictionary(StringComparer.Ordinal);
-        foreach (var (name, type) in TypeNames.Below(next))
+        if (format.FamilyOf(old) is { } family && format.FamilyOf(next) is { } later
+            && family.TypeDiscriminatorPropertyName != later.TypeDiscriminatorPropertyName)
+            return $"{place} has another TypeDiscriminatorPropertyName";
+        var before = SubclassesOf(old);
+        foreach (var (name, type) in SubclassesOf(next))
         {
-            if (type == next || (TypeNames.Of(type)!.Version > known && !before.ContainsKey(name)))
+            if (TypeNames.Of(type)?.Version > known && !before.ContainsKey(name))
                 continue;
             if (!before.Remove(name, out var same))
                 return $"the subclass '{name}' of {place} is new";
@@ -105,4 +113,9 @@ internal sealed class StoredShape(JsonFormat format, int known)
 
         return before.Keys.FirstOrDefault() is { } gone ? $"the subclass '{gone}' of {place} is gone" : null;
     }
+
+    // The contract has the stored names, whether they come from [RaftType] or from [JsonDerivedType].
+    private Dictionary<string, Type> SubclassesOf(Type type) => (format.FamilyOf(type)?.DerivedTypes ?? [])
+        .Where(one => one.DerivedType != type && one.TypeDiscriminator is not null)
+        .ToDictionary(one => $"{one.TypeDiscriminator}", one => one.DerivedType, StringComparer.Ordinal);
 }

@@ -38,6 +38,11 @@ public sealed class SuccessorSpecs
         { typeof(Euros), typeof(SameEuros), null },
         { typeof(Euros), typeof(Dollars), "Currency has another default" },
         { typeof(Euros), typeof(AnyMoney), "Currency has another default, or none" },
+        { typeof(Euros), typeof(UnmarkedEuros), "Currency has lost its [Since]" },
+        { typeof(Circle), typeof(QuotedCircle), "Radius has another JsonNumberHandling" },
+        { typeof(Shape), typeof(ListedShape), null },
+        { typeof(Shape), typeof(KindOfShape), "has another TypeDiscriminatorPropertyName" },
+        { typeof(ListedShape), typeof(OtherListedShape), "(Wheel).Radius was a Int32" },
     };
 
     [Theory]
@@ -182,6 +187,24 @@ public sealed class SuccessorSpecs
     private sealed record Dollars(long Amount, [Since(2)] string Currency = "USD", [Since(2)] Line? Note = null);
 
     private sealed record AnyMoney(long Amount, string Currency, [Since(2)] Line? Note = null);
+
+    private sealed record UnmarkedEuros(long Amount, string Currency = "EUR", [Since(2)] Line? Note = null);
+
+    [RaftType("circle")]
+    [JsonNumberHandling(JsonNumberHandling.WriteAsString | JsonNumberHandling.AllowReadingFromString)]
+    private sealed record QuotedCircle(int Radius);
+
+    [JsonDerivedType(typeof(Round), "circle")] private abstract record ListedShape;
+
+    private sealed record Round(int Radius) : ListedShape;
+
+    [JsonDerivedType(typeof(Wheel), "circle")] private abstract record OtherListedShape;
+
+    private sealed record Wheel(long Radius) : OtherListedShape;
+
+    [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")] private abstract record KindOfShape;
+
+    [RaftType("circle")] private sealed record Hoop(int Radius) : KindOfShape;
 
     private abstract record Shape;
 
