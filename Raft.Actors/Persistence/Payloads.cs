@@ -20,6 +20,8 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
     /// <summary>The types that were read from a serializer other than JSON, with its id; null once warned.</summary>
     private readonly ConcurrentDictionary<Type, int?> _storedWith = [];
 
+    private Serialization? _own;
+
     // With the transport, an actor reference keeps the address of its process.
     public Payload Write(object value) => Serialization.WithTransport(
         system, (value, serializer: Choose(system.Serialization, value)),
@@ -34,6 +36,9 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
     public Serializer Choose(Serialization serializers, object value)
     {
         var chosen = serializers.FindSerializerFor(value, _byDefault);
+        // Akka.NET keeps its first answer for a type, and Akka.Remote may have asked for it without this default.
+        if (chosen.Identifier == JsonId && _byDefault is not null)
+            chosen = LazyInitializer.EnsureInitialized(ref _own, OwnSerializers).FindSerializerFor(value, _byDefault);
         if (chosen.Identifier == JsonId && _storedWith.GetValueOrDefault(value.GetType()) is { } id
             && _storedWith.TryUpdate(value.GetType(), null, id))
             system.Log.Warning(
@@ -66,5 +71,19 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
         return new Persistent(
             Read(body.Payload), stored.Number, id, body.AdapterManifest ?? body.Payload.Manifest, false,
             ActorRefs.NoSender, body.Writer, body.Ticks);
+    }
+
+    private Serialization OwnSerializers()
+    {
+        var names = system.Settings.Config.GetConfig("akka.actor.serializers").AsEnumerable().Select(one => one.Key);
+        if (system.Settings.Setup.Get<SerializationSetup>() is { HasValue: true } inCode)
+            names = names.Concat(inCode.Value.CreateSerializers(system).Select(one => one.Alias));
+        var known = names.Order(StringComparer.Ordinal).ToList();
+        if (_byDefault is { Length: > 0 } && !known.Contains(_byDefault))
+            system.Log.Warning(
+                "{0}.serializer is '{1}', but no serializer has that name. So types without a binding are written as "
+                + "JSON, which loses private fields. Use one of these names: {2}",
+                plugin, _byDefault, string.Join(", ", known));
+        return new Serialization(system);
     }
 }

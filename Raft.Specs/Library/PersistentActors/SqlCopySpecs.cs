@@ -86,6 +86,28 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         Assert.IsType<LooseSerializer>(raft.System.Serialization.FindSerializerFor(new Loose(), "loose"));
     }
 
+    [Fact]
+    public async Task The_plug_ins_serializer_also_writes_a_type_that_was_sent_as_JSON_before()
+    {
+        var (raft, log) = await ImportLoose("loose", "loose");
+        Assert.IsType<NewtonSoftJsonSerializer>(raft.System.Serialization.FindSerializerFor(new Loose()));
+
+        await raft.Replay("a");
+        await raft.Write("a", 4, new Loose());
+
+        Assert.Equal((0, 0), (log.Count, log.UnknownNames));
+        var payloads = new Payloads((ExtendedActorSystem)raft.System, RaftPersistence.JournalId);
+        Assert.Equal(LooseSerializer.Id, payloads.Write(new Loose()).Serializer);
+    }
+
+    [Fact]
+    public async Task A_serializer_name_that_does_not_exist_is_reported()
+    {
+        var (_, log) = await ImportLoose("Loose", "loose");
+
+        Assert.Equal(1, log.UnknownNames);
+    }
+
     [Theory]
     [InlineData(",", "Csv")]
     [InlineData("||", "Both")]
@@ -236,7 +258,9 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
 
     private sealed class LooseSerializer(ExtendedActorSystem system) : Serializer(system)
     {
-        public override int Identifier => -4712;
+        public const int Id = -4712;
+
+        public override int Identifier => Id;
 
         public override bool IncludeManifest => false;
 
@@ -250,6 +274,8 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
     {
         public int Count { get; private set; }
 
+        public int UnknownNames { get; private set; }
+
         public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "warnings";
 
         public override IActorRefProvider Provider => throw new NotSupportedException("there is no actor system");
@@ -258,6 +284,8 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         {
             if ($"{message}".Contains("now writes it as JSON", StringComparison.Ordinal))
                 Count++;
+            if ($"{message}".Contains("no serializer has that name", StringComparison.Ordinal))
+                UnknownNames++;
         }
     }
 }
