@@ -14,8 +14,8 @@ env:
   RAFT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
 
 concurrency:
-  group: ci-${{ github.ref }}
-  # Each push to main has changes of its own to check.
+  # Each push to main has changes of its own to check, and a group keeps only its latest waiting run.
+  group: ci-${{ github.event_name == 'pull_request' && github.ref || github.sha }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:

@@ -35,6 +35,8 @@ jobs:
           grep -qF "<Version>$version</Version>" Directory.Build.props || { echo "Directory.Build.props has another version"; exit 1; }
           awk -v heading="## $version" 'index($0, heading) == 1 { found = 1; next } /^## / { found = 0 } found' CHANGELOG.md > notes.md
           [ -s notes.md ] || { echo "CHANGELOG.md has no section $version"; exit 1; }
+          # The page of a release is outside the source tree, so its links need the address of the tag.
+          sed -Ei "s,\]\(([^):#]+[#)]),]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1,g" notes.md
       - name: Pack
         env:
           # The links on the pages of the packages lead there: see Directory.Build.props.

@@ -34,7 +34,8 @@ public sealed class RestoredUpgradeSpecs : IAsyncLifetime
         Assert.Equal((null, null), (await Nodes.Get(1, "lost-first"), await Nodes.Get(1, "lost-second")));
     }
 
-    public async Task InitializeAsync() => _cluster = await MixedCluster.Start(Release.Last, UpgradePace.Shared);
+    // Only this version gave a restored store large revisions.
+    public async Task InitializeAsync() => _cluster = await MixedCluster.Start(Release.Of("0.4.0"), UpgradePace.Shared);
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
