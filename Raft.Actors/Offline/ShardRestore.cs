@@ -47,6 +47,11 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     {
         if (SetBackup.Misfit(backup.Snapshot, shard.Link.Shard!) is { } why)
             throw new InvalidDataException(why);
+        // Nothing opens the image before the shard's data is set aside, so the backup must say what it is.
+        if (backup is { Group: null, Snapshot.Shards: 0 })
+            throw new InvalidDataException(
+                "the backup names no group, so it is one of the store, or from before version 0.4.0. If it does "
+                + $"belong to {shard.Name}, stop the hosts and restore the whole set");
         if (backup.ClusterId != shard.Settings.ClusterId)
             throw new InvalidDataException(
                 $"the backup has the cluster id {backup.ClusterId}, and the shard has {shard.Settings.ClusterId}");

@@ -110,9 +110,13 @@ internal sealed class RecoverVerb : Verb
         if (line.GetValue(_skip) is not null)
             throw new UsageException($"--skip is for one shard: name it, as in --group {plan.Group}-1");
         await using var offline = OfflineSystem.Open(plan);
-        var recovery = new SetRecovery(line, offline, ledger => (
-            named is null ? Expected(plan, ledger, line.GetValue(_alone)) : new NewMembers(named),
-            _numbering.Of(line, plan, ledger.Configuration, DateTimeOffset.UtcNow)));
+        var alone = line.GetValue(_alone);
+        var recovery = new SetRecovery(
+            line, offline,
+            ledger => (
+                named is null ? Expected(plan, ledger, alone) : new NewMembers(named),
+                _numbering.Of(line, plan, ledger.Configuration, DateTimeOffset.UtcNow)),
+            hasMembers: named is not null || alone);
         return await recovery.Run(
             line.GetValue(_shards), line.GetValue(_yes), OfflineOptions.Note("recover", line.GetValue(_note)),
             line.GetValue(_json));

@@ -61,9 +61,7 @@ internal sealed class OnlineRestore
     {
         if (!Actors.Protocol.NodeId.IsValid(group) || ShardPlace.Of(group) is null)
             throw new UsageException(NeedsShard(null));
-        if (backup.Group is { } other && other != group)
-            throw new InvalidDataException($"it is a backup of the group {other}, and not of {group}");
-        if (backup.Group is null)
+        if (backup is { Group: null, Snapshot.Shards: > 0 })
             Verb.WriteError(line, $"the backup does not name its group, so make sure that it is one of {group}");
         var roots = ClientVerb.NodesOf(line.GetValue(_nodes));
         using var client = new ClusterClient(roots, ClientVerb.TimeoutOf(line.GetValue(_timeout)!), _access.Read(line))

@@ -18,8 +18,10 @@ namespace Raft.Host.Cli;
 /// <param name="line">The command line.</param>
 /// <param name="offline">The survivor's folder. Its group is the name of the set.</param>
 /// <param name="prepare">Returns the new members and positions for a shard's data, or refuses it.</param>
+/// <param name="hasMembers">Whether the command line names the members, so that they do not depend on the data.</param>
 internal sealed class SetRecovery(
-    ParseResult line, OfflineSystem offline, Func<Ledger, (NewMembers Members, Numbering Numbering)> prepare)
+    ParseResult line, OfflineSystem offline, Func<Ledger, (NewMembers Members, Numbering Numbering)> prepare,
+    bool hasMembers)
 {
     private const string Recovered = "recovered", Recoverable = "can be recovered";
 
@@ -82,7 +84,7 @@ internal sealed class SetRecovery(
             : node.OutvotedAt(ledger) is > 0 and var index
                 ? $"differs from the majority at index {index}. If it is right, use --group {place.Group}"
             : node.LostEntries(ledger) is { } lost ? $"{lost}. If there is none, use --group {place.Group}"
-            : RecoveryEvents.EndsWithRecovery(ledger) ? Recovered
+            : RecoveryEvents.EndsWithRecovery(ledger) && (!isChosen || IsAsAsked(ledger)) ? Recovered
             : Recoverable;
         await Error.WriteLineAsync($"{place.Group}\tterm {log.LastTerm}\tindex {log.LastIndex}\t{state}");
         var members = ledger.Configuration.Members.Keys.Select(one => one.Value);
@@ -91,6 +93,17 @@ internal sealed class SetRecovery(
             State = state,
             Next = isChosen && state == Recoverable ? prepare(ledger) : null,
         };
+    }
+
+    /// <summary>Whether an earlier run has done what this one would do. Otherwise this one corrects it.</summary>
+    private bool IsAsAsked(Ledger recovered)
+    {
+        var (stored, (next, numbering)) = (recovered.Configuration, prepare(recovered));
+        // Autopilot's number comes from the voters before the recovery, and only one of them is left in this log.
+        return (hasMembers ? stored.AwaitedVoters == next.AwaitedVoters : stored.AwaitedVoters >= next.AwaitedVoters)
+            && stored.Base.Position >= numbering.Least
+            && stored.Members.Values.Select(one => (one.Node, one.Address)).ToHashSet()
+                .SetEquals(next.Members.Select(one => (one.Node, one.Address)));
     }
 
     private void Warn(List<Survivor> shards, NewMembers members) => Error.WriteLine(Terminal.Alarm(Error,

@@ -7,6 +7,7 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Specs.Host;
+using Raft.Specs.Released;
 
 namespace Raft.Specs.Embedding.Admin;
 
@@ -241,6 +242,38 @@ public sealed class SetCommandSpecs
         await bank.Start(0, 1, 2);
         await bank.Settled(0, 1, 2);
         Assert.Equal((long[])[5, 5, 5], await bank.Balances(host: 1));
+    }
+
+    [Fact]
+    public async Task A_repeated_recovery_of_a_set_corrects_its_members()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0);
+        await bank.Deposit(5);
+        await bank.Shop.Stop(0);
+        string[] recover = ["recover", "--group", "bank", "--yes", "--members"];
+        var (self, right) = ($"n0={bank.AddressOf(0)}", $"n1={bank.AddressOf(1)}");
+        await bank.Offline(0, [.. recover, $"{self},n1=127.0.0.1:{FreePort.Next()}"]);
+
+        Assert.Contains("ACKNOWLEDGED", (await bank.Offline(0, [.. recover, $"{self},{right}"])).Error);
+        Assert.DoesNotContain("ACKNOWLEDGED", (await bank.Offline(0, [.. recover, $"{self},{right}"])).Error);
+
+        await bank.Start(0);
+        await bank.Deposit(1);
+        Assert.All(bank.Groups(0), shard =>
+            Assert.Equal(bank.AddressOf(1), shard.Link.Members!.Members[new NodeId("n1")].Address));
+    }
+
+    [Fact]
+    public async Task The_restore_of_one_shard_refuses_the_backup_of_the_store()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0);
+        await bank.Deposit(5);
+        var store = Release.Of("0.4.0").File("backup.raft");
+
+        var refused = await bank.Online(2, "restore", store, "--yes", "--group", "bank-2");
+
+        Assert.Contains("the backup names no group", refused.Error);
+        Assert.Equal(5, await bank.Balance(1));
     }
 
     [Fact]
