@@ -116,7 +116,7 @@ internal sealed class BackupVerb : ClientVerb
             // Check the backup before it gets its name: the transfer may have damaged it.
             using var backup = Checked(output.Stream);
             var body = new BackupBody(file, backup.Index, backup.Term, answer.From!.Status?.Node);
-            output.Publish();
+            Publish(line, output);
             if (answer.From.Status is { OtherHistories: not null } torn)
                 WriteError(line, $"the backup may be of the wrong cluster. {torn.Node}: {torn.Alarm}");
             line.InvocationConfiguration.Output.WriteLine(WantsJson(line)
@@ -156,11 +156,20 @@ internal sealed class BackupVerb : ClientVerb
         }
 
         var written = SetBackup.Open(output.Stream);
-        output.Publish();
+        Publish(line, output);
         line.InvocationConfiguration.Output.WriteLine(WantsJson(line)
             ? VerifyVerb.JsonOf(file, written).ToJsonString()
             : $"{file} holds all {set.Count} shards of {set.Name}");
         return ExitCode.Done;
+    }
+
+    private void Publish(ParseResult line, DurableFile.UnfinishedFile output)
+    {
+        output.Publish();
+        if (_consistency.IsStale(line))
+            WriteError(line, "this backup is stale. If its node has had no leader since it started, it has only that "
+                + "node's last snapshot, and lacks the acknowledged writes in its log. So keep the node's data "
+                + "folder: raft recover continues from the whole log");
     }
 
     private static Backup Checked(Stream received)
@@ -184,7 +193,7 @@ internal sealed class BackupVerb : ClientVerb
     {
         var code = Fail(line, answer);
         if (!WantsJson(line) && answer.Problem is { Status: 503, Title: not HttpAnswer.NoNode }
-            && !_consistency.Query(line).Contains("stale", StringComparison.Ordinal))
+            && !_consistency.IsStale(line))
             WriteError(line, "--consistency stale saves what one node has, which may be old");
         return code;
     }

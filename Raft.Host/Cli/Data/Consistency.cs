@@ -25,6 +25,9 @@ internal sealed class Consistency
         verb.Add(_maxStaleness);
     }
 
+    /// <summary>Whether one node may answer from its own state.</summary>
+    public bool IsStale(ParseResult line) => line.GetValue(_consistency) == "stale";
+
     /// <summary>The query string of these options.</summary>
     public string Query(ParseResult line)
     {

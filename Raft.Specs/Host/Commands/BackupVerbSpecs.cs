@@ -161,7 +161,8 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         Assert.Equal(
             "raft: No leader is known.\nraft: --consistency stale saves what one node has, which may be old\n",
             refused.Error);
-        Assert.Equal(new Cli(0, $"{file} holds everything up to 20, from node-2\n", ""), old);
+        Assert.Equal((0, $"{file} holds everything up to 20, from node-2\n"), (old.Code, old.Output));
+        Assert.Contains("lacks the acknowledged writes in its log", old.Error, StringComparison.Ordinal);
     }
 
     [Fact]
