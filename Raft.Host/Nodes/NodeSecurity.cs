@@ -71,22 +71,19 @@ internal sealed record NodeSecurity(
     {
         var used = new List<NodeCertificate>();
         if (Http is not null)
-            used.Add(Describe("clients", Http.Current().Identity.Certificate, Unused(Http.Problem)));
+            used.Add(Describe("clients", Http.Current().Identity.Certificate, Http.Problem));
         if (Peers is null)
             return used;
         var (own, trust) = (Peers.Identity(), Peers.Nodes());
         var refusal = PemFiles.Problem(own.Certificate, own.Between, trust, forServers: true, forClients: true)
             ?? (PemFiles.IsFor(own.Certificate, host) ? null : $"is not for {host}, where its peers connect");
-        used.Add(Describe("peers", own.Certificate, refusal ?? Unused(Own?.Problem)));
+        used.Add(Describe("peers", own.Certificate, Own?.Problem) with { Refusal = refusal });
         // During a change of the authority its file has the old one too.
-        used.Add(Describe("authority", trust.Authority.MaxBy(one => one.NotAfter)!, Unused(Nodes?.Problem)));
+        used.Add(Describe("authority", trust.Authority.MaxBy(one => one.NotAfter)!, Nodes?.Problem));
         return used;
 
-        static string? Unused(string? problem) =>
-            problem is null ? null : $"has a changed file that the node cannot use, because the file {problem}";
-
-        static NodeCertificate Describe(string use, X509Certificate2 one, string? refusal) =>
-            new(use, one.NotAfter.ToUniversalTime()) { Start = one.NotBefore.ToUniversalTime(), Refusal = refusal };
+        static NodeCertificate Describe(string use, X509Certificate2 one, string? unused) =>
+            new(use, one.NotAfter.ToUniversalTime()) { Start = one.NotBefore.ToUniversalTime(), UnusedFile = unused };
     }
 
     /// <summary>Sets the callbacks for changed files.</summary>
@@ -229,7 +226,7 @@ internal sealed record NodeSecurity(
         where T : class
     {
         var files = names.Select(name => config.GetString($"{section}.{name}", "")).Where(file => file.Length > 0);
-        return new ReloadedFiles<T>(section, [.. files], read, clock);
+        return new ReloadedFiles<T>(section, [.. files], read, clock) { Damage = PemFiles.Damage };
     }
 
     private static ReloadedPair<X509Certificate2Collection, RevocationList, Trust> TrustOf(

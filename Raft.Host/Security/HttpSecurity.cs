@@ -37,6 +37,8 @@ public sealed record HttpTls(PemIdentity Identity, Trust? Clients)
         if (Clients is not { } clients)
             return options;
         options.ClientCertificateRequired = true;
+        // A resumed session lacks the intermediate certificates that its client has sent.
+        options.AllowTlsResume = false;
         // Otherwise the node would download from any address that is written in a certificate.
         options.CertificateChainPolicy = new X509ChainPolicy
         {

@@ -58,6 +58,28 @@ internal static class PemFiles
         return all.Count > 0 ? all : throw wrong("holds no certificate in PEM");
     }
 
+    /// <summary>
+    /// Why a text in PEM is not whole, or null. .NET skips a block that is cut off or damaged, so half a copy of a file
+    /// would pass for one with fewer certificates or revocation lists.
+    /// </summary>
+    public static string? Damage(string text)
+    {
+        ReadOnlySpan<char> rest = text;
+        while (true)
+        {
+            var hasBlock = PemEncoding.TryFind(rest, out var fields);
+            foreach (var line in (hasBlock ? rest[..fields.Location.Start] : rest).EnumerateLines())
+            {
+                if (line.StartsWith("-----BEGIN") || line.StartsWith("-----END"))
+                    return "has a block in PEM that is cut off or damaged";
+            }
+
+            if (!hasBlock)
+                return null;
+            rest = rest[fields.Location.End..];
+        }
+    }
+
     /// <summary>Whether a certificate has no list of purposes, or the purpose of a server.</summary>
     public static bool IsForServers(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()

@@ -33,6 +33,12 @@ internal sealed class ReloadedFiles<T> : IReloaded<T>
         _current = read();
     }
 
+    /// <summary>
+    /// Gets the text of a file, and returns why it is not whole, or null. Such a file is reported, and replaces no
+    /// value. It does not stop a start, because earlier versions have started with it.
+    /// </summary>
+    public Func<string, string?>? Damage { get; init; }
+
     public Action<string?> Changed { get; set; } = _ => { };
 
     public string? Problem => _problem.Length > 0 ? _problem : null;
@@ -50,24 +56,29 @@ internal sealed class ReloadedFiles<T> : IReloaded<T>
     {
         try
         {
-            var text = Text();
+            var text = Text(Damage);
             if (text == _text && _problem.Length == 0)
                 return;
             _current = _read();
             (_text, _problem) = (text, "");
             Changed(null);
         }
-        catch (RaftConfigException wrong) when (wrong.Problem == _problem)
+        catch (RaftConfigException wrong) when (wrong.Message == _problem)
         {
             // The problem is reported already.
         }
         catch (RaftConfigException wrong)
         {
-            _problem = wrong.Problem;
+            _problem = wrong.Message;
             Changed(wrong.Message);
         }
     }
 
-    private string Text() => string.Concat(_files.Select(
-        file => TextFile.Read(file, problem => new RaftConfigException(_key, file, problem))));
+    private string Text(Func<string, string?>? damage = null) => string.Concat(_files.Select(file =>
+    {
+        var text = TextFile.Read(file, Wrong);
+        return damage?.Invoke(text) is { } problem ? throw Wrong(problem) : text;
+
+        RaftConfigException Wrong(string why) => new(_key, file, why);
+    }));
 }

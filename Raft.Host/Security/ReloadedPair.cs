@@ -19,7 +19,11 @@ internal sealed class ReloadedPair<TFirst, TSecond, T>(
         set => (first.Changed, second.Changed) = (value, value);
     }
 
-    public string? Problem => first.Problem ?? second.Problem;
+    public string? Problem => (first.Problem, second.Problem) switch
+    {
+        ({ } one, { } other) => $"{one}; {other}",
+        var (one, other) => one ?? other,
+    };
 
     public T Current()
     {

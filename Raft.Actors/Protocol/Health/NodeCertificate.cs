@@ -13,8 +13,11 @@ internal sealed record NodeCertificate(string Use, DateTimeOffset End)
     /// <summary>When it becomes valid.</summary>
     public DateTimeOffset Start { get; init; }
 
-    /// <summary>Why others would refuse it or its changed file, as the end of a sentence; null if not.</summary>
+    /// <summary>Why others would refuse it, as the end of a sentence; null if not.</summary>
     public string? Refusal { get; init; }
+
+    /// <summary>Which changed file of the same use the node cannot use, and why; null if there is none.</summary>
+    public string? UnusedFile { get; init; }
 
     /// <summary>How to replace it, or null for the usual advice.</summary>
     public string? Advice { get; init; }
@@ -31,6 +34,12 @@ internal sealed record NodeCertificate(string Use, DateTimeOffset End)
             : now < Start ? (ProblemCode.CertificateRefused, $"is not valid before {Day(Start)}")
             : Refusal is not null ? (ProblemCode.CertificateRefused, Refusal)
             : (ProblemCode.CertificateExpires, End - now < notice ? $"expires on {Day(End)}" : null);
+        if (code != ProblemCode.CertificateRefused && UnusedFile is not null)
+            return new(ProblemCode.CertificateRefused, node, $"The node cannot use a changed file: {UnusedFile}.")
+            {
+                Advice = "It keeps what it has read before, so a new revocation in that file is not in force. Correct "
+                    + "the file before any restart.",
+            };
         return what is null ? null : new Symptom(code, node, $"T{Name[1..]} {what.TrimEnd('.')}.") { Advice = Advice };
     }
 

@@ -1,3 +1,4 @@
+using System.Net.Security;
 using Raft.Host.Security;
 
 namespace Raft.Specs.Host.Security;
@@ -105,6 +106,35 @@ public sealed class HttpsSpecs : IDisposable
             await Run(server, "set", "ana", "4", "--ca", _authority.File, "--cert", good, "--key", goodKey));
     }
 
+    [CertificateFact]
+    public async Task A_client_below_an_intermediate_authority_can_connect_again()
+    {
+        using var issuing = new Authority(_folder, "issuing", _authority);
+        await using var server = await Serve("127.0.0.1", _authority);
+        var (certificate, key) = issuing.Sign("client", "client", Authority.ForClients);
+        var nodes = new Trust(PemFiles.Certificates(_authority.File, Wrong), RevocationList.Empty);
+        using var http = new HttpClient(new SocketsHttpHandler
+        {
+            // Each request has a connection of its own, which resumes the last session if the node allows it.
+            PooledConnectionLifetime = TimeSpan.Zero,
+            SslOptions =
+            {
+                ClientCertificateContext = SslStreamCertificateContext.Create(
+                    PemFiles.Identity(certificate, key, Wrong, Wrong).Certificate,
+                    PemFiles.Certificates(issuing.File, Wrong), offline: true),
+                RemoteCertificateValidationCallback = (_, shown, chain, _) =>
+                    PemFiles.IsSignedBy(shown, chain, nodes, forServers: true, forClients: false),
+            },
+        });
+
+        for (var connection = 0; connection < 3; connection++)
+        {
+            // .NET keeps sessions only for host names, and not for addresses.
+            using var answer = await http.GetAsync(new Uri($"https://localhost:{server.Address.Port}/health/live"));
+            Assert.True(answer.IsSuccessStatusCode);
+        }
+    }
+
     [CertificateTheory]
     [InlineData("--ca", "nowhere.pem", "raft: --ca nowhere.pem: there is no such file\n")]
     [InlineData("--token-file", "nowhere", "raft: --token-file nowhere: there is no such file\n")]
@@ -112,12 +142,13 @@ public sealed class HttpsSpecs : IDisposable
     public async Task An_invalid_file_is_reported_by_name(string option, string file, string message) => Assert.Equal(
         new Cli(2, "", message), await Cli.Run("get", "ana", "--nodes", "https://127.0.0.1:1", option, file));
 
+    private static InvalidOperationException Wrong(string problem) => new(problem);
+
     private static Task<Cli> Run(SecuredServer server, params string[] arguments) =>
         Cli.Run([.. arguments, "--nodes", server.Address.ToString()]);
 
     private Task<SecuredServer> Serve(string host, Authority? clients = null)
     {
-        Exception Wrong(string problem) => new InvalidOperationException(problem);
         var (certificate, key) = _authority.Sign("server", host);
         var tls = new HttpTls(
             PemFiles.Identity(certificate, key, Wrong, Wrong),

@@ -103,12 +103,46 @@ public sealed class ReloadSpecs : IDisposable
         _clock.NowMs += 1000;
 
         Assert.Equal("is revoked", Problem());
-        Assert.Contains(
-            security.Certificates("127.0.0.1"),
-            one => one.Refusal?.StartsWith("has a changed file", StringComparison.Ordinal) == true);
+        var symptom = Assert.Single(
+            security.Certificates("127.0.0.1").Select(one => one.SymptomAt(DateTimeOffset.UtcNow, new("node-1"))),
+            one => one?.Code == Actors.Protocol.ProblemCode.CertificateRefused)!;
+        var file = unusable switch { "key" => key, "authority" => _authority.File, _ => certificate };
+        Assert.Contains(Path.GetFileName(file), symptom.Sentence, StringComparison.Ordinal);
+        Assert.Contains("Correct the file", symptom.Advice, StringComparison.Ordinal);
 
         string? Problem() => PemFiles.Problem(
             shown, [], security.Peers?.Nodes() ?? security.Http!.Current().Clients!, false, forClients: true);
+    }
+
+    [CertificateTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Half_a_copy_of_two_revocation_lists_is_reported_and_replaces_nothing(bool isCutAtStart)
+    {
+        var (certificate, key) = _authority.Sign("node");
+        var (stolen, _) = _authority.Sign("stolen");
+        var whole = $"{File.ReadAllText(_authority.Revoke(_authority.Sign("earlier").Certificate))}\n# the next\n";
+        var list = _authority.Revoke(stolen);
+        whole += File.ReadAllText(list);
+        File.WriteAllText(list, isCutAtStart ? whole[..^50] : whole);
+        var http = Raft.Host.Nodes.NodeSecurity.Create(Akka.Configuration.ConfigurationFactory.ParseString(
+            $$"""
+            raft.host.http.tls {
+              certificate = "{{certificate}}", key = "{{key}}", client-authority = "{{_authority.File}}"
+              revoked = "{{list}}"
+            }
+            """.Replace('\\', '/')).WithFallback(Raft.Host.Nodes.NodePlan.Reference()), _clock).Http!;
+        using var shown = X509Certificate2.CreateFromPem(File.ReadAllText(stolen));
+
+        Assert.Equal((!isCutAtStart, true), After(whole[..^50]));
+        Assert.Equal((true, false), After(whole));
+
+        (bool IsRevoked, bool IsReported) After(string text)
+        {
+            File.WriteAllText(list, text);
+            _clock.NowMs += 1000;
+            return (http.Current().Clients!.Revoked.Has(shown), http.Problem is not null);
+        }
     }
 
     [CertificateFact]
