@@ -108,6 +108,34 @@ internal sealed class MachineClass
             TypedBytes.NameIn(message) is { } name && !Handles(kind, name);
     }
 
+    /// <summary>
+    /// Reads all pending timers and effects. Those that keep their stored name are not converted, and one that this
+    /// class cannot read would fail only when it is due, long after the last chance to roll back.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">One cannot be read. The message names it.</exception>
+    public void CheckPending(Agenda agenda)
+    {
+        foreach (var timer in agenda.Timers.Concat(agenda.UtcTimers))
+        {
+            if (ProblemOf(MessageKind.Command, timer.Command) is { } problem)
+                throw Unreadable($"the timer '{timer.Name}'", problem);
+        }
+
+        foreach (var effect in agenda.Effects)
+        {
+            if (ProblemOf(MessageKind.Effect, effect.Effect) is { } problem)
+                throw Unreadable($"an effect of entry {effect.Id.Index}", problem);
+        }
+
+        string? ProblemOf(MessageKind kind, ReadOnlyMemory<byte> message) =>
+            TypedBytes.NameIn(message) is { } name && _handled.TryGetValue((kind, name), out var handled)
+            && Core.Handlers.Bytes.ReadStored(message, handled.Type) is { Value: null } read ? read.Problem : null;
+
+        InvalidOperationException Unreadable(string what, string problem) => new(
+            $"version {Number} cannot read {what}: {problem.TrimEnd('.')}. Give its type a new Version, and add a "
+            + "conversion");
+    }
+
     /// <summary>Converts a message of any earlier version. The caller has opened the scope with the state.</summary>
     /// <exception cref="Exception">There is no conversion, or the user's function has failed.</exception>
     public Converted Convert(MessageKind kind, ReadOnlyMemory<byte> message)

@@ -80,7 +80,11 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
             }
 
             if (isRehearsal)
+            {
+                to.CheckPending(step.Agenda);
                 to.Core.ImageOf(step).WriteTo(Stream.Null);
+            }
+
             return () => _prepared = new Conversion(source, to, step);
         };
     }

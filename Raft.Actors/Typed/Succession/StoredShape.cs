@@ -1,5 +1,7 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.Actors.Machines;
 
@@ -30,6 +32,19 @@ internal sealed class StoredShape(JsonFormat format, int known)
             ? mark.ConverterType ?? mark.GetType()
             : null;
 
+    // A tuple is stored by position, so an element that moves would get the value of another.
+    private static string? MovedElement(JsonPropertyInfo old, JsonPropertyInfo next)
+    {
+        var before = NamesIn(old);
+        return before.Zip(NamesIn(next))
+            .FirstOrDefault(one => one.Second is not null && one.First != one.Second && before.Contains(one.Second))
+            .Second;
+
+        static IList<string?> NamesIn(JsonPropertyInfo member) =>
+            (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<TupleElementNamesAttribute>()?.TransformNames
+            ?? [];
+    }
+
     private string? Compare(Type old, Type next, string place)
     {
         if (old == next || !_seen.Add((old, next)))
@@ -43,6 +58,9 @@ internal sealed class StoredShape(JsonFormat format, int known)
             return $"{place} has a JsonConverter, so both versions must use one class for it";
         if (old.IsEnum && next.IsEnum)
             return ValuesOf(old).SetEquals(ValuesOf(next)) ? null : $"{place} has other values";
+        // A higher version says that the meaning has changed, also if the members have not.
+        if (TypeNames.Of(next)?.Version > (TypeNames.Of(old)?.Version ?? 1))
+            return $"{place} has a higher Version";
         return HasMembers(old) && HasMembers(next)
             ? CompareMembers(old, next, place) ?? CompareSubclasses(old, next, place)
             : $"{place} was a {TypeNames.Show(old)}, and is a {TypeNames.Show(next)}";
@@ -81,6 +99,8 @@ internal sealed class StoredShape(JsonFormat format, int known)
                 return $"{path} has another JsonNumberHandling";
             if (Compare(same.PropertyType, member.PropertyType, path) is { } found)
                 return found;
+            if (MovedElement(same, member) is { } moved)
+                return $"{moved} has another position in the tuple of {path}";
             if (same.IsGetNullable && !member.IsGetNullable)
                 return $"{path} could be null, and cannot any more";
             // The default of a member with [Since] is not stored, so its reader must supply the same one.

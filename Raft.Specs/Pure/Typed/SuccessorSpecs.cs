@@ -43,6 +43,9 @@ public sealed class SuccessorSpecs
         { typeof(Shape), typeof(ListedShape), null },
         { typeof(Shape), typeof(KindOfShape), "has another TypeDiscriminatorPropertyName" },
         { typeof(ListedShape), typeof(OtherListedShape), "(Wheel).Radius was a Int32" },
+        { typeof(ListedShape), typeof(LaterListedShape), "(Ball) has a higher Version" },
+        { typeof(Trip), typeof(RenamedTrip), null },
+        { typeof(Trip), typeof(ReturnTrip), "To has another position in the tuple of ReturnTrip.Legs" },
     };
 
     [Theory]
@@ -93,6 +96,23 @@ public sealed class SuccessorSpecs
 
         versions.Prepare(2, isRehearsal: false)();
         Assert.Throws<UnrestorableStateException>(() => versions.Prepare(2, isRehearsal: true)());
+    }
+
+    [Fact]
+    public void A_pending_timer_that_the_successor_cannot_read_fails_the_rehearsal()
+    {
+        var versions = new Next<Pay, int>().Versions;
+        var bytes = versions.Current.Core.Handlers.Bytes;
+
+        Start(bytes.WriteJson(new Pay(1), typeof(Pay), Purpose.Command));
+        versions.Prepare(2, isRehearsal: true)();
+        Start(bytes.WriteJson(new PayInWords("ten"), typeof(PayInWords), Purpose.Command));
+
+        var refused = Assert.Throws<InvalidOperationException>(() => versions.Prepare(2, isRehearsal: true)());
+        Assert.Contains("version 2 cannot read the timer 'rent'", refused.Message, StringComparison.Ordinal);
+
+        void Start(ReadOnlyMemory<byte> command) => versions.Current.Core.Adopt(
+            new MachineStep(new Ledger(5), Agenda.Empty.With(new PendingTimer("rent", 1000, command))));
     }
 
     [Fact]
@@ -202,6 +222,16 @@ public sealed class SuccessorSpecs
 
     private sealed record Wheel(long Radius) : OtherListedShape;
 
+    [JsonDerivedType(typeof(Ball), "circle")] private abstract record LaterListedShape;
+
+    [RaftType("circle", Version = 2)] private sealed record Ball(int Radius) : LaterListedShape;
+
+    private sealed record Trip(RaftList<(string From, string To)> Legs);
+
+    private sealed record RenamedTrip(RaftList<(string Start, string To)> Legs);
+
+    private sealed record ReturnTrip(RaftList<(string To, string From)> Legs);
+
     [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")] private abstract record KindOfShape;
 
     [RaftType("circle")] private sealed record Hoop(int Radius) : KindOfShape;
@@ -223,6 +253,8 @@ public sealed class SuccessorSpecs
     [RaftType("pay")] private sealed record Pay(double Amount) : IRaftCommand<int>;
 
     [RaftType("pay")] private sealed record PayExactly(decimal Amount) : IRaftCommand<int>;
+
+    [RaftType("pay")] private sealed record PayInWords(string Amount) : IRaftCommand<int>;
 
     [RaftType("pay")] private sealed record PayForLong(double Amount) : IRaftCommand<long>;
 
