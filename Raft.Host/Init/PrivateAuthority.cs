@@ -23,7 +23,11 @@ internal sealed class PrivateAuthority : IDisposable
     private readonly ECDsa _key;
     private readonly X509Certificate2 _certificate;
 
-    private PrivateAuthority(X509Certificate2 certificate, ECDsa key) => (_certificate, _key) = (certificate, key);
+    // While a CA is replaced, its file has the other one too.
+    private readonly string _others = "";
+
+    private PrivateAuthority(X509Certificate2 certificate, ECDsa key, string others) =>
+        (_certificate, _key, _others) = (certificate, key, others);
 
     /// <param name="cluster">The cluster's name, which the certificate shows.</param>
     public PrivateAuthority(string cluster)
@@ -38,13 +42,23 @@ internal sealed class PrivateAuthority : IDisposable
     /// <exception cref="CryptographicException">The files have no certificate with its key.</exception>
     public static PrivateAuthority Load(string certificate, string key)
     {
-        var loaded = X509Certificate2.CreateFromPemFile(certificate, key);
-        return new PrivateAuthority(
-            loaded, loaded.GetECDsaPrivateKey() ?? throw new CryptographicException("the key is not an ECDSA key"));
+        var (all, secret) = (new X509Certificate2Collection(), File.ReadAllText(key));
+        all.ImportFromPemFile(certificate);
+        var blocks = all.Select(one => one.ExportCertificatePem() + "\n").ToList();
+        foreach (var block in blocks)
+        {
+            if (WithKey(block, secret) is { } loaded)
+                return new PrivateAuthority(
+                    loaded,
+                    loaded.GetECDsaPrivateKey() ?? throw new CryptographicException("the key is not an ECDSA key"),
+                    string.Concat(blocks.Where(other => other != block)));
+        }
+
+        throw new CryptographicException($"it holds no key that belongs to a certificate in {certificate}");
     }
 
-    /// <summary>Its certificate, in PEM.</summary>
-    public string Certificate => _certificate.ExportCertificatePem() + "\n";
+    /// <summary>Its certificate in PEM, followed by the other authorities of its file.</summary>
+    public string Certificate => _certificate.ExportCertificatePem() + "\n" + _others;
 
     /// <summary>Its key, in PEM.</summary>
     public string Key => _key.ExportPkcs8PrivateKeyPem() + "\n";
@@ -55,7 +69,7 @@ internal sealed class PrivateAuthority : IDisposable
     /// <summary>
     /// The same authority with ten more years. It has the same key, so the certificates that it signed stay valid.
     /// </summary>
-    public PrivateAuthority Renew() => new(SignItself(_certificate.SubjectName, _key), _key);
+    public PrivateAuthority Renew() => new(SignItself(_certificate.SubjectName, _key), _key, _others);
 
     /// <summary>
     /// A certificate for a node, valid for 820 days, for servers and for clients; and its key. In PEM.
@@ -108,6 +122,18 @@ internal sealed class PrivateAuthority : IDisposable
     {
         _certificate.Dispose();
         _key.Dispose();
+    }
+
+    private static X509Certificate2? WithKey(string certificate, string key)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(certificate, key);
+        }
+        catch (Exception other) when (other is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
     }
 
     private static X509Certificate2 SignItself(X500DistinguishedName name, ECDsa key)

@@ -78,8 +78,7 @@ internal sealed record NodeSecurity(
         var refusal = PemFiles.Problem(own.Certificate, own.Between, trust, forServers: true, forClients: true)
             ?? (PemFiles.IsFor(own.Certificate, host) ? null : $"is not for {host}, where its peers connect");
         used.Add(Describe("peers", own.Certificate, Own?.Problem) with { Refusal = refusal });
-        // During a change of the authority its file has the old one too.
-        used.Add(Describe("authority", trust.Authority.MaxBy(one => one.NotAfter)!, Nodes?.Problem));
+        used.Add(Describe("authority", PemFiles.AuthorityOf(own, trust), Nodes?.Problem));
         return used;
 
         static NodeCertificate Describe(string use, X509Certificate2 one, string? unused) =>
@@ -144,6 +143,12 @@ internal sealed record NodeSecurity(
             var file = config.GetString(key, "");
             if (PrivateFile.IsOpen(file) && (key != TokenFile.Key || Tokens.File!.IsReadable))
                 yield return $"every user of this machine can read {file} ({key}): chmod 600 it";
+        }
+        foreach (var key in (string[])[$"{HttpSection}.revoked", $"{PeerSection}.revoked"])
+        {
+            if (config.GetString(key, "") is var file && File.Exists(file)
+                && PemFiles.Damage(TextFile.Read(file, Wrong(key, file))) is { } damage)
+                yield return $"{file} ({key}) {damage}, so some revoked certificates get in: copy it again";
         }
         if (raft.Secret is not null && Peers is null && !HasOwnTls(config)
             && !HostNames.IsLoopback(host.Listening.Host))

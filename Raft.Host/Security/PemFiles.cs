@@ -147,6 +147,19 @@ internal static class PemFiles
             };
     }
 
+    /// <summary>
+    /// The authority on which a node's certificate depends. While a CA is replaced, its file has another one too.
+    /// </summary>
+    public static X509Certificate2 AuthorityOf(PemIdentity own, Trust trust)
+    {
+        var issuers = own.Between.Append(own.Certificate).Select(one => one.Issuer).ToList();
+        return trust.Authority.OrderByDescending(one => one.NotAfter).FirstOrDefault(Signs)
+            ?? trust.Authority.MaxBy(one => one.NotAfter)!;
+
+        bool Signs(X509Certificate2 one) => issuers.Contains(one.Subject)
+            && Problem(own.Certificate, own.Between, new([one], RevocationList.Empty), true, true) is null;
+    }
+
     /// <summary>Whether a certificate names a host, as TLS checks it.</summary>
     public static bool IsFor(X509Certificate2 certificate, string host)
     {

@@ -37,8 +37,8 @@ internal sealed record NodeCertificate(string Use, DateTimeOffset End)
         if (code != ProblemCode.CertificateRefused && UnusedFile is not null)
             return new(ProblemCode.CertificateRefused, node, $"The node cannot use a changed file: {UnusedFile}.")
             {
-                Advice = "It keeps what it has read before, so a new revocation in that file is not in force. Correct "
-                    + "the file before any restart.",
+                Advice = "Correct the file at once, and before any restart. Until then the node uses what it has read "
+                    + "before. If that is a revocation list, some revoked certificates may get in.",
             };
         return what is null ? null : new Symptom(code, node, $"T{Name[1..]} {what.TrimEnd('.')}.") { Advice = Advice };
     }

@@ -106,6 +106,23 @@ public sealed class InitVerbSpecs : IDisposable
     }
 
     [CertificateFact]
+    public async Task A_renewal_of_the_CA_keeps_the_other_one_in_its_file()
+    {
+        await Init("--nodes", "1", "--with-certificates");
+        var file = Path.Combine(Out, "certificates", "ca.pem");
+        using var next = new Raft.Host.Init.PrivateAuthority("next");
+        var before = await File.ReadAllTextAsync(file);
+        await File.WriteAllTextAsync(file, next.Certificate + before);
+
+        Assert.Equal(0, (await Cli.Run("init", "--renew", "ca", "--out", Out)).Code);
+
+        var after = await File.ReadAllTextAsync(file);
+        Assert.EndsWith(next.Certificate, after, StringComparison.Ordinal);
+        Assert.DoesNotContain(before, after, StringComparison.Ordinal);
+        Assert.Equal(2, after.Split("BEGIN CERTIFICATE").Length - 1);
+    }
+
+    [CertificateFact]
     public async Task A_client_gets_a_certificate_that_no_node_accepts_from_a_peer()
     {
         await Init("--nodes", "1", "--with-certificates");

@@ -61,6 +61,18 @@ public sealed class NodeSecuritySpecs : IDisposable
     }
 
     [CertificateFact]
+    public async Task A_node_starts_with_half_a_revocation_list_as_before_but_warns()
+    {
+        var list = _authority.Revoke(_authority.Sign("stolen").Certificate);
+        await File.AppendAllTextAsync(list, "\n-----BEGIN X509 CRL-----\nMIIB");
+
+        var check = await Check($"raft.host.http.tls {{ {Mutual}, revoked = {Path.GetFileName(list)} }}");
+
+        Assert.Equal(0, check.Code);
+        Assert.Contains("some revoked certificates get in", check.Output, StringComparison.Ordinal);
+    }
+
+    [CertificateFact]
     public async Task With_TLS_tokens_and_a_secret_a_node_may_listen_on_every_address()
     {
         var check = await Check($$"""

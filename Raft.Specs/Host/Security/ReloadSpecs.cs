@@ -58,12 +58,12 @@ public sealed class ReloadSpecs : IDisposable
     public void A_certificate_that_peers_would_refuse_is_a_problem_of_the_node()
     {
         var (certificate, key) = _authority.Sign("node", host: "10.0.0.1");
-        var security = Raft.Host.Nodes.NodeSecurity.Create(Akka.Configuration.ConfigurationFactory.ParseString(
+        var security = SecurityOf(
             $$"""
             raft.host.peers.tls {
               certificate = "{{certificate}}", key = "{{key}}", authority = "{{_authority.File}}"
             }
-            """.Replace('\\', '/')).WithFallback(Raft.Host.Nodes.NodePlan.Reference()));
+            """);
 
         Assert.Empty(SymptomsAt("10.0.0.1"));
         Assert.Contains("is not for 10.0.0.2", Assert.Single(SymptomsAt("10.0.0.2")), StringComparison.Ordinal);
@@ -84,13 +84,13 @@ public sealed class ReloadSpecs : IDisposable
         var (certificate, key) = _authority.Sign("node");
         var (stolen, _) = _authority.Sign("stolen");
         var list = _authority.Revoke(_authority.Sign("earlier").Certificate);
-        var security = Raft.Host.Nodes.NodeSecurity.Create(Akka.Configuration.ConfigurationFactory.ParseString(
+        var security = SecurityOf(
             $$"""
             raft.host.{{use}}.tls {
               certificate = "{{certificate}}", key = "{{key}}", {{setting}} = "{{_authority.File}}"
               revoked = "{{list}}"
             }
-            """.Replace('\\', '/')).WithFallback(Raft.Host.Nodes.NodePlan.Reference()), _clock);
+            """);
         using var shown = X509Certificate2.CreateFromPem(File.ReadAllText(stolen));
         Assert.Null(Problem());
 
@@ -125,13 +125,13 @@ public sealed class ReloadSpecs : IDisposable
         var list = _authority.Revoke(stolen);
         whole += File.ReadAllText(list);
         File.WriteAllText(list, isCutAtStart ? whole[..^50] : whole);
-        var http = Raft.Host.Nodes.NodeSecurity.Create(Akka.Configuration.ConfigurationFactory.ParseString(
+        var http = SecurityOf(
             $$"""
             raft.host.http.tls {
               certificate = "{{certificate}}", key = "{{key}}", client-authority = "{{_authority.File}}"
               revoked = "{{list}}"
             }
-            """.Replace('\\', '/')).WithFallback(Raft.Host.Nodes.NodePlan.Reference()), _clock).Http!;
+            """).Http!;
         using var shown = X509Certificate2.CreateFromPem(File.ReadAllText(stolen));
 
         Assert.Equal((!isCutAtStart, true), After(whole[..^50]));
@@ -143,6 +143,25 @@ public sealed class ReloadSpecs : IDisposable
             _clock.NowMs += 1000;
             return (http.Current().Clients!.Revoked.Has(shown), http.Problem is not null);
         }
+    }
+
+    [CertificateFact]
+    public void A_later_authority_in_the_same_file_does_not_hide_the_end_of_the_nodes_own()
+    {
+        var (certificate, key) = _authority.Sign("node");
+        using var own = X509Certificate2.CreateFromPem(File.ReadAllText(_authority.File));
+        using var next = new Raft.Host.Init.PrivateAuthority("next");
+        File.AppendAllText(_authority.File, $"\n{next.Certificate}");
+        var security = SecurityOf(
+            $$"""
+            raft.host.peers.tls {
+              certificate = "{{certificate}}", key = "{{key}}", authority = "{{_authority.File}}"
+            }
+            """);
+
+        var watched = Assert.Single(security.Certificates("127.0.0.1"), one => one.Use == "authority");
+
+        Assert.Equal(own.NotAfter.ToUniversalTime(), watched.End.UtcDateTime);
     }
 
     [CertificateFact]
@@ -179,6 +198,11 @@ public sealed class ReloadSpecs : IDisposable
     }
 
     private static RaftConfigException Wrong(string problem) => new("tls", "file", problem);
+
+    private Raft.Host.Nodes.NodeSecurity SecurityOf(string hocon) => Raft.Host.Nodes.NodeSecurity.Create(
+        Akka.Configuration.ConfigurationFactory.ParseString(hocon.Replace('\\', '/'))
+            .WithFallback(Raft.Host.Nodes.NodePlan.Reference()),
+        _clock);
 
     private async Task<string> Shown(SecuredServer server)
     {
