@@ -114,6 +114,12 @@ public sealed class ServerSpecs
 
         // This throws if the node resets the connection.
         await answers;
+
+        // The specs' project has turned this on in advance. The program relies on its server to do that.
+        const string closes = "Microsoft.AspNetCore.Server.Kestrel.FinOnError";
+        AppContext.SetSwitch(closes, false);
+        await using var next = await Start();
+        Assert.True(AppContext.TryGetSwitch(closes, out var isOn) && isOn);
     }
 
     [Fact]
