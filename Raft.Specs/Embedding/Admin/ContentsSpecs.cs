@@ -107,13 +107,20 @@ public sealed class ContentsSpecs
         foreach (var id in ids)
             await shop.Orders().Send(new PlaceOrder(id, 1));
 
-        var latest = await shop.Json("/v1/commands?count=2");
+        // The node appends entries of its own soon after its start, so they can come between the orders or after them.
+        var all = await shop.Json("/v1/commands");
+        var orders = Rows(all, "index").Zip(Rows(all, "text"), (index, text) => (Index: index, Text: text))
+            .Where(entry => entry.Text.StartsWith("order ", StringComparison.Ordinal)).ToList();
+        var latest = await shop.Json($"/v1/commands?count=2&from={orders[0].Index}");
         var earlier = await shop.Json($"/v1/commands?from={latest["next"]}");
-        var whole = await shop.Json($"/v1/commands/{latest["items"]![0]!["index"]}");
+        var whole = await shop.Json($"/v1/commands/{orders[0].Index}");
 
-        Assert.Equal("dc", string.Concat(Rows(latest, "text").Select(text => text[100])));
-        Assert.InRange(latest.ToJsonString().Length, 4000, 5000);
-        Assert.Equal("ba", string.Concat(Rows(earlier, "text").SelectMany(text => text.Skip(100).Take(1))));
+        Assert.Equal("dcba", string.Concat(orders.Select(order => order.Text[100])));
+        Assert.InRange(all.ToJsonString().Length, 8000, 12_000);
+        Assert.Equal(2, latest["items"]!.AsArray().Count);
+        Assert.Equal(
+            Rows(all, "index").SkipWhile(index => index != orders[0].Index),
+            Rows(latest, "index").Concat(Rows(earlier, "index")));
         Assert.Equal("1", Rows(earlier, "index")[^1]);
         Assert.Equal($$"""order {"Id":"{{ids[3]}}","Seats":1,"Ships":false}""", (string?)whole["text"]);
         foreach (var wrong in (string[])["0", "999", "-1", "x"])
