@@ -27,6 +27,7 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
         await FrozenMachineSpecs.AssertOpens(folder);
         await FrozenMachineSpecs.AssertTheDatedOneOpens(folder);
         await FrozenMachineSpecs.AssertTheSetOpens(folder);
+        await FrozenMachineSpecs.AssertTheEarlierSetActivates(folder);
         await FrozenDataSpecs.AssertTheRestoredStoreContinues(folder);
         await FrozenJournalSpecs.AssertOpens(folder, systems);
         FrozenDataSpecs.AssertTheBackupOpens(folder);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Client;
+using Raft.Actors.Machines;
 using Raft.Specs.Processes;
 using static Raft.Specs.Released.Errands;
 
@@ -14,6 +15,8 @@ public sealed class FrozenMachineSpecs
 
     public static TheoryData<string> DatedVersions => Release.Since("0.4.0");
 
+    public static TheoryData<string> SetVersions => Release.Since("0.5.0");
+
     [Theory]
     [MemberData(nameof(DatedVersions))]
     public Task Times_and_GUIDs_replay_as_they_were_and_only_due_UTC_timers_ring(string version) =>
@@ -21,13 +24,30 @@ public sealed class FrozenMachineSpecs
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public async Task Pending_timers_ring_and_open_effects_run_with_their_ids_and_nothing_else_does(string version)
+    public Task Pending_timers_ring_and_open_effects_run_with_their_ids_and_nothing_else_does(string version) =>
+        AssertOpens(Release.Of(version).Folder);
+
+    [Theory]
+    [MemberData(nameof(SetVersions))]
+    public Task Shards_keep_their_successor_and_their_failures_and_their_backup_opens(string version) =>
+        AssertTheSetOpens(Release.Of(version).Folder);
+
+    [Theory]
+    [MemberData(nameof(SetVersions))]
+    public Task A_successor_can_be_activated_on_the_data_of_its_predecessor(string version) =>
+        AssertTheEarlierSetActivates(Release.Of(version).Folder);
+
+    internal static async Task AssertTheEarlierSetActivates(string frozen)
     {
-        var frozen = Release.Of(version).Folder;
-        await AssertOpens(frozen);
-        // From 0.5.0 on, there is also a set of shards.
-        if (Directory.Exists(Path.Combine(frozen, FrozenSet.Folder)))
-            await AssertTheSetOpens(frozen);
+        using var folder = TempFolder.Create("frozen");
+        Folders.Copy(Path.Combine(frozen, FrozenSet.EarlierFolder), folder);
+        await using var set = await FrozenSet.Start<Tally.InCents>(folder);
+
+        for (var shard = 1; shard <= 2; shard++)
+        {
+            await set.Client<Tally.InCents>(shard).Activate(2);
+            Assert.Equal(100 * shard, await set.Client<Tally.InCents>(shard).Send(new Tally.InCents.AddCents(0)));
+        }
     }
 
     internal static async Task AssertTheSetOpens(string frozen)

@@ -9,7 +9,7 @@
 #      kubectl create secret generic raft-certificates \
 #        $(printf -- '--from-file=%s ' certificates/ca.pem certificates/raft-*)
 # 3. Build the image of hocon/docker/Dockerfile, push it to your registry, and write its name below. For a cluster on
-#    this machine: kind load docker-image raft-host:0.5.0, or minikube image load raft-host:0.5.0
+#    this machine: kind load docker-image raft-host:0.6.0, or minikube image load raft-host:0.6.0
 # 4. kubectl apply --filename raft.yaml
 #
 # Pods use https://raft-clients:8001, with ca.pem and a token. From your machine, through a tunnel to one node:
@@ -71,7 +71,7 @@ spec:
               podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: raft } } }
       containers:
         - name: node
-          image: raft-host:0.5.0
+          image: raft-host:0.6.0
           args:
             - node
             - --config=/config/$(NODE).conf

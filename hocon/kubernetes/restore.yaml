@@ -36,7 +36,7 @@ spec:
         - { name: backup, mountPath: /backup }
   containers:
     - name: restore
-      image: raft-host:0.5.0
+      image: raft-host:0.6.0
       args:
         - restore
         - /backup/backup.raft

@@ -23,6 +23,9 @@ internal sealed class FrozenSet(WebApplication app) : IAsyncDisposable
     /// <summary>The name of the set, of the folder with its data, and of its backup.</summary>
     public const string Name = "tally", Folder = "shards", BackupFile = "shards.raft";
 
+    /// <summary>The folder with the same commands, but without the activation.</summary>
+    public const string EarlierFolder = "shards-before-activation";
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
@@ -33,8 +36,9 @@ internal sealed class FrozenSet(WebApplication app) : IAsyncDisposable
     public static async Task<int> Run(string folder)
     {
         var data = Path.Combine(folder, Folder);
-        await using (var set = await Start<Tally>(data))
+        foreach (var each in new[] { Path.Combine(folder, EarlierFolder), data })
         {
+            await using var set = await Start<Tally>(each);
             using var late = new CancellationTokenSource(MaxWait);
             for (var shard = 1; shard <= 2; shard++)
             {
