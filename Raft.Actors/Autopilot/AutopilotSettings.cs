@@ -99,6 +99,15 @@ internal sealed record AutopilotSettings
         return settings;
     }
 
+    /// <summary>What a tool without Akka.Cluster can read from the configuration of an actor system.</summary>
+    public static ExpectedVoters VotersIn(Config config)
+    {
+        var read = new SettingsReader(config.WithFallback(SettingsReader.Defaults()).GetConfig("raft"), "raft");
+        return new(
+            read.Count("autopilot.bootstrap-expect", 1, 99), read.Count("autopilot.max-voters", 1, 99),
+            FounderIn(config));
+    }
+
     /// <summary>The <see cref="Founder"/> in the configuration of an actor system, or null if it names none.</summary>
     public static string? FounderIn(Config config)
     {

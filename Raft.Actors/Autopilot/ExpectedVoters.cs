@@ -1,20 +1,7 @@
-using Akka.Configuration;
-using Raft.Actors.Configuration;
-
 namespace Raft.Actors.Autopilot;
 
 /// <summary>What the settings of autopilot tell a tool that runs without Akka.Cluster.</summary>
 /// <param name="Least">The number of nodes with which a group is bootstrapped.</param>
 /// <param name="Most">The most voters.</param>
 /// <param name="Founder">The node that may bootstrap the group, or null if only the program knows it.</param>
-internal sealed record ExpectedVoters(int Least, int Most, string? Founder)
-{
-    /// <summary>Reads them from the configuration of an actor system.</summary>
-    public static ExpectedVoters In(Config config)
-    {
-        var read = new SettingsReader(config.WithFallback(SettingsReader.Defaults()).GetConfig("raft"), "raft");
-        return new(
-            read.Count("autopilot.bootstrap-expect", 1, 99), read.Count("autopilot.max-voters", 1, 99),
-            AutopilotSettings.FounderIn(config));
-    }
-}
+internal sealed record ExpectedVoters(int Least, int Most, string? Founder);

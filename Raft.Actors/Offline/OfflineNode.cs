@@ -42,7 +42,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     private readonly IImageStore _images = PluginImages.Of(
         system, RaftNode.NameOnDisk(group, settings.Node), settings);
 
-    internal ExpectedVoters? Autopilot => settings.HasAutopilot ? ExpectedVoters.In(system.Settings.Config) : null;
+    internal ExpectedVoters? Autopilot =>
+        settings.HasAutopilot ? AutopilotSettings.VotersIn(system.Settings.Config) : null;
 
     /// <summary>Reads the whole journal and the image of the snapshot, and checks all checksums.</summary>
     /// <param name="each">Called for each record, in order.</param>

@@ -28,7 +28,7 @@ internal sealed class ImageFolder(
     private readonly string _folder = Path.Combine($"{database}-images", owner);
     private long? _copiedVerdict;
 
-    public override long FirstNumber => IImageStore.FirstFile;
+    public override long FirstNumber => ImageNumbering.FirstFile;
 
     public override string StateFolder { get; } = Path.Combine($"{database}-state", owner);
 
@@ -153,7 +153,7 @@ internal sealed class ImageFolder(
         DurableFile.MoveFolder(folder, target);
     }
 
-    private static string NameOf(long image) => $"{Prefix}{image - IImageStore.FirstFile}";
+    private static string NameOf(long image) => $"{Prefix}{image - ImageNumbering.FirstFile}";
 
     /// <summary>The file with the header of the snapshot that a leader sends.</summary>
     private string HeaderOf(long image) => Path.Combine(_folder, NameOf(image) + Header);

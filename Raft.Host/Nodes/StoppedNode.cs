@@ -32,7 +32,8 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
     public string? RelativeFolder { get; private init; }
 
     /// <summary>What autopilot expects, or null if it is off.</summary>
-    public ExpectedVoters? Autopilot => Raft.HasAutopilot ? ExpectedVoters.In(Embedded ?? Store!.Config) : null;
+    public ExpectedVoters? Autopilot =>
+        Raft.HasAutopilot ? AutopilotSettings.VotersIn(Embedded ?? Store!.Config) : null;
 
     public static StoppedNode Of(NodePlan plan) => new(plan.Host.Group, plan.Host.DataFolder, plan.Raft)
     {

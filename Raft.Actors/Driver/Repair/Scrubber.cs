@@ -60,7 +60,7 @@ internal sealed class Scrubber(INodeState node, INodeThread thread, IImageStore 
 
         // Files are read in steps. An image in a third-party snapshot plug-in is read in one go, because each opening
         // loads all of it anyway.
-        var length = snapshot.ImageNumber < IImageStore.FirstFile ? header.SizeBytes : StepBytes;
+        var length = snapshot.ImageNumber < ImageNumbering.FirstFile ? header.SizeBytes : StepBytes;
         Run(Read, () => ReadImage(snapshot, offset + length, checksum), snapshot);
 
         void Read()

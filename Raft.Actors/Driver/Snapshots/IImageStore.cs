@@ -9,15 +9,6 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal interface IImageStore
 {
-    /// <summary>
-    /// Image numbers from here on denote files. Lower ones denote images that are stored in parts in the snapshot
-    /// plug-in.
-    /// </summary>
-    const long FirstFile = 1L << 40;
-
-    /// <summary>The end of the numbers of files.</summary>
-    const long AfterFiles = FirstFile + 1000;
-
     /// <summary>The largest image that is in the record of its snapshot.</summary>
     int SmallBytes => 256 << 10;
 

@@ -142,7 +142,7 @@ internal static class RaftCodec
     {
         LedgerSnapshot { Snapshot.Configuration.LibraryLevel: > 0 } => LibraryVersion,
         LedgerSnapshot { ChangesSince: not null } => ChangesVersion,
-        LedgerSnapshot { ImageNumber: >= Driver.IImageStore.FirstFile and < Driver.IImageStore.AfterFiles }
+        LedgerSnapshot { ImageNumber: >= ImageNumbering.FirstFile and < ImageNumbering.AfterFiles }
             or LedgerSnapshot { Snapshot.Configuration.Level: > 1 } => NewSnapshotVersion,
         _ => RecordVersion,
     };

@@ -52,7 +52,7 @@ public sealed class ImageSpecs : IAsyncLifetime
         IImageStore images = new OneFile(
             file, new ImageFolder(Path.Combine(folder, "snapshots.db"), null!, null!, "n1", TimeSpan.Zero));
 
-        images.Write(IImageStore.FirstFile, image =>
+        images.Write(ImageNumbering.FirstFile, image =>
         {
             for (var part = 0; part < 80; part++)
                 image.Write(new byte[64 << 10]);
