@@ -18,14 +18,14 @@ internal static class Freezer
         var specs = Path.Combine(build.Source, "Raft.Specs");
         string[] listings =
         [
-            Path.Combine(specs, "Pure", "Protocol", "golden.txt"),
-            Path.Combine(specs, "Library", "Protocol", "plain.txt"),
-            .. Directory.GetFiles(Path.Combine(specs, "Docs"), "*.api.txt"),
+            Path.Combine(specs, "Pure", "Core", "Protocol", "golden.txt"),
+            Path.Combine(specs, "InProcess", "Core", "Protocol", "plain.txt"),
+            .. Directory.GetFiles(Path.Combine(specs, "Rules", "Docs"), "*.api.txt"),
         ];
         foreach (var file in listings)
             File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
         foreach (var sample in PublicApiSpecs.Samples)
-            File.Copy(Path.Combine(specs, "Embedding", sample), Path.Combine(folder, $"{sample}.txt"));
+            File.Copy(Path.Combine(specs, "InProcess", "Samples", sample), Path.Combine(folder, $"{sample}.txt"));
         foreach (var level in levels)
             await File.WriteAllLinesAsync(FrozenLogSpecs.FileIn(folder, level), FrozenLogSpecs.Record(build, level));
 

@@ -374,7 +374,7 @@ public sealed class AnalyzerSpecs
     {
         string[] files =
         [
-            "Raft.Actors/samples/Warehouse/Inventory.cs", "Raft.Specs/Embedding/Hall.cs",
+            "Raft.Actors/samples/Warehouse/Inventory.cs", "Raft.Specs/InProcess/Samples/Hall.cs",
             "Raft.Specs/Pure/Typed/Planner.cs", "Raft.Actors/samples/Warehouse/Version2.cs",
         ];
         const string carrier = "public interface ICarrier { Task Book(string id, string order, CancellationToken c); }";

@@ -37,7 +37,7 @@ public sealed class EmbeddingSpecs : IDisposable
     [Fact]
     public void All_code_in_the_documents_of_the_library_is_compiled()
     {
-        var code = Tidy.Repository.Files("Raft.Specs/Embedding", ".cs")
+        var code = Tidy.Repository.Files("Raft.Specs/InProcess", ".cs")
             .Concat(Tidy.Repository.Files("Raft.Actors/samples", ".cs")).Select(file => Plain(file.Lines)).ToList();
         var blocks = Tidy.Repository.Files("Raft.Actors", ".md")
             .Concat(Tidy.Repository.Files("Raft.Specs/TestKit", ".md"))
@@ -187,7 +187,7 @@ public sealed class EmbeddingSpecs : IDisposable
 
     /// <summary>A sample that a document includes.</summary>
     internal static string Text(string file) =>
-        File.ReadAllText(Path.Combine(Tidy.Repository.Root, "Raft.Specs", "Embedding", file))
+        File.ReadAllText(Path.Combine(Tidy.Repository.Root, "Raft.Specs", "InProcess", "Samples", file))
             .ReplaceLineEndings("\n");
 
     private static string Node(string name) => $"node = {name}, members {{ {name} = \"127.0.0.1:9101\" }}";

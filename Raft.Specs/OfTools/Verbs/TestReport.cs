@@ -53,17 +53,17 @@ internal sealed class TestReport
     /// <summary>The slowest specs, one in each line.</summary>
     public IEnumerable<string> Slowest() => Longest(result => result.Name).Take(SlowestSpecs);
 
-    /// <summary>Where the time went: to which folders, classes and specs.</summary>
+    /// <summary>Where the time went: to which namespaces, classes and specs.</summary>
     public IEnumerable<string> Times() =>
     [
-        "The time of the specs in each folder. Several run at once:", .. Longest(result => FolderOf(result.Class)),
+        "The time of the specs in each namespace. Several run at once:", .. Longest(result => AreaOf(result.Class)),
         "The slowest classes:", .. Longest(result => result.Class).Take(SlowestClasses),
         "The slowest specs:", .. Slowest(),
     ];
 
-    // A namespace is a folder: Raft.Specs.Pure.Consensus.VotingSpecs is in Pure.
-    private static string FolderOf(string type) =>
-        type.Split('.') is ["Raft", "Specs", var folder, _, ..] ? folder : "others";
+    // Raft.Specs.Pure.Consensus.VotingSpecs is in Pure.
+    private static string AreaOf(string type) =>
+        type.Split('.') is ["Raft", "Specs", var area, _, ..] ? area : "others";
 
     private IEnumerable<string> Longest(Func<Result, string> group) => _results
         .GroupBy(group, (name, results) => (Name: name, Seconds: results.Sum(result => result.Took.TotalSeconds)))

@@ -12,7 +12,7 @@ namespace Raft.Specs.Docs;
 /// </summary>
 public sealed class PublicApiSpecs
 {
-    /// <summary>The files in <c>Embedding/</c> with the code of the documents. A release freezes them.</summary>
+    /// <summary>The files in <c>InProcess/Samples/</c> with the code of the documents. A release freezes them.</summary>
     internal static readonly string[] Samples =
     [
         "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
@@ -47,7 +47,7 @@ public sealed class PublicApiSpecs
     [InlineData("Raft.TestKit")]
     public void The_public_API_of_a_package_equals_its_approved_file(string assembly)
     {
-        var file = Path.Combine("Raft.Specs", "Docs", $"{assembly}.api.txt");
+        var file = Path.Combine("Raft.Specs", "Rules", "Docs", $"{assembly}.api.txt");
         var path = Path.Combine(Repository.Root, file);
         var offered = PublicApi.Of(assembly).ToList();
         if (Environment.GetEnvironmentVariable("RAFT_DOCS") == "write")

@@ -7,17 +7,51 @@ namespace Raft.Specs.Tidy;
 [Collection(nameof(CompiledCode))]
 public sealed class LayerSpecs
 {
-    [Theory]
-    [InlineData("Raft.Actors")]
-    [InlineData("Raft.Host")]
-    public void Each_folder_is_in_a_layer_and_uses_no_layer_above_it(string project)
+    private static readonly string[] Wings = ["Core", "Typed", "Runtime", "Groups", "Stores", "Hosting"];
+
+    [Fact]
+    public void The_map_has_exactly_the_folders_of_the_library_and_of_the_specs()
     {
-        var (uses, layers) = (UsesIn(project), LayersOf(project));
+        var library = FoldersIn("Raft.Actors").Except(["samples"])
+            .Concat(Wings.SelectMany(wing => FoldersIn($"Raft.Actors/{wing}").Select(room => $"{wing}/{room}")));
+
+        Assert.Equal(Wings, MapOf("Raft.Actors").Where(folder => !folder.Contains('/')).Take(Wings.Length));
+        Assert.Equal(MapOf("Raft.Actors").Order(), library.Order());
+        Assert.Equal(MapOf("Raft.Specs").Order(), FoldersIn("Raft.Specs").Order());
+        Nothing(Directory.GetFiles(Path.Combine(Repository.Root, "Raft.Actors"), "*.cs"));
+    }
+
+    [Fact]
+    public void A_wing_uses_only_those_before_it() => Nothing(UsesIn("Raft.Actors")
+        .Where(use => Array.IndexOf(Wings, use.To.Split('/')[0]) > Array.IndexOf(Wings, use.From.Split('/')[0])));
+
+    [Fact]
+    public void The_core_is_free_of_Akka() => Nothing(
+        from type in CompiledCode.Library.In("Core/")
+        from used in CompiledCode.TypesUsedBy(type)
+        where used.Scope.Name.StartsWith("Akka", StringComparison.Ordinal)
+        select $"{CompiledCode.PathOf(type)} uses {used}");
+
+    [Theory]
+    [InlineData("Pure", "Simulation", "Operations")]
+    [InlineData("InProcess", "AkkaFacts", "Samples")]
+    public void The_folders_of_specs_have_the_names_of_the_product(string kind, params string[] others) => Nothing(
+        from file in Repository.Files($"Raft.Specs/{kind}", ".cs")
+        let folders = file.Path.Split('/')[2..^1]
+        let product = folders is ["Host", .. var rest] ? rest.Prepend("Raft.Host") : folders.Prepend("Raft.Actors")
+        where folders is [] || !(others.Contains(folders[0]) || folders.Contains("Fixtures")
+            || Directory.Exists(Path.Combine([Repository.Root, .. product])))
+        select file.Path);
+
+    [Fact]
+    public void Each_folder_of_the_program_is_in_a_layer_and_uses_no_layer_above_it()
+    {
+        var (uses, layers) = (UsesIn("Raft.Host"), LayersOfTheProgram());
 
         Nothing(uses.SelectMany(use => new[] { use.From, use.To }).Except(layers.Keys)
             .Select(folder => $"the diagram in DESIGN.md lacks {folder}/"));
-        Nothing(layers.Keys.Where(folder => !Directory.Exists(Path.Combine(Repository.Root, project, folder))));
-        Nothing(uses.Where(use => layers[use.To].Row < layers[use.From].Row));
+        Nothing(layers.Keys.Where(folder => !Directory.Exists(Path.Combine(Repository.Root, "Raft.Host", folder))));
+        Nothing(uses.Where(use => layers[use.To] < layers[use.From]));
     }
 
     [Theory]
@@ -36,15 +70,15 @@ public sealed class LayerSpecs
     [Fact]
     public void Applications_use_the_core_as_a_state_machine_of_a_user_does()
     {
-        var layers = LayersOf("Raft.Actors");
-        var uses = UsesIn("Raft.Actors").Where(use => layers[use.From].Name == "applications")
+        var uses = UsesIn("Raft.Actors").Where(use => use.From.StartsWith("Stores/", StringComparison.Ordinal))
             .Concat(UsesIn("Raft.Persistence").Where(use => IsJournalMachine(use.File))).ToList();
 
-        Assert.Contains(uses, use => use.To == "Client");
+        Assert.Contains(uses, use => use.To == "Runtime/Client");
         Assert.Contains(uses, use => IsJournalMachine(use.File));
-        Nothing(uses.Where(use => layers[use.To].Name == "hosting"));
+        Nothing(uses.Where(use => use.To == "Hosting"));
         // Storage/State has the checked files for their own state.
-        Nothing(uses.Where(use => layers[use.To].Name is "pure core" or "actors" && use.To != "Client"
+        Nothing(uses.Where(use => use.To.Split('/') is ["Core", "Consensus" or "Driver" or "Recovery"]
+                or ["Runtime", not ("Client" or "Settings" or "Threads")]
             && !use.Used.Contains("/Storage/State/", StringComparison.Ordinal)));
     }
 
@@ -97,19 +131,33 @@ public sealed class LayerSpecs
          where path is not null
          select new Use(CompiledCode.PathOf(type)!, path)).Distinct();
 
-    /// <summary>The rows of the diagram below the name of a project: a layer, and its folders.</summary>
-    private static Dictionary<string, (int Row, string Name)> LayersOf(string project)
+    /// <summary>The subfolders that have code.</summary>
+    private static IEnumerable<string> FoldersIn(string folder) => Repository.Files(folder, ".cs")
+        .Select(file => file.Path[(folder.Length + 1)..].Split('/')).Where(parts => parts.Length > 1)
+        .Select(parts => parts[0]).Distinct();
+
+    private static IEnumerable<string> DiagramOf(string project) =>
+        File.ReadLines(Path.Combine(Repository.Root, "Raft.Actors", "DESIGN.md"))
+            .SkipWhile(line => line != $"{project}/").Skip(1).TakeWhile(line => line.StartsWith(' '));
+
+    /// <summary>The paths in a diagram that has a folder on each line, with its subfolders indented.</summary>
+    private static IEnumerable<string> MapOf(string project)
     {
-        var layers = File.ReadLines(Path.Combine(Repository.Root, "Raft.Actors", "DESIGN.md"))
-            .SkipWhile(line => line != $"{project}/").Skip(1).TakeWhile(line => line.StartsWith(' '))
-            .Select(line => line.Split("  ", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-            .SelectMany((cells, row) => cells[1].Split(' ').Select(folder => (folder.TrimEnd('/'), (row, cells[0]))))
-            .ToDictionary();
-        layers.TryAdd(".", (-1, "entry point"));
-        return layers;
+        var top = "";
+        foreach (var line in DiagramOf(project))
+        {
+            var name = line.Split('/')[0].Trim();
+            yield return line.StartsWith("    ", StringComparison.Ordinal) ? $"{top}/{name}" : top = name;
+        }
     }
 
-    /// <summary>A file that uses a file in another top folder. The files beside the folders are in ".".</summary>
+    /// <summary>The row of each folder in the diagram. The entry point is above all of them.</summary>
+    private static Dictionary<string, int> LayersOfTheProgram() => DiagramOf("Raft.Host")
+        .Select(line => line.Split("  ", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        .SelectMany((cells, row) => cells[1].Split(' ').Select(folder => (folder.TrimEnd('/'), row)))
+        .Append((".", -1)).ToDictionary();
+
+    /// <summary>A file that uses a file in another folder. The files beside the folders are in ".".</summary>
     private sealed record Use(string File, string Used)
     {
         public string From { get; } = FolderOf(File);
@@ -118,6 +166,12 @@ public sealed class LayerSpecs
 
         public override string ToString() => $"{File} uses {Used}";
 
-        private static string FolderOf(string path) => path.Split('/') is [_, var folder, _, ..] ? folder : ".";
+        // The other wings have files of their own, which work together with their subfolders.
+        private static string FolderOf(string path) => path.Split('/') switch
+        {
+            [_, ("Core" or "Runtime" or "Stores") and var wing, var room, _, ..] => $"{wing}/{room}",
+            [_, var folder, _, ..] => folder,
+            _ => ".",
+        };
     }
 }

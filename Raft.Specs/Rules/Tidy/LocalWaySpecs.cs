@@ -20,8 +20,8 @@ public sealed class LocalWaySpecs
     private static readonly (string Path, string Member)[] Allowed =
     [
         // Effects and autopilot are the work of one node, as is its hand-over.
-        ("Raft.Actors/NodeLauncher.cs", OnlyOf), ("Raft.Actors/NodeLauncher.cs", Local),
-        ("Raft.Actors/RaftGroup.cs", Local),
+        ("Raft.Actors/Groups/NodeLauncher.cs", OnlyOf), ("Raft.Actors/Groups/NodeLauncher.cs", Local),
+        ("Raft.Actors/Groups/RaftGroup.cs", Local),
         // An operator has asked for this very member.
         ("Raft.Actors/AspNetCore/Groups/MemberClients.cs", Through),
         // The program checks rights against its own node, and its clients go to another one by themselves.

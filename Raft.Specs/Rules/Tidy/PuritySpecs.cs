@@ -54,10 +54,17 @@ public sealed class PuritySpecs
 
     [Fact]
     public void The_consensus_is_pure_and_has_no_lock_and_no_task() =>
-        Nothing(Offences(CompiledCode.Library.In("Consensus/"), [.. Impure, .. Concurrency]));
+        Nothing(Offences(CompiledCode.Library.In("Core/Consensus/"), [.. Impure, .. Concurrency]));
 
     [Fact]
-    public void The_driver_is_pure() => Nothing(Offences(CompiledCode.Library.In("Driver/"), Impure));
+    public void The_core_is_pure() => Nothing(Offences(CompiledCode.Library.In("Core/"), Impure));
+
+    [Theory]
+    [InlineData("Groups/Autopilot/AutopilotDriver.cs")]
+    [InlineData("Groups/Shards/ShardDoubt.cs")]
+    [InlineData("Groups/Shards/ShardRestorePlan.cs")]
+    public void The_decisions_of_a_feature_in_a_later_wing_are_pure(string path) =>
+        Nothing(Offences(CompiledCode.Library.In(path), Impure));
 
     [Fact]
     public void Every_state_machine_is_pure_except_for_the_files_of_its_state()
@@ -68,7 +75,7 @@ public sealed class PuritySpecs
             machines.Select(type => type.Name)));
         // UserView notes in a file that the node needs tokens. The state machine never reads that note.
         Nothing(Offences(machines, [.. ClocksAndChance, .. Surroundings])
-            .Concat(Offences(machines, Files, borders: ["Raft.Actors/Storage/", "/Disk/", "/UserView.cs"])));
+            .Concat(Offences(machines, Files, borders: ["Raft.Actors/Runtime/Storage/", "/Disk/", "/UserView.cs"])));
     }
 
     [Fact]
@@ -78,8 +85,8 @@ public sealed class PuritySpecs
 
     [Fact]
     public void A_node_gets_its_clock_and_its_random_numbers_from_outside() => Nothing(
-        Offences(CompiledCode.Library.In("Node/"), ClocksAndChance)
-            .Where(offence => offence.StartsWith("Raft.Actors/Node/", StringComparison.Ordinal)));
+        Offences(CompiledCode.Library.In("Runtime/Node/"), ClocksAndChance)
+            .Where(offence => offence.StartsWith("Raft.Actors/Runtime/Node/", StringComparison.Ordinal)));
 
     [Fact]
     public void A_use_is_found_behind_a_lambda_an_override_an_iterator_and_a_static_field()
@@ -89,7 +96,7 @@ public sealed class PuritySpecs
         var offence = Assert.Single(Offences([planted], Impure));
 
         Assert.StartsWith(
-            "Raft.Specs/Tidy/PuritySpecs.cs uses System.DateTime::get_UtcNow: Planted.Apply -> ", offence,
+            "Raft.Specs/Rules/Tidy/PuritySpecs.cs uses System.DateTime::get_UtcNow: Planted.Apply -> ", offence,
             StringComparison.Ordinal);
     }
 

@@ -27,7 +27,7 @@ internal sealed class SourceFiles(string pdb)
             .FirstOrDefault(path => !path.Contains("/obj/", StringComparison.Ordinal));
 
     // The clone may have moved since it was built.
-    private static string RootOfBuild([CallerFilePath] string self = "") => Path.GetFullPath($"{self}/../../..");
+    private static string RootOfBuild([CallerFilePath] string self = "") => Path.GetFullPath($"{self}/../../../..");
 
     private IEnumerable<DocumentHandle> Documents(TypeDefinition type)
     {

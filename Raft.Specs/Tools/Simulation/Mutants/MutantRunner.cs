@@ -24,12 +24,7 @@ internal sealed class MutantRunner
     private const int OperatorFactor = 5;
 
     // A simulated cluster consists of these sources.
-    private static readonly string[] SimulatedSources =
-    [
-        "Raft.Actors/Consensus/", "Raft.Actors/Driver/", "Raft.Actors/Protocol/",
-        "Raft.Actors/Machines/", "Raft.Actors/Memory/", "Raft.Actors/Timing/LogThrottle.cs",
-        "Raft.Specs/TestKit/Simulation/",
-    ];
+    private static readonly string[] SimulatedSources = ["Raft.Actors/Core/", "Raft.Specs/TestKit/Simulation/"];
 
     private readonly ILookup<string, MutantPlace.SourceType> _product;
     private readonly CSharpCompilation _healthy;
@@ -72,8 +67,7 @@ internal sealed class MutantRunner
     {
         var framework = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         var sources = _healthy.SyntaxTrees.Where(
-            tree => SimulatedSources.Any(folder => tree.FilePath.StartsWith(folder, StringComparison.Ordinal))
-                && Path.GetFileName(tree.FilePath) is not ("RaftSerializer.cs" or "Parcels.cs" or "SystemDefaults.cs"));
+            tree => SimulatedSources.Any(folder => tree.FilePath.StartsWith(folder, StringComparison.Ordinal)));
         var references = _healthy.References.Where(one => Path.GetDirectoryName(one.Display) == framework);
         return
         [
