@@ -13,7 +13,7 @@ namespace Raft.Actors.Node;
 /// <param name="setup">The node's dependencies.</param>
 /// <param name="actor">The node's actor.</param>
 /// <param name="enter">Called when the role changes.</param>
-internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Role> enter) : TurnObserver
+internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Role> enter)
 {
     /// <summary>How old the status for health checks may be, unless something has changed that they show.</summary>
     private static readonly TimeSpan StatusInterval = TimeSpan.FromMilliseconds(250);
@@ -28,7 +28,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
     private TimeSpan _statusDueAt;
     private Serving _shown;
 
-    public override void Started(NodeDriver driver)
+    public void Started(NodeDriver driver)
     {
         _driver = driver;
         if (driver.Abilities.Rehearsal is Machines.MachineVersions machine)
@@ -41,7 +41,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
         _link.HasStarted();
     }
 
-    public override void Applied(LogEntry entry, CommandAnswer answer)
+    public void Applied(LogEntry entry, CommandAnswer answer)
     {
         if (entry.Kind != EntryKind.Command || _driver.Comparison.Divergence is { StopsServing: true })
             return;
@@ -57,7 +57,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
             _machine?.Failed(entry, failed);
     }
 
-    public override void Ends(Turn turn)
+    public void Ends(Turn turn)
     {
         if (turn.ChangesRole)
             enter(turn.Role);
@@ -65,7 +65,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
         _machine?.Update();
     }
 
-    public override void Saved(LedgerSnapshot snapshot, bool isInstalled)
+    public void Saved(bool isInstalled)
     {
         if (isInstalled)
             _link.Changes.Replaced();
@@ -73,9 +73,9 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
             _link.Health.SnapshotProblem = null;
     }
 
-    public override void CannotRestore(long index, string problem) => _link.Health.SnapshotProblem = problem;
+    public void CannotRestore(string problem) => _link.Health.SnapshotProblem = problem;
 
-    public override void Compared(Divergence? divergence)
+    public void Compared(Divergence? divergence)
     {
         var before = _link.Divergence;
         _link.Divergence = divergence;
@@ -84,7 +84,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
             _link.Changes.Replaced();           // the subscribers have missed commands
     }
 
-    public override void MetOtherHistories(IReadOnlyList<NodeId>? nodes) => ShowStatus();
+    public void MetOtherHistories() => ShowStatus();
 
     /// <summary>The node stops or is suspended.</summary>
     public void End()

@@ -10,12 +10,14 @@ using Raft.Actors.Tracing;
 namespace Raft.Actors.Node;
 
 /// <summary>
-/// Publishes the activity of a node as metrics, traces, log lines and pictures for the dashboard. It decides nothing.
+/// Publishes the activity of a node as metrics, traces, log lines and pictures for the dashboard. It decides nothing,
+/// and afterwards shows the <see cref="NodeOutlet"/> what concerns the application.
 /// </summary>
 internal sealed class NodeTelemetry : TurnObserver
 {
     private readonly NodeSetup _setup;
     private readonly ILoggingAdapter _log;
+    private readonly NodeOutlet _outlet;
     private readonly NodeMetrics _metrics;
     private readonly ReplicationTimes _replicationTimes;
     private readonly NodeTraces _traces;
@@ -25,12 +27,9 @@ internal sealed class NodeTelemetry : TurnObserver
     private NodeId? _leader;
     private int _strangers;
 
-    /// <summary>Creates the telemetry of a node.</summary>
-    /// <param name="setup">The node's dependencies.</param>
-    /// <param name="log">The log of the node's actor.</param>
-    public NodeTelemetry(NodeSetup setup, ILoggingAdapter log)
+    public NodeTelemetry(NodeSetup setup, ILoggingAdapter log, NodeOutlet outlet)
     {
-        (_setup, _log) = (setup, log);
+        (_setup, _log, _outlet) = (setup, log, outlet);
         _metrics = new NodeMetrics(setup.Group, setup.Settings.Node);
         _replicationTimes = new ReplicationTimes(_metrics);
         _traces = new NodeTraces(setup.Group, setup.Settings.Node);
@@ -45,6 +44,7 @@ internal sealed class NodeTelemetry : TurnObserver
             _log.Warning(
                 "{0} has no members and waits until a cluster adds it. To start a "
                 + "new cluster, set raft.members to its nodes and raft.join = off", _setup.Settings.Node);
+        _outlet.Started(driver);
     }
 
     public override void Begins(Signal signal, Role role)
@@ -81,6 +81,7 @@ internal sealed class NodeTelemetry : TurnObserver
     {
         _applyTimes.Applied(entry);
         _traces.Applied();
+        _outlet.Applied(entry, answer);
     }
 
     public override void HandlerThrew(string reason, Exception bug)
@@ -108,6 +109,7 @@ internal sealed class NodeTelemetry : TurnObserver
         _leader = turn.Role.Replica.Leader;
         _metrics.Show(_driver);
         Draw(turn);
+        _outlet.Ends(turn);
     }
 
     public override void PassedWrite(Signal signal, Turn turn)
@@ -131,6 +133,7 @@ internal sealed class NodeTelemetry : TurnObserver
         _log.Info(
             "{0} snapshot up to entry {1}: {2} bytes", isInstalled ? "Received" : "Took", snapshot.Snapshot.Index,
             snapshot.Snapshot.SizeBytes);
+        _outlet.Saved(isInstalled);
     }
 
     public override void Warns(string what, Exception? cause) =>
@@ -147,6 +150,7 @@ internal sealed class NodeTelemetry : TurnObserver
             _log.Error(
                 "Group {0}: {1} Find out which state is right, and reset each other node (raft reset, or the request "
                 + "ResetState)", _setup.Group, divergence);
+        _outlet.Compared(divergence);
     }
 
     public override void Ignored(Received received) => _metrics.Refused();
@@ -159,13 +163,17 @@ internal sealed class NodeTelemetry : TurnObserver
             _log.Info("Group {0}: no node of another history sends messages any more", _setup.Group);
         else if (nodes.Count > before)
             _log.Error("Group {0}: {1}", _setup.Group, NodeStatus.HistoryAlarm(nodes));
+        _outlet.MetOtherHistories();
     }
 
-    public override void CannotRestore(long index, string problem) =>
+    public override void CannotRestore(long index, string problem)
+    {
         _log.Error(
             "Group {0} keeps its log, because the snapshot up to entry {1} would not restore the state: {2}. No data "
             + "is lost, but the log grows on disk and in memory until you remove the cause",
             _setup.Group, index, problem);
+        _outlet.CannotRestore(problem);
+    }
 
     private void Draw(Turn turn)
     {

@@ -44,7 +44,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         (_setup, _waits) = (setup, new(_load, setup.Clock, SchedulerStep));
         JournalPluginId = setup.Settings.JournalPluginId;
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
-        (_telemetry, _outlet) = (new(setup, Context.GetLogger()), new(setup, Context, BecomeRole));
+        _outlet = new NodeOutlet(setup, Context, BecomeRole);
+        _telemetry = new NodeTelemetry(setup, Context.GetLogger(), _outlet);
         (_answers, _relays) = (new(Self, setup, _transport, _bundles), new(Context, setup.Clock));
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
         _shortTimer = (_ownTimers ?? setup.ShortTimers).CreateTimer(
@@ -52,7 +53,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _driver = new NodeDriver(
             setup.Settings, this, setup.Machine(),
             setup.Images ?? PluginImages.Of(Context.System, PersistenceId, setup.Settings), setup.Random,
-            new ObserverPair(_telemetry, _outlet),
+            _telemetry,
             setup.Images is null ? ArchiveFolder.Of(Context.System, PersistenceId, setup.Settings) : null);
         _replay = new JournalReplay(_driver, FindSecondCopy);
         if (setup.Images is null && SnapshotFile is not null)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Akka.Actor;
-using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
