@@ -18,8 +18,8 @@ internal sealed partial class Leader : Role
     private readonly MembershipChange _change;
     private readonly LeadershipTransfer _transfer;
     private readonly ClusterClock _clock;
+    private readonly LogAppender _appender;
     private readonly long _noOpIndex;
-    private readonly TimeSpan _electedAt;
     private TimeSpan _commitIndexDueAt = TimeSpan.MaxValue;
     private TimeSpan _flushedAt;
 
@@ -28,7 +28,6 @@ internal sealed partial class Leader : Role
     {
         _clock = new ClusterClock(replica.Ledger, replica.IdleClock, now);
         _noOpIndex = replica.Ledger.Log.LastIndex + 1;
-        _electedAt = now;
         _pace = new HeartbeatPace(replica.Settings, now);
         (_rounds, _leases) = (new Rounds(replica.Self, now), new Rounds(replica.Self, now));
         _replication = new Replication(replica, _rounds, _pace, _peers);
@@ -37,6 +36,7 @@ internal sealed partial class Leader : Role
         _reads = new ReadIndexQueue(replica, _rounds, _noOpIndex, distance);
         _change = new MembershipChange(replica, _peers, _noOpIndex, now, _clock.Ms);
         _transfer = new LeadershipTransfer(replica, _pace, now);
+        _appender = new LogAppender(replica, _proposals, _replication, _change, _transfer, _clock, now);
     }
 
     public override NodeRole Kind => NodeRole.Leader;
@@ -45,7 +45,7 @@ internal sealed partial class Leader : Role
     {
         get
         {
-            var flushAt = BatchAt < _reads.RoundAt ? BatchAt : _reads.RoundAt;
+            var flushAt = _appender.BatchAt < _reads.RoundAt ? _appender.BatchAt : _reads.RoundAt;
             // Under load a batch is always due, and must not starve the heartbeats. So it counts as due only since the
             // last flush, and a heartbeat that was due before that goes first.
             var since = Later(flushAt, _flushedAt);
@@ -56,14 +56,6 @@ internal sealed partial class Leader : Role
                 : (HeartbeatDue.Instance, _pace.NextAt);
         }
     }
-
-    /// <summary>
-    /// The time of the next batch. There is none during a transfer of leadership: the transferee would lack its entries
-    /// and lose the election. The waiting commands are refused when this leader steps down.
-    /// </summary>
-    private TimeSpan BatchAt =>
-        Replica.History.IsFounding || Replica.HoldsCommands ? TimeSpan.MaxValue
-        : _transfer.IsInProgress ? TimeSpan.MaxValue : _proposals.BatchAt;
 
     /// <summary>
     /// How long a follower may wait for a new commit index. Under load the next batch has it earlier, which saves a
@@ -89,8 +81,8 @@ internal sealed partial class Leader : Role
     /// <summary>The ticket of the proposal at an index that is not committed yet, or 0.</summary>
     public long TicketOf(long index) => _proposals.TicketOf(index);
 
-    /// <summary>The refusal to give if the log cannot be raised to a feature level now, or null if it can.</summary>
-    public CommandAnswer? Refuse(FeatureLevel level, TimeSpan now) => Replica.Levels.Refuse(level, IsNew(now));
+    /// <inheritdoc cref="LogAppender.Refuse"/>
+    public CommandAnswer? Refuse(FeatureLevel level, TimeSpan now) => _appender.Refuse(level, now);
 
     /// <summary>The cluster's clock, in milliseconds.</summary>
     public long ClockMs(TimeSpan now) => _clock.Ms(now);
@@ -115,7 +107,7 @@ internal sealed partial class Leader : Role
         replica.Leader = replica.Self;
         replica.TimedOutElections = 0;
         turn.Note(new Decision.Elected(replica.Ledger.Term, leader.Log.LastIndex));
-        leader.Append(replica.History.FirstEntries(leader._clock.NewEntry(EntryKind.NoOp, turn.Now)), turn);
+        leader._appender.Append(replica.History.FirstEntries(leader._clock.NewEntry(EntryKind.NoOp, turn.Now)), turn);
         leader.Heartbeat(turn);
     }
 
@@ -123,8 +115,8 @@ internal sealed partial class Leader : Role
     {
         switch (signal)
         {
-            case Propose propose: OnPropose(propose, turn); break;
-            case RaiseLevel raise: OnRaiseLevel(raise.Level, turn); break;
+            case Propose propose: _appender.OnPropose(propose, turn); break;
+            case RaiseLevel raise: _appender.OnRaiseLevel(raise.Level, turn); break;
             case ResumeCommit: OnResumeCommit(turn); break;
             case Flush: OnFlush(turn); break;
             case HeartbeatDue when turn.Now >= _pace.NextAt: OnHeartbeatDue(turn); break;
@@ -208,64 +200,17 @@ internal sealed partial class Leader : Role
         turn.Role.Handle(CampaignNow.Instance, turn);
     }
 
-    /// <summary>
-    /// Accepts a command if all members can apply it. If it needs a higher feature level than the log has, an entry
-    /// that raises the level is appended first. An older version stops at that entry, and so never misapplies the
-    /// command.
-    /// </summary>
-    private void OnPropose(Propose propose, Turn turn)
-    {
-        var isNew = IsNew(turn.Now);
-        var level = Replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
-            .And(Replica.Levels.IfKnown(new(0, Replica.WantedLibraryLevel), isNew))
-            .And(new(propose.Level, propose.LibraryLevel)).And(Replica.Levels.OfLog);
-        if (Replica.Levels.Refuse(level.And(new(propose.TrialLevel, 0)), isNew) is { } refusal)
-            turn.Answer(propose.Ticket, refusal);
-        else if (Replica.Levels.MustRaise(level) && !_change.IsCommitted)
-            turn.Answer(propose.Ticket, new CommandAnswer.NotCommitted("the last configuration is not committed yet"));
-        else if (_proposals.Add(propose, _transfer.IsInProgress, turn) && Replica.Levels.MustRaise(level))
-            AppendLevel(level, turn);
-    }
-
-    private void OnRaiseLevel(FeatureLevel level, Turn turn)
-    {
-        if (Refuse(level, turn.Now) is null && _change.IsCommitted && !_transfer.IsInProgress)
-            AppendLevel(level.And(Ledger.Configuration.Levels), turn);
-    }
-
     private void OnResumeCommit(Turn turn)
     {
         Advance(turn);
         ConcludeChange(turn);
     }
 
-    private void AppendLevel(FeatureLevel level, Turn turn)
-    {
-        var raised = Ledger.Configuration.At(Replica.Levels.WithClass(level));
-        Append([_clock.NewEntry(FeatureLevels.KindFor(level), turn.Now, raised)], turn);
-        turn.Note(new Decision.LevelRaised(Log.LastIndex, level));
-        _replication.SendEntries(turn);
-    }
-
-    private bool IsNew(TimeSpan now) => now - _electedAt < Settings.ElectionTimeoutMax;
-
     private void OnFlush(Turn turn)
     {
         _flushedAt = turn.Now;
-        if (turn.Now >= BatchAt
-            && _proposals.TakeBatch(Log.LastIndex + 1, Ledger.Term, ClockMs(turn.Now), turn.Now) is { } batch)
-        {
-            var (ready, needed) = Replica.Rehearse?.Invoke(batch) ?? (batch, default);
-            if (ready.Count > 0)
-                Append(ready, turn);
-            turn.IsWritingBatch = ready.Count == batch.Count;
-            _replication.SendEntries(turn);
-            if (!_replication.OwesCommitIndex)
-                _commitIndexDueAt = TimeSpan.MaxValue;
-            foreach (var again in _proposals.TakeBack(batch, ready.Count, needed))
-                OnPropose(again, turn);
-        }
-
+        if (_appender.AppendBatch(turn) && !_replication.OwesCommitIndex)
+            _commitIndexDueAt = TimeSpan.MaxValue;
         ConfirmReads(turn);
     }
 
@@ -285,7 +230,7 @@ internal sealed partial class Leader : Role
         if (!_transfer.IsInProgress && _change.RefuseUnfit(turn) is { } withoutUnfit)
             Install(withoutUnfit, turn);
         if (!_transfer.IsInProgress && Replica.History.Missing() is { } id)
-            Append([_clock.NewEntry(EntryKind.NoOp, turn.Now).Proposing(id)], turn);
+            _appender.Append([_clock.NewEntry(EntryKind.NoOp, turn.Now).Proposing(id)], turn);
         // A transfer starts only after the appends above, because a transferee that lacks an entry would lose the
         // election.
         _transfer.OfferToHigherPriority(_peers, turn);
@@ -317,13 +262,6 @@ internal sealed partial class Leader : Role
     }
 
     private static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
-
-    /// <summary>Writes the whole batch as one event. A leader appends entries and never deletes them (§5.3).</summary>
-    private void Append(IReadOnlyList<LogEntry> batch, Turn turn)
-    {
-        turn.Record(new EntriesAppended(Log.LastIndex, batch));
-        _proposals.Appended(Log.LastIndex, turn.Now);
-    }
 
     /// <summary>
     /// Starts a new round, and sends the followers a message with its number. A single voter confirms the round itself.
@@ -418,7 +356,7 @@ internal sealed partial class Leader : Role
     private void Install(ClusterConfiguration configuration, Turn turn)
     {
         configuration = configuration.After(Ledger.Configuration);
-        Append([_clock.NewEntry(EntryKind.Configuration, turn.Now, configuration)], turn);
+        _appender.Append([_clock.NewEntry(EntryKind.Configuration, turn.Now, configuration)], turn);
         turn.Note(new Decision.ConfigurationAppended(Log.LastIndex, configuration));
         if (_replication.AddNewMembers())
             BeginRound(turn);

@@ -52,7 +52,7 @@ internal sealed partial class NodeDriver
     /// Ends the role, and restarts the node with a new state machine. A leader names its successor, but does not wait
     /// for it: it can apply no more entries.
     /// </summary>
-    private Signal? Discard(string reason)
+    public Signal? Discard(string reason)
     {
         if (_isStopped || _isSuspended || _repair.IsPending)
             return null;
@@ -66,8 +66,8 @@ internal sealed partial class NodeDriver
         {
             var turn = Role.On(Resign.Instance, Now);
             Role = turn.Role;
-            Send(turn.Requests);
-            Answer(turn);
+            _output.Send(turn.Requests);
+            _output.Answer(turn);
         }
 
         _requests.Abandon(Replacing, Now);

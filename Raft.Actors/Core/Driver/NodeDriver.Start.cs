@@ -114,7 +114,7 @@ internal sealed partial class NodeDriver
         replica.Founding.Doubt = _doubt;
         _scrubber.Rest();
         Role = new Follower(replica, now);
-        UpdateMembers();
+        _output.UpdateMembers();
         _serving.Update();
         _observer.Started(this);
         Comparison.Remember(_mark.StoredStanding(_snapshots.Latest));

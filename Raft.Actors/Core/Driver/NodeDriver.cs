@@ -25,9 +25,10 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly DueTimers _timers;
     private readonly StarvedLeader _pool;
     private readonly ClockWatch _clocks;
+    private readonly TurnOutput _output;
+    private readonly WriteBypass _bypass;
     private Turn? _writing;                     // the turn whose events the journal writes now
     private IReadOnlyList<RaftEvent> _unsaved = [];
-    private ClusterConfiguration? _members;
     private TimeSpan? _writingSince;            // null: the journal has answered every write
     private StorageDeadline _writeDeadline;
     private TimeSpan _wakeAt = TimeSpan.MaxValue;
@@ -63,6 +64,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         if (Abilities.Succession is { } versions)
             Succession = new Succession(this, this, _requests, versions, () => _snapshots.Latest);
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
+        _output = new TurnOutput(this, effects, _requests, _server, _snapshots, _observer);
+        _bypass = new WriteBypass(this, _server, _snapshots, _output, _observer);
     }
 
     public NodeSettings Settings { get; set; }
@@ -202,59 +205,17 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     {
         if (_isStopped)
             return;
-        if (!LetsReadsPass || !PassWrite(input))
+        if (!LetsReadsPass || !_bypass.PassWrite(input))
             _inputs.Add(input);
         if (input.Signal is Received { Message: AppendReply } reply && LetsReadsPass)
-            CommitDuringWrite(reply);
+            _bypass.CommitDuringWrite(reply);
         Work();
     }
 
     // Whether reads may overtake the journal write in progress. They may not during the first replay after a start,
     // because the turn that commits the old entries applies them only after its write.
     private bool LetsReadsPass => _writing is { } turn && _writingSince is { } since && !_isWorking && !_isSuspended
-        && !_serving.Latest.Has(Hindrances.NotReplayed) && Role.LetsReadsPass(turn, Now - since);
-
-    /// <summary>
-    /// Handles the part of an input that serves reads, without waiting for the journal write. Returns true if nothing
-    /// is left to do, and false if the input must also be queued for a normal turn.
-    /// </summary>
-    private bool PassWrite(NodeInput input)
-    {
-        var isRead = input.Call?.Request is ClientRead read && Role.ServesDuringWrite(read);
-        var signal = isRead ? _server.Serve(input.Call!, input.Caller!)
-            : input.Signal is Received received && Role.ServesDuringWrite(received) && Gate.Admits(received) ? received
-            : null;
-        if (signal is null)
-            return isRead;                      // a read without a signal was refused
-        _isWorking = true;
-        var turn = Role.DuringWrite(signal, Now);
-        Send(turn.Requests);
-        Send(turn.Promises);
-        Answer(turn);
-        _snapshots.HandleTurn(turn);
-        _observer.PassedWrite(signal, turn);
-        _isWorking = false;
-        return signal is Read or Received { Message: ReadIndexRequest };
-    }
-
-    /// <summary>
-    /// Commits and applies earlier batches while the journal writes a later one. It does nothing if one of their
-    /// entries may trigger a snapshot, because no snapshot can begin during a write.
-    /// </summary>
-    private void CommitDuringWrite(Received reply)
-    {
-        if (_snapshots.IsDueSoon || !Gate.Admits(reply) || Role.CommitDuringWrite(reply, Now) is not { } turn)
-            return;
-        _isWorking = true;
-        Send(turn.Promises);
-        if (Apply(turn.Committed))
-        {
-            Answer(turn);
-            _observer.PassedWrite(reply, turn);
-        }
-
-        _isWorking = false;
-    }
+        && !_bypass.IsBusy && !_serving.Latest.Has(Hindrances.NotReplayed) && Role.LetsReadsPass(turn, Now - since);
 
     private void Work()
     {
@@ -298,8 +259,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             Comparison.Heard(received);
         Role.Replica.Crowd = _effects.Crowd;
         var turn = Role.On(signal, Now);
-        UpdateMembers();
-        Send(turn.Requests);
+        _output.UpdateMembers();
+        _output.Send(turn.Requests);
         Save(turn);
     }
 
@@ -328,10 +289,10 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private void Finish(Turn turn)
     {
         Role = turn.Role;
-        Send(turn.Promises);
-        if (!Apply(turn.Committed))
+        _output.Send(turn.Promises);
+        if (!_output.Apply(turn.Committed))
             return;
-        Answer(turn);
+        _output.Answer(turn);
         Memory.Measure();
         _snapshots.HandleTurn(turn);
         if (_server.Admission.FreeMemory() is { } freeing)
@@ -355,56 +316,6 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _repair.TurnEnded();
         _mark.SaveIfDue(Now);
         Arm();
-    }
-
-    private void Answer(Turn turn)
-    {
-        foreach (var (ticket, outcome) in turn.Answers)
-            _requests.Answer(ticket, outcome, Now);
-        foreach (var grant in turn.Reads)
-            _server.AnswerRead(grant.Ticket);
-    }
-
-    /// <summary>Reports new members and their addresses before the node sends them messages.</summary>
-    private void UpdateMembers()
-    {
-        if (ReferenceEquals(_members, Ledger.Configuration))
-            return;
-        _members = Ledger.Configuration;
-        _effects.UpdateMembers(_members);
-    }
-
-    /// <summary>
-    /// Applies entries in order. If the state machine throws, its state is unknown: the node stops, or replaces it.
-    /// </summary>
-    private bool Apply(IReadOnlyList<CommittedEntry> committed)
-    {
-        foreach (var (entry, ticket) in committed)
-        {
-            _observer.Applies(entry, ticket);
-            Comparison.Before(entry);
-            if (Applier.TryApply(entry, out var answer) is { } broken)
-            {
-                if (DamagedFileException.In(broken) is { } damage)
-                    Discard(damage.Message);
-                else
-                    Stop(ApplyFailure.Explain(entry, broken, Applier), broken);
-                return false;
-            }
-
-            _observer.Applied(entry, answer);
-            if (ticket != 0)
-                _requests.Answer(ticket, answer, Now);
-            _snapshots.Applied(entry);
-        }
-
-        return true;
-    }
-
-    private void Send(IReadOnlyList<Outbound> messages)
-    {
-        for (var i = 0; i < messages.Count; i++)
-            _effects.Send(messages[i].To, Comparison.WithReports(messages[i].To, messages[i].Message));
     }
 
     public void Arm()

@@ -16,18 +16,9 @@ internal sealed partial class ClientCalls(
     /// <summary>The most open requests. Above this limit the answer is Busy.</summary>
     public const int MaxCalls = 16_384;
 
-    // The factor by which retries speed up after a broken connection: see <see cref="SuspectLeader"/>.
-    private const int Hurry = 8;
-
-    // If the unanswered commands together exceed this size, they are not resent over a slow link.
-    private const int LargeBytes = 16 << 10;
-
     // How long a call waits beyond its timeout. A node refuses the request at the timeout, and waiting for that refusal
     // gives the caller a definite outcome in place of Unknown.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
-
-    // The pause before a refused request is sent again. It doubles after each refusal, up to eight times this value.
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
 
     // The shortest timeout, so that each request is sent at least once.
     private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(1);
@@ -39,9 +30,8 @@ internal sealed partial class ClientCalls(
     private readonly DueCalls _due = new();
     private readonly List<PendingCall> _dueNow = [];
     private readonly SessionNumbers _session = new(settings.SequenceBase);
+    private readonly RetryPace _pace = new(settings.Overdue);
     private TimeSpan _wakeAt = Never;
-    private TimeSpan _hurryUntil;
-    private TimeSpan _slowUntil;
     private int _node;
     private int _nodes = settings.Nodes;
 
@@ -131,28 +121,10 @@ internal sealed partial class ClientCalls(
             case CommandAnswer.NoSession lost when call.IsNumberedHere:
                 SessionLost(call, lost, now);
                 break;
-            case CommandAnswer.NoSession lost when call.IsInDoubt:
-                Complete(call, new CommandAnswer.Unknown(lost.Reason));     // an earlier try may be applied
-                break;
-            case CommandAnswer.Forgotten forgotten:
-                Complete(call, new CommandAnswer.Unknown(forgotten.Reason));
-                break;
-            case CommandAnswer.Refused refused when call.Request is ClientRead:
-                Complete(call, new ReadAnswer.Unavailable(refused.Reason));     // another node would refuse it too
-                break;
-            case CommandAnswer.Refused refused when call.IsInDoubt:
-                Complete(call, new CommandAnswer.Unknown(refused.Reason));
-                break;
-            case RightsChanged when call is { IsInDoubt: true, Request: IClientRequest<CommandAnswer> }:
-                Complete(call, new CommandAnswer.Unknown(RightsChanged.Reason));
-                break;
-            case CommandAnswer.NeedsUpgrade refused when call.IsInDoubt:
-                Complete(call, new CommandAnswer.Unknown(refused.Reason));
-                break;
             default:
                 if (call.Request is ClientCommand command && answer is CommandAnswer.Committed or CommandAnswer.Failed)
                     _session.Used(command.Session, now);
-                Complete(call, answer);
+                Complete(call, call.ForAllTries(answer));
                 break;
         }
     }
@@ -203,16 +175,13 @@ internal sealed partial class ClientCalls(
     {
         if (settings.ReportsLeaderChanges)
             return;
-        _hurryUntil = now + settings.Overdue;
+        _pace.SuspectLeader(now);
         foreach (var call in _inOrder.Where(call => call.Unanswered > 0))
             AwaitAnswer(call, now);
     }
 
-    /// <summary>
-    /// A large message is crossing a slow link. For a moment, large commands are not resent: the copies would only
-    /// queue behind the originals, and the leader would replicate both.
-    /// </summary>
-    public void LinkIsSlow(TimeSpan now) => _slowUntil = now + Consensus.Contact.LongestStall;
+    /// <inheritdoc cref="RetryPace.LinkIsSlow"/>
+    public void LinkIsSlow(TimeSpan now) => _pace.LinkIsSlow(now);
 
     /// <summary>
     /// Handles all requests that are due. Call it at the time that <see cref="IClientEffects.WakeAt"/> got.
@@ -223,7 +192,7 @@ internal sealed partial class ClientCalls(
         parts?.Tick(now);
         EndTransfers(now);
         _due.Take(now, _dueNow);
-        var isCongested = now < _slowUntil && AreCommandsLarge();
+        var isCongested = _pace.IsCongested(_inOrder, now);
         foreach (var call in _dueNow)
         {
             if (_calls.ContainsKey(call.Number))
@@ -241,12 +210,6 @@ internal sealed partial class ClientCalls(
         foreach (var call in _inOrder.Where(which ?? (_ => true)).ToList())
             Complete(call, call.FinalAnswer(reason));
         _session.Lost(_session.Id);
-    }
-
-    private bool AreCommandsLarge()
-    {
-        var bytes = 0L;
-        return _inOrder.Any(call => (bytes += call.BytesInDoubt) > LargeBytes);
     }
 
     private void HandleDue(PendingCall call, bool isCongested, TimeSpan now)
@@ -302,7 +265,7 @@ internal sealed partial class ClientCalls(
 
         // A node without a leader holds the request for this long. That is half the retry interval, so it has refused
         // one try before the next arrives.
-        var waitMs = Math.Min((call.Until - now).TotalMilliseconds, OverdueAt(now).TotalMilliseconds / 2);
+        var waitMs = Math.Min((call.Until - now).TotalMilliseconds, _pace.OverdueAt(now).TotalMilliseconds / 2);
         effects.Send(
             _node,
             new ClientCall(call.Number, call.Request, (int)waitMs)
@@ -318,16 +281,14 @@ internal sealed partial class ClientCalls(
 
     private void AwaitAnswer(PendingCall call, TimeSpan now)
     {
-        var again = now + OverdueAt(now);
+        var again = now + _pace.OverdueAt(now);
         WakeFor(call, call.MayBeSent && again < call.Until ? again : call.Until + Grace);
     }
-
-    private TimeSpan OverdueAt(TimeSpan now) => now < _hurryUntil ? settings.Overdue / Hurry : settings.Overdue;
 
     /// <summary>Sends the request again after a pause, if there is time left.</summary>
     private void TryAgain(PendingCall call, ClientAnswer answer, TimeSpan now)
     {
-        var next = now + (Pause * (1 << Math.Min(call.Refusals, 3)));
+        var next = now + RetryPace.PauseAfter(call.Refusals);
         if (answer is CommandAnswer.Unknown)
             call.MayBeApplied();
         else

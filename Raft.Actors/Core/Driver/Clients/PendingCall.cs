@@ -97,6 +97,19 @@ internal sealed class PendingCall
     /// <summary>Records that the outcome of a try is unknown.</summary>
     public void MayBeApplied() => _mayBeApplied = true;
 
+    /// <summary>What the last try's answer means for the caller, since an earlier try may have been applied.</summary>
+    public ClientAnswer ForAllTries(ClientAnswer answer) => answer switch
+    {
+        CommandAnswer.NoSession lost when IsInDoubt => new CommandAnswer.Unknown(lost.Reason),
+        CommandAnswer.Forgotten forgotten => new CommandAnswer.Unknown(forgotten.Reason),
+        CommandAnswer.Refused refused when Request is ClientRead => new ReadAnswer.Unavailable(refused.Reason),
+        CommandAnswer.Refused refused when IsInDoubt => new CommandAnswer.Unknown(refused.Reason),
+        RightsChanged when IsInDoubt && Request is IClientRequest<CommandAnswer> =>
+            new CommandAnswer.Unknown(RightsChanged.Reason),
+        CommandAnswer.NeedsUpgrade refused when IsInDoubt => new CommandAnswer.Unknown(refused.Reason),
+        _ => answer,
+    };
+
     /// <summary>
     /// The answer for the caller if there is no time for another try, or if another try does not help.
     /// </summary>

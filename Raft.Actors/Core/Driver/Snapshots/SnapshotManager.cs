@@ -23,7 +23,7 @@ internal sealed class SnapshotManager
     private readonly INodeEffects _effects;
     private readonly MachineRestorer _restorer;
     private readonly TurnObserver _observer;
-    private readonly IImageStore _images;
+    private readonly SnapshotWriter _writer;
     private readonly SnapshotInstaller _installer;
     private readonly ImageSender _sender;
     private readonly ChangeCommitter _changes;
@@ -43,7 +43,7 @@ internal sealed class SnapshotManager
         INodeState node, INodeThread thread, INodeEffects effects, IImageStore images, MachineRestorer restorer,
         TurnObserver observer, IArchiveStore? archive)
     {
-        (_node, _thread, _effects, _images, _restorer, _observer) = (node, thread, effects, images, restorer, observer);
+        (_node, _thread, _effects, _restorer, _observer) = (node, thread, effects, restorer, observer);
         (_numbers, _warnings) = (new ImageNumbers(thread, images), new DiskWarnings(node, thread));
         (Kept, _pace) = (new KeptSnapshots(node, effects, _numbers), new SnapshotPace(node));
         _space = new UnusedSpace(node, thread, Kept, _pace, _warnings);
@@ -51,6 +51,7 @@ internal sealed class SnapshotManager
         _installer = new SnapshotInstaller(thread, images, open, _numbers, _warnings);
         _changes = new ChangeCommitter(node, thread, Rest);
         Whole = new WholeImages(node, thread, () => Latest, _changes, images, _numbers, _warnings);
+        _writer = new SnapshotWriter(node, thread, images, _numbers, Kept, _changes);
         _sender = new ImageSender(node, thread, images, open, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
         Archive = new LogArchive(node, thread, archive, _warnings);
@@ -272,66 +273,21 @@ internal sealed class SnapshotManager
         _thread.Arm();
     }
 
-    /// <summary>
-    /// The node only captures its state; another thread writes the image while the node applies more commands. The
-    /// snapshot replaces the events that are durable now. Recovery applies later events after the snapshot.
-    /// </summary>
     private void Write()
     {
         _stage = SnapshotStage.Writing;
         _pace.Begin();
         Kept.MakeRoom();
-        var applied = _node.Applier;
-        var index = applied.AppliedIndex;
-        var term = Ledger.Log.TermAt(index)
-            ?? throw new InvariantViolation($"the log does not have entry {index}, which is applied");
-        var header = new SnapshotHeader(index, term, applied.ClockMs, Ledger.ConfigurationAt(index), 0, 0)
-        {
-            LastChange = _node.Abilities.LastChange(),
-        };
-        var (image, written) = (_changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
-        var taken = Kept.Describe(header, Ledger.TailAfter(index), _numbers.Next(), since);
-        var archive = Archive.Extend(index, StateBytes, _pace.Needed(Whole.Kept));
-        _thread.Background(
-            () =>
-            {
-                archive.Write();
-                written = ImageCheck.Write(_images, taken.Snapshot, image, _node.Machine);
-            },
-            failure =>
-            {
-                archive.Written();
-                return Written(taken, written, failure);
-            });
+        _writer.Write(index => Archive.Extend(index, StateBytes, _pace.Needed(Whole.Kept)), Written);
     }
 
-    private Signal? Written(
-        PositionedSnapshot taken, (long Length, uint Checksum, ReadOnlyMemory<byte> Small) image, Exception? failure)
+    private Signal? Written(PositionedSnapshot taken, Exception? failure)
     {
         var (snapshot, header) = (taken.Snapshot, taken.Snapshot.Snapshot);
         if (failure is UnrestorableStateException)
             _observer.CannotRestore(header.Index, failure.Message);
-        if (failure is IOException or UnauthorizedAccessException or UnrestorableStateException)
-        {
-            _numbers.Delete(snapshot.ImageNumber);
-            return NotSaved(header.Index, 0, failure);
-        }
-
         if (failure is not null)
-        {
-            if (DamagedFileException.In(failure) is { } damage)
-                _thread.DiscardState(damage.Message);
-            else
-                _thread.Stop($"the state machine's image cannot be written: {failure.Message}", failure);
-            return null;
-        }
-
-        if (!image.Small.IsEmpty)
-        {
-            _numbers.Free(snapshot.ImageNumber);
-            snapshot = snapshot with { ImageNumber = 0, Image = image.Small };
-        }
-
+            return NotSaved(header.Index, 0, failure);
         if (_install is not null)
         {
             _numbers.Delete(snapshot.ImageNumber);       // the leader's snapshot is newer
@@ -340,10 +296,7 @@ internal sealed class SnapshotManager
             return null;
         }
 
-        snapshot = snapshot with { Snapshot = header with { SizeBytes = image.Length, Checksum = image.Checksum } };
-        Save(
-            taken with { Snapshot = snapshot },
-            lost => lost is null ? Commit(snapshot) : NotSaved(header.Index, snapshot.ImageNumber, lost));
+        Save(taken, lost => lost is null ? Commit(snapshot) : NotSaved(header.Index, snapshot.ImageNumber, lost));
         return null;
     }
 

@@ -20,13 +20,14 @@ internal static class HistoryMutants
         new("takes the entries of another history", nameof(PeerGate), Judges, Passes("AppendEntries")),
         new("takes the snapshot of another history", nameof(PeerGate), Judges, Passes("InstallSnapshot")),
         new("follows the history of another epoch", nameof(PeerGate), "Ledger.IsOtherEpoch(received.Epoch)", "false"),
-        new("answers a refused read twice during a write", nameof(NodeDriver), "return isRead;", "return false;"),
+        new("answers a refused read twice during a write", nameof(WriteBypass), "return isRead;", "return false;"),
     ];
 
     private static IEnumerable<Mutant> ForSpecs =>
     [
         new("a snapshot loses the history", nameof(Ledger), "History = snapshot.History;", ""),
-        new("a command follows a history that is not committed", nameof(Leader), "Replica.History.IsFounding", "false"),
+        new("a command follows a history that is not committed", nameof(LogAppender),
+            "replica.History.IsFounding", "false"),
         new("keeps the first entry of another history", nameof(HistoryIdentity), "claim.Id != Id", "claim.Id == 0"),
         new("a majority creates a second identity of its history", nameof(HistoryIdentity),
             "isSilent ? null", "_followers.Count == 0 ? null"),

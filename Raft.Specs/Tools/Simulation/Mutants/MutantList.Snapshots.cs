@@ -27,7 +27,7 @@ internal static partial class MutantList
             "> Account.Allowance(MemoryShare.Log);", "< 0;") { Spec = nameof(MemoryPlanSpecs) },
         new("forgets the memory of pending commands", nameof(Requests), "Cost += cost;", "")
         { Spec = nameof(MemoryPlanSpecs) },
-        new("skips a snapshot that becomes due during a write", nameof(NodeDriver), "_snapshots.IsDueSoon || ", "")
+        new("skips a snapshot that becomes due during a write", nameof(WriteBypass), "snapshots.IsDueSoon || ", "")
         { Spec = nameof(CommitsDuringAWriteSpecs) },
         new("commits the batch that its journal still writes", nameof(Replication),
             "Math.Min(HeldByMajority, _durableIndex)", "HeldByMajority") { Spec = nameof(CommitsDuringAWriteSpecs) },

@@ -54,7 +54,7 @@ internal static class TypedMutants
 
     private static IEnumerable<Mutant> OfSuccessors => new Mutant[]
     {
-        new("appends commands during a conversion", nameof(Leader), " || Replica.HoldsCommands", ""),
+        new("appends commands during a conversion", nameof(LogAppender), " || replica.HoldsCommands", ""),
         new("commits an activation before its conversion", nameof(Replica), "index), i - 1);", "index), i);"),
         new("a leader that converts counts as up to date", nameof(Leader),
             "if (Log.TermAt(Replica.CommitIndex) != Ledger.Term)", "if (Replica.CommitIndex < 0)"),

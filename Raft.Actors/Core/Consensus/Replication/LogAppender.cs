@@ -1,0 +1,81 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Consensus;
+
+/// <summary>Turns a leader's proposals into entries of its log, and raises the feature level that they need.</summary>
+internal sealed class LogAppender(
+    Replica replica, ProposalQueue proposals, Replication replication, MembershipChange change,
+    LeadershipTransfer transfer, ClusterClock clock, TimeSpan electedAt)
+{
+    private Ledger Ledger => replica.Ledger;
+
+    /// <summary>
+    /// The time of the next batch. There is none during a transfer of leadership: the transferee would lack its entries
+    /// and lose the election. The waiting commands are refused when this leader steps down.
+    /// </summary>
+    public TimeSpan BatchAt =>
+        replica.History.IsFounding || replica.HoldsCommands ? TimeSpan.MaxValue
+        : transfer.IsInProgress ? TimeSpan.MaxValue : proposals.BatchAt;
+
+    /// <summary>The refusal to give if the log cannot be raised to a feature level now, or null if it can.</summary>
+    public CommandAnswer? Refuse(FeatureLevel level, TimeSpan now) => replica.Levels.Refuse(level, IsNew(now));
+
+    /// <summary>
+    /// Accepts a command if all members can apply it. If it needs a higher feature level than the log has, an entry
+    /// that raises the level is appended first. An older version stops at that entry, and so never misapplies the
+    /// command.
+    /// </summary>
+    public void OnPropose(Propose propose, Turn turn)
+    {
+        var isNew = IsNew(turn.Now);
+        var level = replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
+            .And(replica.Levels.IfKnown(new(0, replica.WantedLibraryLevel), isNew))
+            .And(new(propose.Level, propose.LibraryLevel)).And(replica.Levels.OfLog);
+        if (replica.Levels.Refuse(level.And(new(propose.TrialLevel, 0)), isNew) is { } refusal)
+            turn.Answer(propose.Ticket, refusal);
+        else if (replica.Levels.MustRaise(level) && !change.IsCommitted)
+            turn.Answer(propose.Ticket, new CommandAnswer.NotCommitted("the last configuration is not committed yet"));
+        else if (proposals.Add(propose, transfer.IsInProgress, turn) && replica.Levels.MustRaise(level))
+            AppendLevel(level, turn);
+    }
+
+    public void OnRaiseLevel(FeatureLevel level, Turn turn)
+    {
+        if (Refuse(level, turn.Now) is null && change.IsCommitted && !transfer.IsInProgress)
+            AppendLevel(level.And(Ledger.Configuration.Levels), turn);
+    }
+
+    /// <summary>Appends and sends the waiting commands if their batch is due. Returns whether it was.</summary>
+    public bool AppendBatch(Turn turn)
+    {
+        if (turn.Now < BatchAt
+            || proposals.TakeBatch(Ledger.Log.LastIndex + 1, Ledger.Term, clock.Ms(turn.Now), turn.Now)
+                is not { } batch)
+            return false;
+        var (ready, needed) = replica.Rehearse?.Invoke(batch) ?? (batch, default);
+        if (ready.Count > 0)
+            Append(ready, turn);
+        turn.IsWritingBatch = ready.Count == batch.Count;
+        replication.SendEntries(turn);
+        foreach (var again in proposals.TakeBack(batch, ready.Count, needed))
+            OnPropose(again, turn);
+        return true;
+    }
+
+    /// <summary>Writes the whole batch as one event. A leader appends entries and never deletes them (§5.3).</summary>
+    public void Append(IReadOnlyList<LogEntry> batch, Turn turn)
+    {
+        turn.Record(new EntriesAppended(Ledger.Log.LastIndex, batch));
+        proposals.Appended(Ledger.Log.LastIndex, turn.Now);
+    }
+
+    private void AppendLevel(FeatureLevel level, Turn turn)
+    {
+        var raised = Ledger.Configuration.At(replica.Levels.WithClass(level));
+        Append([clock.NewEntry(FeatureLevels.KindFor(level), turn.Now, raised)], turn);
+        turn.Note(new Decision.LevelRaised(Ledger.Log.LastIndex, level));
+        replication.SendEntries(turn);
+    }
+
+    private bool IsNew(TimeSpan now) => now - electedAt < replica.Settings.ElectionTimeoutMax;
+}
