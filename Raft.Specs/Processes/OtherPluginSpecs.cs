@@ -1,7 +1,7 @@
-using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Protocol;
-using Raft.Specs.Embedding;
+using Raft.Specs.Library.Groups;
+using static Raft.Specs.Library.Groups.GroupHosts;
 
 namespace Raft.Specs.Processes;
 
@@ -10,12 +10,12 @@ namespace Raft.Specs.Processes;
 public sealed class OtherPluginSpecs
 {
     // An image of this size is stored in several parts.
-    private static readonly string Large = new('x', 600 * 1024);
+    private const int Large = 600 * 1024;
 
     [Fact]
     public async Task A_group_keeps_and_deletes_its_data_in_the_SQL_plug_ins_of_Akka()
     {
-        await using var group = new LoopbackGroup(folder => ConfigurationFactory.ParseString($$"""
+        await using var hosts = new GroupHosts(3, folder => $$"""
             raft {
               journal-plugin = "akka.persistence.journal.sql"
               snapshot-plugin = "akka.persistence.snapshot-store.sql"
@@ -25,24 +25,28 @@ public sealed class OtherPluginSpecs
               journal.sql { connection-string = "Data Source={{folder}}-events.db", provider-name = "SQLite.MS" }
               snapshot-store.sql { connection-string = "Data Source={{folder}}-images.db", provider-name = "SQLite.MS" }
             }
-            """));
-        Assert.Equal(Large, await group.Write(0, Large));
-        for (var node = 0; node < LoopbackGroup.Size; node++)
-            Assert.IsType<CommandAnswer.Committed>(
-                await group[node].Client.Order(TakeSnapshot.Instance, LoopbackGroup.MaxWait));
+            """);
+        var group = hosts.Start("kv", Ballast.Create);
+        await Write(group[0].Client, Large);
+        foreach (var node in group)
+        {
+            Assert.Equal(Large, await Read(node.Client));
+            Assert.IsType<CommandAnswer.Committed>(await node.Client.Order(TakeSnapshot.Instance, MaxWait));
+        }
 
-        for (var node = 0; node < LoopbackGroup.Size; node++)
-            await group.Restart(node);
+        await Task.WhenAll(group.Select(node => node.Stop())).WaitAsync(MaxWait);
+        group = hosts.Start("kv", Ballast.Create);
 
-        Assert.Equal(Large, await group.Read(0));
-        Assert.Equal("after the restart", await group.Write(1, "after the restart"));
+        Assert.Equal(Large, await Read(group[0].Client));
+        await Write(group[1].Client, 7);
+        Assert.Equal(7, await Read(group[2].Client));
 
         var groups = RaftGroups.Get(group[2].System);
         await group[2].Stop();
-        await group[0].Client.Members.Remove(group[2].Settings.Node, LoopbackGroup.MaxWait);
-        Assert.True(await groups.Delete("kv", LoopbackGroup.MaxWait));
-        await group.Restart(2);
-        var refused = await Record.ExceptionAsync(() => group[2].Stopped.WaitAsync(LoopbackGroup.MaxWait));
+        await group[0].Client.Members.Remove(group[2].Settings.Node, MaxWait);
+        Assert.True(await groups.Delete("kv", MaxWait));
+        group[2] = groups.Start("kv", Ballast.Create);
+        var refused = await Record.ExceptionAsync(() => group[2].Stopped.WaitAsync(MaxWait));
         Assert.Equal(ReplicaDeleted.Reason, refused?.Message);
     }
 }

@@ -18,7 +18,7 @@ namespace Raft.Specs.Embedding;
 /// <summary>The settings of hosted groups: complete, strict, and each group's own.</summary>
 public sealed class SectionSpecs : IDisposable
 {
-    private static readonly TimeSpan MaxWait = LoopbackGroup.MaxWait;
+    private static readonly TimeSpan MaxWait = Library.Groups.GroupHosts.MaxWait;
 
     private readonly TempFolder _folder = TempFolder.Create("section");
     private readonly int _port = FreePort.Next();

@@ -1,9 +1,8 @@
-using Akka.Actor;
-using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.Library.Groups;
 
 namespace Raft.Specs.Embedding;
 
@@ -44,16 +43,9 @@ public sealed class ShardsSpecs
     [Fact]
     public async Task Each_key_is_in_one_group()
     {
-        var folder = TempFolder.Create("shards");
-        var config = ConfigurationFactory.ParseString($$"""
-            akka.loglevel = OFF
-            raft { node = a, members { a = "127.0.0.1:9101" } }
-            raft.journal.connection-string = "Data Source={{folder}}/journal.db"
-            raft.snapshots.connection-string = "Data Source={{folder}}/snapshots.db"
-            """).WithFallback(RaftSettings.DefaultConfig());
-        var system = ActorSystem.Create("shards", config);
-        var groups = RaftGroups.For(system).StartShards(
-            "orders", 3, RaftSettings.Create(config.GetConfig("raft")), () => new KeyValueMachine());
+        await using var hosts = new GroupHosts();
+        var settings = RaftSettings.Create(hosts.Systems[0].Settings.Config.GetConfig("raft"));
+        var groups = hosts[0].StartShards("orders", 3, settings, () => new KeyValueMachine());
         var client = new ShardedClient([.. groups.Select(group => group.Client)]);
 
         string[] keys = ["ana", "bob", "eve", "joe"];
@@ -68,10 +60,6 @@ public sealed class ShardsSpecs
                 await new KeyValueStore(shard).Get(key, new Freshness(ReadConsistency.Linearizable), MaxWait)));
             Assert.Single(found, answer => answer is KeyValueReply.Found);
         }
-
-        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
-        folder.Dispose();
     }
 
     private static IEnumerable<Member> Members(params int[] priorities) =>

@@ -3,12 +3,9 @@ using Akka.Cluster;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
-using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Host;
-using Raft.Specs.Library.Node;
-using Raft.Specs.Processes;
-using static Raft.Specs.Embedding.LoopbackGroup;
+using Raft.Specs.Library.Groups;
+using static Raft.Specs.Library.Groups.GroupHosts;
 
 namespace Raft.Specs.Embedding;
 
@@ -19,9 +16,10 @@ public sealed class FollowingClientSpecs
     [Fact]
     public async Task A_client_keeps_its_session_when_the_only_node_that_it_was_given_is_removed()
     {
-        await using var group = new LoopbackGroup();
-        using var system = ActorSystem.Create("client", Remoting("remote", 0));
-        var client = RaftClient.Connect(system, "kv", group.AddressOf(0));
+        await using var hosts = new GroupHosts(3);
+        var group = hosts.Start("kv", Ballast.Create);
+        using var system = ActorSystem.Create("client", Remoting);
+        var client = RaftClient.Connect(system, "kv", hosts.AddressOf(0));
         await Write(client);
         var first = (await client.Status(MaxWait)).Node;
 
@@ -40,15 +38,16 @@ public sealed class FollowingClientSpecs
     [Fact]
     public async Task A_client_does_not_move_to_another_group_while_its_own_is_down()
     {
-        await using var own = new LoopbackGroup();
-        await using var other = new LoopbackGroup();
-        await Task.WhenAll(Write(own[0].Client), Write(other[0].Client));
-        using var system = ActorSystem.Create("client", Remoting("remote", 0));
+        await using var own = new GroupHosts(3);
+        await using var other = new GroupHosts(3);
+        var (ours, theirs) = (own.Start("kv", Ballast.Create), other.Start("kv", Ballast.Create));
+        await Task.WhenAll(Write(ours[0].Client), Write(theirs[0].Client));
+        using var system = ActorSystem.Create("client", Remoting);
         using var client = RaftClient.Connect(system, "kv", own.AddressOf(0), other.AddressOf(0));
         await Write(client);
         // On a busy machine the second address can be the first that responds.
         var history = (await client.Status(MaxWait)).History;
-        var chosen = history == (await own[0].Client.Status(MaxWait)).History ? own : other;
+        var chosen = history == (await ours[0].Client.Status(MaxWait)).History ? ours : theirs;
 
         await Task.WhenAll(Enumerable.Range(0, 3).Select(node => chosen[node].Stop()));
 
@@ -59,28 +58,21 @@ public sealed class FollowingClientSpecs
     [Fact]
     public async Task A_client_finds_a_node_that_starts_later_by_its_address_or_its_role()
     {
-        var (folder, port) = (TempFolder.Create("client"), FreePort.Next());
-        var system = ActorSystem.Create("shop", Remoting("cluster", port)
-            .WithFallback(EmbeddedNode.Configure(folder.Path, 0, [port]))
-            .WithFallback(RaftSettings.DefaultConfig()));
+        await using var hosts = new GroupHosts(hocon: "akka { actor.provider = cluster, cluster.roles = [raft] }");
+        var system = hosts.Systems[0];
         var cluster = Cluster.Get(system);
         using var byAddress = RaftClient.Connect(system, "kv", cluster.SelfAddress);
         using var byRole = RaftClient.ConnectToRole(system, "kv");
 
         cluster.Join(cluster.SelfAddress);
-        var group = RaftGroups.Get(system).Start("kv", () => new KeyValueMachine());
+        var group = RaftGroups.Get(system).Start("kv", Ballast.Create);
         group.Client.Dispose();
 
         await Task.WhenAll(Write(byAddress), Write(byRole), Write(group.Client));
-        await system.Terminate();
-        folder.Dispose();
     }
 
-    private static Config Remoting(string provider, int port) => ConfigurationFactory.ParseString($$"""
-        akka { loglevel = OFF, actor.provider = {{provider}}, cluster.roles = [raft] }
-        akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
+    private static Config Remoting => ConfigurationFactory.ParseString("""
+        akka { loglevel = OFF, actor.provider = remote }
+        akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         """);
-
-    private static async Task Write(RaftClient client) =>
-        Assert.IsType<CommandAnswer.Committed>(await client.Execute(KeyValues.Put("x", "1"), MaxWait));
 }

@@ -1,11 +1,11 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.TestKit.Xunit2;
-using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
+using Raft.Specs.Library.Groups;
 
 namespace Raft.Specs.Library.Node;
 
@@ -65,17 +65,10 @@ public sealed class RemoteClientSpecs() : TestKit(Remoting)
     [Fact]
     public async Task A_node_answers_each_of_many_requests_from_another_system()
     {
-        var folder = TempFolder.Create("client");
-        var config = ConfigurationFactory.ParseString($$"""
-            raft.journal.connection-string = "Data Source={{folder}}/journal.db"
-            raft.snapshots.connection-string = "Data Source={{folder}}/snapshots.db"
-            raft { node = a, members { a = "127.0.0.1:1" } }
-            """).WithFallback(Remoting).WithFallback(RaftSettings.DefaultConfig());
-        var there = ActorSystem.Create("node", config);
+        await using var there = new GroupHosts();
         using var here = ActorSystem.Create("client", Remoting);
-        RaftGroups.For(there).Start("kv", RaftSettings.Create(config.GetConfig("raft")), () => new KeyValueMachine());
-        var store = new KeyValueStore(
-            RaftClient.Connect(here, "kv", ((ExtendedActorSystem)there).Provider.DefaultAddress));
+        there.Start("kv", () => new KeyValueMachine());
+        var store = new KeyValueStore(RaftClient.Connect(here, "kv", there.AddressOf(0)));
 
         var writes = await Task.WhenAll(Enumerable.Range(0, 500).Select(
             i => store.Put($"key-{i}", new byte[i], null, null, MaxWait)));
@@ -86,7 +79,5 @@ public sealed class RemoteClientSpecs() : TestKit(Remoting)
         Assert.Equal(
             Enumerable.Range(0, 500),
             reads.Select(reply => Assert.IsType<KeyValueReply.Found>(reply).Item.Value.Length));
-        await CoordinatedShutdown.Get(there).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        folder.Dispose();
     }
 }

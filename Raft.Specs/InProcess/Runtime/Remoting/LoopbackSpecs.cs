@@ -1,6 +1,8 @@
 using Akka.Configuration;
 using Akka.Remote;
 using Raft.Actors;
+using Raft.Specs.Library.Groups;
+using static Raft.Specs.Library.Groups.GroupHosts;
 
 namespace Raft.Specs.Embedding;
 
@@ -13,15 +15,18 @@ public sealed class LoopbackSpecs
     [Fact]
     public async Task Nodes_that_start_again_in_their_actor_systems_are_found_by_their_peers()
     {
-        await using var group = new LoopbackGroup();
-        Assert.Equal("first", await group.Write(0, "first"));
+        await using var hosts = new GroupHosts(3);
+        var group = hosts.Start("ballast", Ballast.Create);
+        await Write(group[0].Client);
 
-        for (var node = 0; node < LoopbackGroup.Size; node++)
+        for (var node = 0; node < group.Length; node++)
         {
-            await group.Restart(node);
+            await group[node].Stop().WaitAsync(MaxWait);
+            group[node] = hosts[node].Start("ballast", Ballast.Create);
 
             Assert.NotNull(await group[node].Leadership.GetLeader(Soon));
-            Assert.Equal($"{node}", await group.Write(node, $"{node}").WaitAsync(Soon));
+            await Write(group[node].Client, 10 + node).WaitAsync(Soon);
+            Assert.Equal(10 + node, await Read(group[(node + 1) % group.Length].Client).WaitAsync(Soon));
         }
     }
 
@@ -29,12 +34,15 @@ public sealed class LoopbackSpecs
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Nodes_replace_connections_that_became_silent()
     {
-        await using var group = new LoopbackGroup();
-        Assert.Equal("first", await group.Write(0, "first"));
+        await using var hosts = new GroupHosts(3, _ => "", hasRelays: true);
+        var group = hosts.Start("ballast", Ballast.Create);
+        await Write(group[0].Client, 1);
+        Assert.Equal(1, await Read(group[1].Client));
 
-        group.SilenceConnections();
+        hosts.SilenceConnections();
 
-        Assert.Equal("second", await group.Write(0, "second").WaitAsync(Soon));
+        await Write(group[0].Client, 2).WaitAsync(Soon);
+        Assert.Equal(2, await Read(group[1].Client).WaitAsync(Soon));
     }
 
     /// <summary>An old client loses answers if the connection to it is closed between two heartbeats.</summary>

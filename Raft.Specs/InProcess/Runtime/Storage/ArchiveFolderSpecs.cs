@@ -3,13 +3,11 @@ using Raft.Actors.Protocol;
 namespace Raft.Specs.Library.Storage;
 
 /// <summary>The archive of the log in real files, with the default settings.</summary>
-public sealed class ArchiveFolderSpecs : IAsyncLifetime
+public sealed class ArchiveFolderSpecs : IDisposable
 {
     private readonly DiskGroup _group = new();
 
-    public Task InitializeAsync() => _group.InitializeAsync();
-
-    public Task DisposeAsync() => _group.DisposeAsync();
+    public void Dispose() => _group.Dispose();
 
     [Fact]
     public async Task After_snapshots_and_a_restart_of_the_others_a_follower_gets_entries_and_no_snapshot()

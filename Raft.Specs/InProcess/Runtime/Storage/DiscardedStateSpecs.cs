@@ -6,14 +6,16 @@ using Raft.Actors.Storage;
 namespace Raft.Specs.Library.Storage;
 
 /// <summary>What the files of a node keep about a state that is taken for wrong.</summary>
-public sealed class DiscardedStateSpecs : IAsyncLifetime
+public sealed class DiscardedStateSpecs : IAsyncLifetime, IDisposable
 {
     private readonly DiskGroup _group = new();
     private readonly DiskNode _node = new();
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_group.DisposeAsync(), _node.DisposeAsync());
+    public Task DisposeAsync() => _node.DisposeAsync();
+
+    public void Dispose() => _group.Dispose();
 
     [Theory]
     [InlineData("256MiB", 10, 0)]               // only a log

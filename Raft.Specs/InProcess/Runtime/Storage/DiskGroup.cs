@@ -5,6 +5,7 @@ using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Specs.Library.Groups;
 
 namespace Raft.Specs.Library.Storage;
 
@@ -12,9 +13,14 @@ namespace Raft.Specs.Library.Storage;
 /// Three nodes of the key-value store with real files, in one process and in real time. Each has an actor system of its
 /// own, and their messages need no network.
 /// </summary>
-internal sealed class DiskGroup : IPeers, IAsyncLifetime
+internal sealed class DiskGroup : IPeers, IDisposable
 {
-    private readonly TempFolder _folder = TempFolder.Create("storage");
+    private readonly GroupHosts _hosts = new(voters: 0, others: 3, hocon: """
+        akka.actor.provider = local
+        raft.members { n1 = "localhost:1", n2 = "localhost:2", n3 = "localhost:3" }
+        raft { heartbeat-interval = 20ms, snapshot.retain-entries = 0, election-timeout { min = 200ms, max = 400ms } }
+        """);
+
     private readonly ConcurrentDictionary<NodeId, RaftGroup> _nodes = new();
 
     /// <summary>HOCON for the section <c>raft</c> of the nodes that start from now on.</summary>
@@ -24,7 +30,7 @@ internal sealed class DiskGroup : IPeers, IAsyncLifetime
     public RaftGroup this[int node] => _nodes[IdOf(node)];
 
     /// <summary>The data folder of a node.</summary>
-    public string FolderOf(int node) => Directory.CreateDirectory(Path.Combine(_folder, $"n{node}")).FullName;
+    public string FolderOf(int node) => _hosts.FolderOf(node - 1).FullName;
 
     /// <summary>The files of a node whose names match.</summary>
     public string[] Files(int node, string pattern = "*") =>
@@ -34,21 +40,10 @@ internal sealed class DiskGroup : IPeers, IAsyncLifetime
     {
         foreach (var node in nodes)
         {
-            var config = ConfigurationFactory.ParseString($$"""
-                akka { loglevel = OFF, stdout-loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
-                raft {
-                  node = n{{node}}
-                  members { n1 = "localhost:1", n2 = "localhost:2", n3 = "localhost:3" }
-                  heartbeat-interval = 20ms
-                  election-timeout { min = 200ms, max = 400ms }
-                  snapshot.retain-entries = 0
-                  journal.connection-string = "Data Source={{FolderOf(node).WithSlashes()}}/journal.db"
-                  snapshots.connection-string = "Data Source={{FolderOf(node).WithSlashes()}}/snapshots.db"
-                  {{Settings}}
-                }
-                """).WithFallback(RaftSettings.DefaultConfig());
-            _nodes[IdOf(node)] = RaftGroups.For(ActorSystem.Create("disk", config)).Start(
-                "disk", RaftSettings.Create(config.GetConfig("raft")), () => new KeyValueMachine(),
+            var config = ConfigurationFactory.ParseString($"node = {IdOf(node)}\n{Settings}")
+                .WithFallback(_hosts.Systems[node - 1].Settings.Config.GetConfig("raft"));
+            _nodes[IdOf(node)] = _hosts[node - 1].Start(
+                "disk", RaftSettings.Create(config), () => new KeyValueMachine(),
                 setup => setup with { Peers = this });
         }
     }
@@ -58,8 +53,8 @@ internal sealed class DiskGroup : IPeers, IAsyncLifetime
     {
         foreach (var node in nodes)
         {
-            if (_nodes.TryRemove(IdOf(node), out var group))
-                await group.System.Terminate().WaitAsync(DiskNode.MaxWait);
+            if (_nodes.TryRemove(IdOf(node), out _))
+                await _hosts.Restart(node - 1).WaitAsync(DiskNode.MaxWait);
         }
     }
 
@@ -99,13 +94,7 @@ internal sealed class DiskGroup : IPeers, IAsyncLifetime
 
     public NodeId? At(Address address) => null;
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        await Stop(1, 2, 3);
-        _folder.Dispose();
-    }
+    public void Dispose() => _hosts.Dispose();
 
     private static NodeId IdOf(int node) => new($"n{node}");
 }

@@ -6,7 +6,7 @@ namespace Raft.Specs.Library.Storage;
 /// <summary>
 /// One bit is flipped at random places in all files of a stopped node, one at a time. RAFT_FLIPS is their number.
 /// </summary>
-public sealed class FlippedBitSpecs(Xunit.Abstractions.ITestOutputHelper output) : IAsyncLifetime
+public sealed class FlippedBitSpecs(Xunit.Abstractions.ITestOutputHelper output) : IDisposable
 {
     private const int Keys = 400, Damaged = 3;
 
@@ -17,9 +17,7 @@ public sealed class FlippedBitSpecs(Xunit.Abstractions.ITestOutputHelper output)
     private readonly Dictionary<string, string> _written = [];
     private readonly List<string> _inSnapshot = [];
 
-    public Task InitializeAsync() => _group.InitializeAsync();
-
-    public Task DisposeAsync() => _group.DisposeAsync();
+    public void Dispose() => _group.Dispose();
 
     [Theory]
     [Trait(SpecRun.Trait, SpecRun.All)]

@@ -5,15 +5,13 @@ using Raft.Actors.Protocol;
 namespace Raft.Specs.Library.Storage;
 
 /// <summary>A node with real files repairs damage without a command.</summary>
-public sealed class RepairedGroupSpecs : IAsyncLifetime
+public sealed class RepairedGroupSpecs : IDisposable
 {
     private const string Needle = "a-text-that-stands-in-the-file-as-it-is";
 
     private readonly DiskGroup _group = new();
 
-    public Task InitializeAsync() => _group.InitializeAsync();
-
-    public Task DisposeAsync() => _group.DisposeAsync();
+    public void Dispose() => _group.Dispose();
 
     [Fact]
     public async Task A_node_with_a_damaged_image_moves_it_aside_and_is_needed_for_the_next_majority()

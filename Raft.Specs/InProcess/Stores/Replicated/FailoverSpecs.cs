@@ -1,40 +1,30 @@
 using Akka.Actor;
-using Akka.Configuration;
-using Microsoft.Data.Sqlite;
 using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
-using Raft.Specs.Host;
+using Raft.Specs.Library.Groups;
 
 namespace Raft.Specs.Library.Replicated;
 
 /// <summary>
-/// Three actor systems share data over Akka.Remote, with the configuration from the README, and one of them stops.
+/// Three actor systems share data over Akka.Remote, and one of them stops.
 /// Elections and sockets need real time. Each wait ends when its condition holds, and <see cref="SharedGroup.MaxWait"/>
 /// limits it.
 /// </summary>
-public sealed class FailoverSpecs : IAsyncLifetime
+public sealed class FailoverSpecs : IDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
-    private readonly TempFolder _folder = TempFolder.Create("failover");
+    private readonly GroupHosts _hosts = new(3);
     private readonly List<Member> _members = [];
 
-    public Task InitializeAsync()
+    public FailoverSpecs()
     {
-        var ports = Enumerable.Range(0, 3).Select(_ => FreePort.Next()).ToList();
-        var names = string.Join(", ", ports.Select((port, i) => $"n{i + 1} = \"127.0.0.1:{port}\""));
-        for (var i = 0; i < ports.Count; i++)
-            _members.Add(Start($"n{i + 1}", ports[i], names));
-        return Task.CompletedTask;
+        _members.AddRange(_hosts.Start("shared", () => new ContainerMachine()).Select(group => new Member(
+            group.Settings.Node, group.System, group, new ReplicatedContainers(group.Client, SharedGroup.MaxWait))));
     }
 
-    public async Task DisposeAsync()
-    {
-        await Task.WhenAll(_members.Select(member => member.System.Terminate()));
-        SqliteConnection.ClearAllPools();
-        _folder.Dispose();
-    }
+    public void Dispose() => _hosts.Dispose();
 
     [Fact]
     public async Task A_lock_outlives_the_leader_and_who_has_it_next_has_a_higher_token()
@@ -74,33 +64,6 @@ public sealed class FailoverSpecs : IAsyncLifetime
         var leader = _members.Single(member => member.Name == name);
         var others = _members.Where(member => member != leader).ToList();
         return (leader, others[0], others[1]);
-    }
-
-    private Member Start(string name, int port, string members)
-    {
-        var config = ConfigurationFactory.ParseString(
-            $$"""
-            akka {
-              loglevel = OFF
-              stdout-loglevel = OFF
-              actor.provider = remote
-              remote.dot-netty.tcp {
-                hostname = "127.0.0.1", port = {{port}}
-                maximum-frame-size = 4MiB, send-buffer-size = 4MiB, receive-buffer-size = 4MiB
-              }
-            }
-            raft {
-              node = {{name}}
-              members { {{members}} }
-              journal.connection-string = "Data Source={{_folder}}/{{name}}-journal.db"
-              snapshots.connection-string = "Data Source={{_folder}}/{{name}}-snapshots.db"
-            }
-            """).WithFallback(RaftSettings.DefaultConfig());
-        var system = ActorSystem.Create("shop", config);
-        var group = RaftGroups.For(system).Start(
-            "shared", RaftSettings.Create(config.GetConfig("raft")), () => new ContainerMachine());
-        return new Member(
-            new NodeId(name), system, group, new ReplicatedContainers(group.Client, SharedGroup.MaxWait));
     }
 
     private sealed record Member(NodeId Name, ActorSystem System, RaftGroup Group, ReplicatedContainers Shared);

@@ -6,7 +6,7 @@ namespace Raft.Specs.Library.Replicated;
 /// <summary>Events and waits for leadership.</summary>
 public sealed class LeadershipSpecs(SharedGroup shared) : IClassFixture<SharedGroup>
 {
-    private static readonly NodeId Me = new("a");
+    private static readonly NodeId Me = new("h0");
 
     [Fact]
     public async Task Hooks_are_called_each_time_the_node_becomes_leader_or_steps_down()
@@ -37,7 +37,7 @@ public sealed class LeadershipSpecs(SharedGroup shared) : IClassFixture<SharedGr
 
         shared.Group.StepDown();
 
-        Assert.Equal(["none", "a"], [Next(known), Next(known)]);
+        Assert.Equal(["none", "h0"], [Next(known), Next(known)]);
     }
 
     [Fact]

@@ -1,39 +1,25 @@
 using Akka.Actor;
-using Akka.Configuration;
-using Microsoft.Data.Sqlite;
 using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
+using Raft.Specs.Library.Groups;
 
 namespace Raft.Specs.Library.Replicated;
 
 /// <summary>A group of one node that replicates containers, with its own disk. All specs of a class share it.</summary>
 public sealed class SharedGroup : IDisposable
 {
-    // The election of a single node takes a few hundred milliseconds. The rest is for a busy machine.
-    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan MaxWait = GroupHosts.MaxWait;
 
-    private readonly TempFolder _folder = TempFolder.Create("containers");
+    private readonly GroupHosts _hosts = new(hocon: "akka.actor.provider = local");
 
     public SharedGroup()
     {
-        var config = ConfigurationFactory.ParseString(
-            $$"""
-            akka.loglevel = OFF
-            raft {
-              node = a
-              members { a = "127.0.0.1:9101" }
-              journal.connection-string = "Data Source={{_folder}}/journal.db"
-              snapshots.connection-string = "Data Source={{_folder}}/snapshots.db"
-            }
-            """).WithFallback(RaftSettings.DefaultConfig());
-        System = ActorSystem.Create("shared", config);
-        Group = RaftGroups.For(System).Start(
-            "shared", RaftSettings.Create(config.GetConfig("raft")), () => new ContainerMachine());
+        Group = _hosts[0].Start("shared", () => new ContainerMachine());
         Containers = new ReplicatedContainers(Group.Client, MaxWait);
     }
 
-    public ActorSystem System { get; }
+    public ActorSystem System => Group.System;
 
     public RaftGroup Group { get; }
 
@@ -48,10 +34,5 @@ public sealed class SharedGroup : IDisposable
     public async Task<LogEntry> LastCommand() =>
         (await CommandsAfter(Math.Max(0, await LogLength() - 100)))[^1];
 
-    public void Dispose()
-    {
-        CoordinatedShutdown.Get(System).Run(CoordinatedShutdown.ClrExitReason.Instance).Wait(MaxWait);
-        SqliteConnection.ClearAllPools();
-        _folder.Dispose();
-    }
+    public void Dispose() => _hosts.Dispose();
 }

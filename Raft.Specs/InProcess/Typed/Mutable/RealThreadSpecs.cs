@@ -14,7 +14,7 @@ public sealed class RealThreadSpecs : IDisposable
 {
     private const string Secret = "raft.secret.text = 0123456789abcdef";
 
-    private static readonly TimeSpan MaxWait = LoopbackGroup.MaxWait;
+    private static readonly TimeSpan MaxWait = Library.Groups.GroupHosts.MaxWait;
 
     private readonly List<ActorSystem> _systems = [];
 
