@@ -59,10 +59,12 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
             .Distinct().Where(name => name != Group),
     ];
 
+    /// <summary>What its folder has, or may have, under its own name. This changes nothing.</summary>
+    public List<StoredNode> Own() => Stored().FindAll(one =>
+        one.Kind == StoredKind.Unreadable || (one.Misplaced is null && one.Id == StoredNode.IdOf(Group, Raft.Node)));
+
     /// <summary>Whether its folder has its data. This changes nothing.</summary>
-    public bool HasData() =>
-        Stored().Exists(one =>
-            one is { Kind: StoredKind.Data, Misplaced: null } && one.Id == StoredNode.IdOf(Group, Raft.Node));
+    public bool HasData() => Own().Exists(one => one.Kind == StoredKind.Data);
 
     /// <summary>Why a node of the store would found no cluster if it started now, or null.</summary>
     public string? Doubt() => Raft.IgnoresOtherData || HasData()

@@ -61,11 +61,10 @@ internal sealed record NewMembers(IReadOnlyList<Member> Members, int AwaitedVote
     /// The same members for a group. If it is a shard, they prefer the leader that its founding would prefer. Otherwise
     /// the restored node would keep the lead of all shards.
     /// </summary>
-    /// <param name="group">The group's name.</param>
+    /// <param name="shard">The place that its name gives it, with the stored number of shards or 0; or null.</param>
     /// <param name="before">The members of its data. In an older backup, only their priorities show a shard.</param>
-    /// <param name="shards">The number of shards that is stored with the data, or 0.</param>
-    public NewMembers Spread(string group, ClusterConfiguration before, int shards) =>
-        ShardPlace.Of(group) is { } shard && (shards > 0 || HasPreferredLeader(before))
+    public NewMembers Spread(ShardPlace? shard, ClusterConfiguration before) =>
+        shard is not null && (shard.Count > 0 || HasPreferredLeader(before))
         && MemberRules.FindProblem(Members) is null && Members.DistinctBy(one => one.Node).Count() == Members.Count
             ? this with { Members = [.. ClusterConfiguration.Of(Members).PreferLeader(shard.Index).Members.Values] }
             : this;

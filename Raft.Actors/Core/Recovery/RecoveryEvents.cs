@@ -6,7 +6,7 @@ namespace Raft.Actors.Offline;
 /// <summary>The events that the offline tools write to the journal of a stopped node.</summary>
 internal static class RecoveryEvents
 {
-    private static readonly FeatureLevel Restarts = new(0, FeatureLevel.Restarts), Jumps = new(0, FeatureLevel.Jumps);
+    private static readonly FeatureLevel Restarts = new(0, FeatureLevel.Restarts);
 
     /// <summary>
     /// Creates the events that make one survivor the only voter of the cluster: a new term, so that messages from the
@@ -80,58 +80,4 @@ internal static class RecoveryEvents
                 $"entry {index} is not a command but a {log[index].Kind}: check the index. An entry that this node "
                 + "already skips is a NoOp");
     }
-
-    /// <summary>
-    /// Creates the snapshot that a node starts with when a backup is restored: in a new epoch, which is the same on all
-    /// nodes, and without the vote and the log of the node that made the backup.
-    /// </summary>
-    /// <remarks>
-    /// Several nodes may be restored from one backup, each at its own time, and must still form one cluster. So only
-    /// two things have the time: the term, in which a difference does no harm, and the jump of the positions, of which
-    /// the first committed one counts.
-    /// </remarks>
-    /// <param name="backup">The backup's record.</param>
-    /// <param name="disk">The new disk, without members.</param>
-    /// <param name="next">The members of the new cluster.</param>
-    /// <param name="now">The time of day.</param>
-    /// <param name="label">A time that the operator gives all nodes of this restore, or null.</param>
-    /// <param name="numbering">Chooses the first position.</param>
-    /// <exception cref="InvalidDataException">The node could not start with the result.</exception>
-    public static LedgerSnapshot Restore(
-        LedgerSnapshot backup, NodeBootstrapped disk, NewMembers next, DateTimeOffset now, DateTimeOffset? label = null,
-        Numbering numbering = default)
-    {
-        var (header, saved, members) = (backup.Snapshot, backup.Snapshot.Configuration, next.Members);
-        if (MemberRules.FindProblem(members) is { } problem)
-            throw new InvalidDataException(problem);
-        if (members.All(member => member.Node != disk.Node))
-            throw new InvalidDataException(
-                $"{disk.Node} could not start, because it is not one of the new members, "
-                + $"{string.Join(", ", members.Select(member => member.Node))}: set raft.node to its name");
-        if (saved.LibraryLevel > FeatureLevel.KnownLibrary)
-            throw new InvalidDataException("the backup is of a newer version of RaftAkka: restore it with that one");
-        // A member without the operator's least position must not lead the one that has it.
-        var mark = (header.Index << 32) ^ header.Checksum ^ SecondsOf(label ?? PositionBase.FirstDay) ^ numbering.Least
-            ^ (long)FieldHash.Sum(members, member => FieldHash.Empty.And(member.Node.Value).Value);
-        var configuration = ClusterConfiguration
-            .Of(members.Select(one => one with { Incarnation = 0, Levels = default }))
-            .In(ClusterConfiguration.EpochAfter(saved.Epoch, mark))
-            .At(saved.Levels.And(next.AwaitedVoters > 0 ? Restarts : default).And(IsUpgraded(saved) ? Jumps : default))
-            .From(saved.Base, next.AwaitedVoters);
-        var jump = numbering.First(configuration, header.Index, now);
-        configuration = configuration.From(saved.Base with { Jump = jump }, next.AwaitedVoters);
-        disk = disk with { Configuration = configuration, StartIndex = header.Index, FirstPosition = jump };
-        return new LedgerSnapshot(
-            disk, Math.Max(backup.Term, SecondsOf(now)), VotedFor: null, header with { Configuration = configuration },
-            Tail: [], backup.Image);
-    }
-
-    /// <summary>
-    /// Whether all members of a backup had a version that jumps whenever it leads first. Then the restored log keeps
-    /// earlier versions out. Otherwise they must be able to start: the application may be older than this tool.
-    /// </summary>
-    private static bool IsUpgraded(ClusterConfiguration saved) =>
-        !saved.Members.IsEmpty && saved.Members.Values.All(member => member.Levels.Covers(Jumps));
-
-    private static long SecondsOf(DateTimeOffset time) => (long)(time - PositionBase.FirstDay).TotalSeconds;
 }

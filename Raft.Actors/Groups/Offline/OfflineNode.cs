@@ -36,9 +36,6 @@ public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? D
 /// <param name="settings">The node's settings.</param>
 public sealed class OfflineNode(ActorSystem system, string group, RaftSettings settings)
 {
-    /// <summary>The reason why a restore refuses a folder.</summary>
-    internal const string NotEmpty = "the data folder is not empty: restore a backup into an empty one";
-
     private readonly IImageStore _images = PluginImages.Of(
         system, RaftNode.NameOnDisk(group, settings.Node), settings);
 
@@ -100,7 +97,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The journal is damaged or empty, or the settings do not say which members to expect.
     /// </exception>
     public Task<JournalReport> Recover(string note, bool alone = false) =>
-        Recover(ledger => Expected(ledger.Configuration, alone).AsLearners(), note);
+        Recover(ledger => NewMembers.Of(settings, Autopilot, ledger.Configuration, alone).AsLearners(), note);
 
     /// <summary>
     /// Continues the group from this node's data, with the given members. This node is the only voter and serves at
@@ -147,7 +144,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The folder is not empty or cannot be read, or the settings do not say which members to expect.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, bool alone = false) =>
-        Restore(backup, Expected(backup.Configuration, alone), null);
+        Restore(backup, NewMembers.Of(settings, Autopilot, backup.Configuration, alone), null);
 
     /// <summary>Restores a backup with the given members, in place of those that the settings expect.</summary>
     /// <param name="backup">The backup.</param>
@@ -185,29 +182,32 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <summary>Says which entries the journal once had and now lacks, or returns null. This method blocks.</summary>
     internal string? LostEntries(Ledger ledger) => JournalLossDetector.LostEntries(_images.LoadMark(), ledger);
 
-    /// <summary>Restores a state to an empty disk.</summary>
-    /// <param name="snapshot">The result of <see cref="RecoveryEvents.Restore"/>.</param>
-    /// <param name="write">Writes the image for the header of that snapshot.</param>
-    /// <param name="shards">The number of shards that the backup has stored, or 0.</param>
-    internal async Task<JournalReport> Restore(
-        LedgerSnapshot snapshot, Action<Stream, SnapshotHeader> write, int shards = 0)
+    /// <summary>Carries out the steps of a plan, with a function that writes the image.</summary>
+    internal async Task<JournalReport> Restore(RestorePlan plan, Action<Stream> image)
     {
-        // Before the image is written: a node that has data may have an image with the same number. One that has only
-        // been started, perhaps after an interrupted restore, has nothing to lose.
         var hasData = false;
-        await Change(_ => [], each: record => hasData |= StoredNode.ShowsHistory(record.Event)).ConfigureAwait(false);
-        if (hasData)
-            throw new InvalidDataException(NotEmpty);
-        var (folder, id) = (StoredNodes.Of(system.Settings.Config, settings), StoredNode.IdOf(group, settings.Node));
-        if (shards > 0 && ShardPlace.Of(group, shards) is { } shard)
-            await StoreCount(shard, folder).ConfigureAwait(false);
-        folder?.BeginRestore(id, settings.Node);
-        if (_images.StateFolder is { } state)
-            DurableFile.DeleteFolder(state);    // of a node whose other files were deleted
-        // The snapshot has the identity of the disk, so it is the only record. Half of a restore would be a node that
-        // starts without the data.
-        var report = await Change(_ => [], RestoredImage.Write(_images, snapshot, write)).ConfigureAwait(false);
-        folder?.EndRestore(id);
+        var report = await Change(_ => [], each: record => hasData |= StoredNode.ShowsHistory(record.Event))
+            .ConfigureAwait(false);
+        var (folder, set) = (StoredNodes.Of(system.Settings.Config, settings), plan.Shard?.Name);
+        var count = set is null ? 0 : await CountOf(set).ConfigureAwait(false);
+        foreach (var step in plan.Steps(
+            hasData, count, () => folder?.ListShards(set!).Exists(one => one.Kind == StoredKind.Data) != false))
+        {
+            switch (step)
+            {
+                case RestoreStep.StoreCount:
+                    await new StoredShardCount(system, settings, set!).Write(plan.Backup.Shards).ConfigureAwait(false);
+                    break;
+                case RestoreStep.Mark: folder?.BeginRestore(plan.Id, settings.Node); break;
+                case RestoreStep.DeleteState when _images.StateFolder is { } old: DurableFile.DeleteFolder(old); break;
+                case RestoreStep.SaveSnapshot:
+                    report = await Change(_ => [], plan.WriteImage(_images, image)).ConfigureAwait(false);
+                    break;
+                case RestoreStep.Unmark: folder?.EndRestore(plan.Id); break;
+                default: break;
+            }
+        }
+
         return report;
     }
 
@@ -215,43 +215,23 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     internal async Task<int> CountOf(string set) =>
         await new StoredShardCount(system, settings, set).Read().ConfigureAwait(false) ?? 0;
 
-    /// <summary>Makes the disk demand the backup's number of shards. A start without data binds it to none.</summary>
-    private async Task StoreCount(ShardPlace shard, StoredNodes? folder)
-    {
-        var stored = await CountOf(shard.Name).ConfigureAwait(false);
-        if (shard.Differs(stored) && folder?.ListShards(shard.Name).Exists(one => one.Kind == StoredKind.Data) != false)
-            throw new InvalidDataException(
-                $"the backup is of one of {shard.Count} shards, and the data folder has a set of {stored}");
-        if (stored != shard.Count)
-            await new StoredShardCount(system, settings, shard.Name).Write(shard.Count).ConfigureAwait(false);
-    }
-
     private async Task<JournalReport> Restore(Backup backup, NewMembers members, DateTimeOffset? label)
     {
         // A program may restore a shard's backup under any name, to look at it. Then it is no part of a set.
-        var (now, shards) = (DateTimeOffset.UtcNow, backup.Group == group ? backup.Snapshot.Shards : 0);
-        members = members.Spread(group, backup.Configuration, shards);
-        var snapshot = RecoveryEvents.Restore(backup.Snapshot, NewDisk(settings), members, now, label);
-        WarnOfClock(backup.Configuration, now);
-        var report = await Restore(snapshot, RestoredImage.CopyOf(backup), shards).ConfigureAwait(false);
+        var record = backup.Group == group ? backup.Snapshot : backup.Snapshot with { Shards = 0 };
+        var plan = RestorePlan.Of(group, record, NewDisk(settings), members, DateTimeOffset.UtcNow, WarnOfClock, label);
+        var report = await Restore(plan, backup.CopyImageTo).ConfigureAwait(false);
         system.Log.Info(
             "Restored {0} of group {1} in {2}, with the members {3}. At {4}, its indexes continue from {5}",
             settings.Node, group, StoredNodes.Of(system.Settings.Config, settings)?.Folder ?? settings.JournalPluginId,
-            snapshot.Snapshot.Configuration, Numbering.TextOf(now), snapshot.Snapshot.Configuration.Base.Jump);
+            plan.Snapshot.Snapshot.Configuration, Numbering.TextOf(plan.Now), plan.Snapshot.Bootstrap.FirstPosition);
         return report;
     }
 
     /// <summary>A program cannot override a refusal, so a wrong clock only gets a warning here.</summary>
-    private void WarnOfClock(ClusterConfiguration before, DateTimeOffset now)
-    {
-        if (default(Numbering).ClockProblem(before, now) is { } problem)
-            system.Log.Warning(
-                "The new indexes of group {0} come from the clock, and {1}. Correct it before you start the node, "
-                + "and begin again with a backup or a copy of the folder", group, problem);
-    }
-
-    private NewMembers Expected(ClusterConfiguration before, bool alone) =>
-        NewMembers.Of(settings, Autopilot, before, alone);
+    private void WarnOfClock(string problem) => system.Log.Warning(
+        "The new indexes of group {0} come from the clock, and {1}. Correct it before you start the node, "
+        + "and begin again with a backup or a copy of the folder", group, problem);
 
     /// <summary>A temporary folder for a state. The caller uses its state machine for as long as it wants.</summary>
     /// <param name="state">The node's folder.</param>
@@ -297,14 +277,18 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     internal async Task<JournalReport> Recover(
         Func<Ledger, NewMembers> members, string note, Numbering numbering = default)
     {
-        // First, so that a folder that is in use or damaged is refused in the usual way.
-        if (ShardPlace.Of(group) is not null)
-            await Change(_ => []).ConfigureAwait(false);
-        var shards = ShardPlace.Of(group) is { } shard ? await CountOf(shard.Name).ConfigureAwait(false) : 0;
+        var shard = ShardPlace.Of(group);
+        if (shard is not null)
+        {
+            await Change(_ => []).ConfigureAwait(false);    // refuses a folder that is in use or damaged
+            shard = shard with { Count = await CountOf(shard.Name).ConfigureAwait(false) };
+        }
+
         return await Change(ledger =>
         {
-            var (now, next) = (DateTimeOffset.UtcNow, members(ledger).Spread(group, ledger.Configuration, shards));
-            WarnOfClock(ledger.Configuration, now);
+            var (now, next) = (DateTimeOffset.UtcNow, members(ledger).Spread(shard, ledger.Configuration));
+            if (numbering.ClockProblem(ledger.Configuration, now) is { } problem)
+                WarnOfClock(problem);
             return RecoveryEvents.Of(ledger, settings.Node, next, note, now, Random.Shared.NextInt64(), numbering);
         }).ConfigureAwait(false);
     }

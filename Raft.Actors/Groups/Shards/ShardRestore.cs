@@ -61,14 +61,12 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
             throw new InvalidDataException(repeated);
         var plan = ShardRestorePlan.Of(Self, reports, without);
         plan.CheckAddress(Self, reports, address => Address.Parse(RemotePeers.RootOf(address, Here)) == Here);
-        var now = DateTimeOffset.UtcNow;
-        // These refuse members and a backup that the node could not start with.
-        var members = NewMembers.Named(plan.Voters, OwnDisk.Autopilot);
-        RecoveryEvents.Restore(backup.Snapshot, OfflineNode.NewDisk(shard.Settings), members, now);
-        return default(Numbering).ClockProblem(backup.Configuration, now) is { } clock
-            ? throw new InvalidDataException(
-                $"on {Self}, {clock}. Correct the clock. If it is right, stop the hosts and restore the whole set")
-            : plan;
+        RestorePlan.Of(
+            shard.Name, backup.Snapshot, OfflineNode.NewDisk(shard.Settings),
+            NewMembers.Named(plan.Voters, OwnDisk.Autopilot), DateTimeOffset.UtcNow,
+            clock => throw new InvalidDataException(
+                $"on {Self}, {clock}. Correct the clock. If it is right, stop the hosts and restore the whole set"));
+        return plan;
     }
 
     /// <summary>Restores the shard. It returns when every voter has acknowledged the new history.</summary>

@@ -61,6 +61,13 @@ public sealed class Backup : IDisposable
     /// <summary>Whether the first format can have the image: it needs all of it in memory.</summary>
     internal bool FitsFirstFormat => Image.Length <= MostImageBytesOfFirstFormat;
 
+    /// <summary>Writes the whole image. The same backup may be restored on several nodes.</summary>
+    internal void CopyImageTo(Stream target)
+    {
+        Image.Position = 0;
+        Image.CopyTo(target);
+    }
+
     /// <summary>Writes the backup in the first format, which every version can restore.</summary>
     internal async Task WriteFirstFormatTo(Stream target, Action<long> begins, CancellationToken cancel)
     {

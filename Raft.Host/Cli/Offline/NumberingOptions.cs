@@ -33,23 +33,16 @@ internal sealed class NumberingOptions
     /// <summary>Whether the command line has one of the options.</summary>
     public bool AreGiven(ParseResult line) => line.GetValue(_least) is not null || line.GetValue(_force);
 
-    /// <summary>Checks the clock, and returns how the positions continue.</summary>
-    /// <param name="line">The command line.</param>
-    /// <param name="node">The node.</param>
-    /// <param name="before">The last configuration of the data.</param>
-    /// <param name="now">The time of day.</param>
-    /// <exception cref="UsageException">The clock is evidently wrong.</exception>
-    public Numbering Of(ParseResult line, StoppedNode node, ClusterConfiguration before, DateTimeOffset now)
-    {
-        if (line.GetValue(_least) is < 1 or > MostLeast)
-            throw new UsageException($"--least-revision must be between 1 and {MostLeast}");
-        var numbering = new Numbering(IsShort: node.Store is not null, line.GetValue(_least) ?? 0);
-        RefuseUnlessForced(
-            line, numbering.ClockProblem(before, now),
-            (numbering with { Least = 1 }).ClockProblem(before, now) is not null ? "Correct the clock"
-            : "Correct the clock. If it is right, name the last revision that clients have seen with --least-revision");
-        return numbering;
-    }
+    /// <summary>How the positions of a node continue.</summary>
+    public Numbering Of(ParseResult line, StoppedNode node) => line.GetValue(_least) is < 1 or > MostLeast
+        ? throw new UsageException($"--least-revision must be between 1 and {MostLeast}")
+        : new Numbering(IsShort: node.Store is not null, line.GetValue(_least) ?? 0);
+
+    /// <summary>Reacts to a <see cref="Numbering.ClockProblem"/>. One that needs no data has only one remedy.</summary>
+    public void RefuseClock(ParseResult line, string? problem) => RefuseUnlessForced(
+        line, problem, default(Numbering).ClockProblem(ClusterConfiguration.Empty, DateTimeOffset.UtcNow) is null
+            ? "Correct the clock. If it is right, name the last revision that clients have seen with --least-revision"
+            : "Correct the clock");
 
     /// <summary>What the command cannot know about the first position, or what that means for clients.</summary>
     public static IEnumerable<string> Warnings(Numbering numbering, long first, DateTimeOffset now)

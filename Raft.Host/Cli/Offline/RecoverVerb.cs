@@ -64,7 +64,18 @@ internal sealed class RecoverVerb : Verb
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
-        var plan = _offline.Plan(line);
+        try
+        {
+            return await Run(line, _offline.Plan(line));
+        }
+        catch (InvalidDataException refused)
+        {
+            throw new UsageException(refused.Message);
+        }
+    }
+
+    private async Task<int> Run(ParseResult line, StoppedNode plan)
+    {
         var alone = line.GetValue(_alone);
         var named = OfflineOptions.Named(line.GetValue(_members), alone, plan);
         // The exact name of a group wins over that of a set.
@@ -87,9 +98,8 @@ internal sealed class RecoverVerb : Verb
             return ExitCode.NotFound;
         }
 
-        var members = named is null ? Expected(plan, report.Ledger, alone) : new NewMembers(named);
+        var (members, numbering) = Next(line, plan, named, report.Ledger);
         var (before, now) = (report.Ledger.Configuration, DateTimeOffset.UtcNow);
-        var numbering = _numbering.Of(line, plan, before, now);
         Warn(line, plan, report.Ledger, members);
         if (offline.Node.LostEntries(report.Ledger) is { } lost)
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error, lost));
@@ -110,42 +120,26 @@ internal sealed class RecoverVerb : Verb
         if (line.GetValue(_skip) is not null)
             throw new UsageException($"--skip is for one shard: name it, as in --group {plan.Group}-1");
         await using var offline = OfflineSystem.Open(plan);
-        var alone = line.GetValue(_alone);
-        var recovery = new SetRecovery(
-            line, offline,
-            ledger => (
-                named is null ? Expected(plan, ledger, alone) : new NewMembers(named),
-                _numbering.Of(line, plan, ledger.Configuration, DateTimeOffset.UtcNow)),
-            hasMembers: named is not null || alone);
+        var hasMembers = named is not null || line.GetValue(_alone);
+        var recovery = new SetRecovery(line, offline, ledger => Next(line, plan, named, ledger), hasMembers);
         return await recovery.Run(
             line.GetValue(_shards), line.GetValue(_yes), OfflineOptions.Note("recover", line.GetValue(_note)),
             line.GetValue(_json));
     }
 
-    private static NewMembers Expected(StoppedNode plan, Ledger ledger, bool alone)
+    private (NewMembers, Numbering) Next(ParseResult line, StoppedNode plan, IReadOnlyList<Member>? named, Ledger data)
     {
-        try
-        {
-            return NewMembers.Of(plan.Raft, plan.Autopilot, ledger.Configuration, alone).AsLearners();
-        }
-        catch (InvalidDataException refused)
-        {
-            throw new UsageException(refused.Message);
-        }
+        var members = named is not null ? new NewMembers(named)
+            : NewMembers.Of(plan.Raft, plan.Autopilot, data.Configuration, line.GetValue(_alone)).AsLearners();
+        var numbering = _numbering.Of(line, plan);
+        _numbering.RefuseClock(line, numbering.ClockProblem(data.Configuration, DateTimeOffset.UtcNow));
+        return (members, numbering);
     }
 
     private async Task<int> Skip(ParseResult line, StoppedNode plan, long index)
     {
         await using var offline = OfflineSystem.Open(plan);
-        try
-        {
-            await offline.Node.Skip(index, OfflineOptions.Note("recover", line.GetValue(_note)));
-        }
-        catch (InvalidDataException refused)
-        {
-            throw new UsageException(refused.Message);
-        }
-
+        await offline.Node.Skip(index, OfflineOptions.Note("recover", line.GetValue(_note)));
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
             ? new JsonObject { ["node"] = plan.Name, ["skipped"] = index }.ToJsonString()
             : $"{plan.Name} skips entry {index}. Do the same on every other node before you start one.");
@@ -154,27 +148,20 @@ internal sealed class RecoverVerb : Verb
 
     private async Task<int> Recover(ParseResult line, OfflineSystem offline, NewMembers next, Numbering numbering)
     {
-        try
-        {
-            var (node, note) = (offline.Plan.Name, OfflineOptions.Note("recover", line.GetValue(_note)));
-            var done = await offline.Node.Recover(_ => next, note, numbering);
-            line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-                ? new JsonObject
-                {
-                    ["node"] = node,
-                    ["term"] = done.Ledger.Term,
-                    ["lastIndex"] = done.Ledger.Log.LastIndex,
-                    ["members"] = new JsonArray([.. next.Members.Select(one => JsonValue.Create(one.Node.Value))]),
-                }.ToJsonString()
-                : $"{node} is the first node of the new cluster: term {done.Ledger.Term}, "
-                    + $"log up to {done.Ledger.Log.LastIndex}. Start it.");
-            OfflineOptions.AfterRecovery(line, offline.Plan, next);
-            return ExitCode.Done;
-        }
-        catch (InvalidDataException refused)
-        {
-            throw new UsageException(refused.Message);
-        }
+        var (node, note) = (offline.Plan.Name, OfflineOptions.Note("recover", line.GetValue(_note)));
+        var done = await offline.Node.Recover(_ => next, note, numbering);
+        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
+            ? new JsonObject
+            {
+                ["node"] = node,
+                ["term"] = done.Ledger.Term,
+                ["lastIndex"] = done.Ledger.Log.LastIndex,
+                ["members"] = new JsonArray([.. next.Members.Select(one => JsonValue.Create(one.Node.Value))]),
+            }.ToJsonString()
+            : $"{node} is the first node of the new cluster: term {done.Ledger.Term}, "
+                + $"log up to {done.Ledger.Log.LastIndex}. Start it.");
+        OfflineOptions.AfterRecovery(line, offline.Plan, next);
+        return ExitCode.Done;
     }
 
     private static void Warn(ParseResult line, StoppedNode plan, Ledger ledger, NewMembers members)

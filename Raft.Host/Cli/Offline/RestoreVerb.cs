@@ -90,34 +90,16 @@ internal sealed class RestoreVerb : Verb
         BackupOptions.Check(line, set);
         using (var first = set.Read(set.Parts[0]))
             RefuseMisfit(line, node with { Group = set.Parts[0].Shard.Group }, first, progress);
-        var plan = await InFolder(node, () => Write(line, node, set));
-        WarnOfOtherMembers(line, plan, set.Parts.SelectMany(one => one.Record.Snapshot.Configuration.Members.Values));
-        return Report(line, plan, plan.ToJson(set), $"all {set.Parts.Count} shards of {set.Name}");
-    }
-
-    /// <summary>Restores the shards that the folder still lacks. Returns the plan of the first shard.</summary>
-    private async Task<RestorePlan> Write(ParseResult line, StoppedNode node, SetBackup set)
-    {
-        var plans = set.Parts.Select(one => PlanOf(line, node with { Group = one.Shard.Group }, one.Record)).ToList();
-        var remaining = SetRestore.Remaining(
-            [.. plans.Select(plan => (plan.Node.Group, plan.Snapshot))], node.StoredShards(set.Name));
-        Print(line, plans[0] with { Node = node });
-        if (remaining.Count < plans.Count)
-            WriteError(line, $"an earlier run has restored {plans.Count - remaining.Count} shards from this backup. "
-                + $"They stay as they are, and this run is for {ShardPlace.Names(remaining)}");
-        if (line.GetValue(_dryRun))
-            return plans[0];
-        await using var offline = OfflineSystem.Make(node);
-        var progress = new ShardProgress(line, "restored", remaining.Count);
-        foreach (var (done, part) in remaining.Select(group => set.Find(group)!).Index())
-        {
-            using var backup = set.Read(part);
-            await offline.NodeOf(part.Shard.Group)
-                .Restore(plans[part.Shard.Index].Snapshot, RestoredImage.CopyOf(backup), plans.Count);
-            progress.Report(done + 1);
-        }
-
-        return plans[0];
+        var report = await Write(
+            line, node, set.Parts.Select(one => (one.Shard.Group, one.Record)), needsTokens: false, (plan, image) =>
+            {
+                using var backup = set.Read(set.Find(plan.Group)!);
+                backup.CopyImageTo(image);
+            });
+        WarnOfOtherMembers(line, report, set.Parts.SelectMany(one => one.Record.Snapshot.Configuration.Members.Keys));
+        return Report(
+            line, report, new() { ["group"] = set.Name, ["shards"] = set.Parts.Count },
+            $"all {set.Parts.Count} shards of {set.Name}");
     }
 
     private async Task<int> Restore(ParseResult line, Backup backup, StepProgress progress)
@@ -132,26 +114,28 @@ internal sealed class RestoreVerb : Verb
             throw new InvalidDataException($"it is a backup of {BackupContents.GroupOf(backup)}, and not of the store. "
                 + "Restore it with the application's appsettings.json and --group");
         var needsTokens = node.Store is not null && BackupContents.UsersOf(backup).NeedsTokens;
-        var plan = await Write(line, node, backup.Snapshot, RestoredImage.CopyOf(backup), needsTokens);
-        WarnOfOtherMembers(line, plan, backup.Configuration.Members.Values);
-        if (backup.Snapshot.Shards > 0 && ShardPlace.Of(node.Group) is { Name: var set }
-            && ShardDoubt.Missing(set, backup.Snapshot.Shards, node.Raft.Node, node.StoredShards(set))
+        var report = await Write(
+            line, node, [(node.Group, backup.Snapshot)], needsTokens, (_, image) => backup.CopyImageTo(image));
+        WarnOfOtherMembers(line, report, backup.Configuration.Members.Keys);
+        if (report.Plan.Shard is var (set, _, count)
+            && ShardDoubt.Missing(set, count, node.Raft.Node, node.StoredShards(set))
                 .FindAll(group => group != node.Group) is [_, ..] missing)
-            WriteError(line, $"{node.Group} is one of {backup.Snapshot.Shards} shards, and the folder still lacks "
+            WriteError(line, $"{node.Group} is one of {count} shards, and the folder still lacks "
                 + ShardPlace.Names(missing));
-        return Report(line, plan, plan.ToJson(backup.Index), $"everything up to {backup.Index}");
+        return Report(line, report, new() { ["index"] = backup.Index }, $"everything up to {backup.Index}");
     }
 
     private void RefuseMisfit(ParseResult line, StoppedNode node, Backup backup, StepProgress progress) =>
         _numbering.RefuseUnlessForced(line, BackupFit.Problem(line, node, backup, progress), "Use the group's own");
 
-    private void WarnOfOtherMembers(ParseResult line, RestorePlan plan, IEnumerable<Member> before)
+    private void WarnOfOtherMembers(ParseResult line, RestoreReport report, IEnumerable<NodeId> before)
     {
-        var (saved, members) = (before.DistinctBy(one => one.Node).ToList(), plan.Members.Members);
-        if (line.GetValue(_members) is null && !line.GetValue(_alone) && !plan.Node.Raft.HasAutopilot
-            && !members.Select(one => one.Node).ToHashSet().SetEquals(saved.Select(one => one.Node)))
-            WriteError(line, $"the backup is of a cluster of {Names(saved)}, and raft.members has "
-                + $"{Names(members)}. If that is not what you want, empty the data folder and correct it");
+        var (saved, members) = (before.ToHashSet(), report.Plan.Members);
+        if (line.GetValue(_members) is null && !line.GetValue(_alone) && !report.Node.Raft.HasAutopilot
+            && !saved.SetEquals(members.Members.Select(one => one.Node)))
+            WriteError(line, $"the backup is of a cluster of {string.Join(", ", saved)}, and raft.members has "
+                + $"{OfflineOptions.Describe(members)}. If that is not what you want, empty the data folder and "
+                + "correct it");
     }
 
     private async Task<int> Restore(ParseResult line, EtcdSnapshot snapshot)
@@ -164,89 +148,86 @@ internal sealed class RestoreVerb : Verb
             throw new InvalidDataException("it is a snapshot of etcd, which only the store can restore");
         if (snapshot.ProblemWith(node.Raft) is { } problem)
             throw new InvalidDataException(problem);
-        var plan = await Write(
-            line, node, snapshot.Record(node.Raft), (image, header) => snapshot.WriteImage(image, header, secret),
-            snapshot.Users.NeedsTokens);
+        var report = await Write(
+            line, node, [(node.Group, snapshot.Record(node.Raft))], snapshot.Users.NeedsTokens,
+            (plan, image) => snapshot.WriteImage(image, plan.Snapshot.Snapshot, secret));
         if (snapshot.WarningFor(node.Raft) is { } warning)
             WriteError(line, warning);
         if (secret is null && snapshot.Users.HasPasswords)
             WriteError(line, "the nodes have no raft.secret, so whoever has this snapshot can act as its users until "
                 + "their passwords are set again");
-        return Report(
-            line, plan, plan.ToJson(snapshot.Keys.Revision), $"etcd's {BackupContents.Of(snapshot).InWords()}");
+        var contents = BackupContents.Of(snapshot);
+        return Report(line, report, new() { ["index"] = contents.Revision }, $"etcd's {contents.InWords()}");
     }
 
-    private Task<RestorePlan> Write(
-        ParseResult line, StoppedNode node, LedgerSnapshot record, Action<Stream, SnapshotHeader> image,
-        bool needsTokens) => InFolder(node, async () =>
-    {
-        var plan = PlanOf(line, node, record);
-        RefuseUsedFolder(node);
-        Print(line, plan);
-        if (line.GetValue(_dryRun))
-            return plan;
-        await using var offline = OfflineSystem.Make(node);
-        await offline.Node.Restore(plan.Snapshot, image, record.Shards);
-        if (needsTokens)
-            offline.RequireTokens();
-        node.NameFile?.Keep(node.Name);
-        return plan;
-    });
-
-    /// <summary>Reports a failure as one of the folder, and not of the backup's file.</summary>
-    private static async Task<RestorePlan> InFolder(StoppedNode node, Func<Task<RestorePlan>> write)
+    /// <summary>Restores a group, or those shards of a set that the folder still lacks.</summary>
+    private async Task<RestoreReport> Write(
+        ParseResult line, StoppedNode node, IEnumerable<(string Group, LedgerSnapshot Record)> parts, bool needsTokens,
+        Action<RestorePlan, Stream> writeImage)
     {
         try
         {
-            return await write();
+            var plans = parts.Select(part => PlanOf(line, node, part.Group, part.Record)).ToList();
+            if (node.Store is not null)
+                DataFolder.RefuseIfInUse(node.Folder);
+            var isSet = plans[0].Group != node.Group;
+            var remaining = RestorePlan.Remaining(plans, isSet ? node.StoredShards(node.Group) : node.Own());
+            var report = new RestoreReport(node, plans[0]);
+            Print(line, report);
+            if (remaining.Count < plans.Count)
+                WriteError(line, $"an earlier run has restored {plans.Count - remaining.Count} shards from this "
+                    + "backup. They stay as they are, and this run is for "
+                    + ShardPlace.Names(remaining.Select(plan => plan.Group)));
+            if (line.GetValue(_dryRun))
+                return report;
+            await using var offline = OfflineSystem.Make(node);
+            var progress = new ShardProgress(line, "restored", remaining.Count);
+            foreach (var (done, plan) in remaining.Index())
+            {
+                await offline.NodeOf(plan.Group).Restore(plan, image => writeImage(plan, image));
+                progress.Report(done + 1);
+            }
+
+            if (needsTokens)
+                offline.RequireTokens();
+            node.NameFile?.Keep(node.Name);
+            return report;
         }
         catch (Exception refused) when (refused is InvalidDataException or IOException)
         {
-            throw new UsageException($"{node.Folder}: {refused.Message}");
+            throw new UsageException($"{node.Folder}: {refused.Message}");      // and not the backup's file
         }
     }
 
-    private RestorePlan PlanOf(ParseResult line, StoppedNode node, LedgerSnapshot record)
+    private RestorePlan PlanOf(ParseResult line, StoppedNode node, string group, LedgerSnapshot record)
     {
         var members = OfflineOptions.Named(line.GetValue(_members), line.GetValue(_alone), node) is { } named
             ? NewMembers.Named(named, node.Autopilot)
             : NewMembers.Of(node.Raft, node.Autopilot, record.Snapshot.Configuration, line.GetValue(_alone));
-        var now = DateTimeOffset.UtcNow;
-        var numbering = _numbering.Of(line, node, record.Snapshot.Configuration, now);
-        members = members.Spread(node.Group, record.Snapshot.Configuration, record.Shards);
-        return new RestorePlan(node, members, record, now, numbering, line.GetValue(_at));
+        return RestorePlan.Of(
+            group, record, OfflineNode.NewDisk(node.Raft), members, DateTimeOffset.UtcNow,
+            clock => _numbering.RefuseClock(line, clock), line.GetValue(_at), _numbering.Of(line, node));
     }
 
-    private static void RefuseUsedFolder(StoppedNode node)
-    {
-        if (node.Store is not null)
-            DataFolder.RefuseIfInUse(node.Folder);
-        if (node.HasData())
-            throw new InvalidDataException(OfflineNode.NotEmpty);
-        if (node.Stored().Find(one => one.Kind == StoredKind.Unreadable) is { } damaged)
-            throw new InvalidDataException(
-                $"{node.Folder} has a database that cannot be read ({damaged.Id}). Move the folder aside first");
-    }
-
-    private void Print(ParseResult line, RestorePlan plan)
+    private void Print(ParseResult line, RestoreReport report)
     {
         // The standard output of a real restore has only its result.
         var isResult = line.GetValue(_dryRun) && !line.GetValue(_json);
         var (output, error) = (line.InvocationConfiguration.Output, line.InvocationConfiguration.Error);
-        foreach (var fact in plan.Lines())
+        foreach (var fact in report.Lines())
             (isResult ? output : error).WriteLine(fact);
-        foreach (var warning in plan.Warnings(File.GetLastWriteTimeUtc(_backup.FileOf(line))))
+        foreach (var warning in report.Warnings(File.GetLastWriteTimeUtc(_backup.FileOf(line))))
             WriteError(line, warning);
     }
 
-    private int Report(ParseResult line, RestorePlan plan, JsonObject json, string what)
+    private int Report(ParseResult line, RestoreReport report, JsonObject json, string what)
     {
-        var isDry = line.GetValue(_dryRun);
+        var (isDry, members) = (line.GetValue(_dryRun), report.Plan.Members);
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-            ? json.ToJsonString()
-            : $"{plan.Node.Name} {(isDry ? "would hold" : "holds")} {what}, for a cluster of "
-                + OfflineOptions.Describe(plan.Members));
-        if ((isDry ? "nothing was changed (--dry-run)" : OfflineOptions.NextStep(plan.Node, plan.Members)) is { } step)
+            ? report.AddTo(json).ToJsonString()
+            : $"{report.Node.Name} {(isDry ? "would hold" : "holds")} {what}, for a cluster of "
+                + OfflineOptions.Describe(members));
+        if ((isDry ? "nothing was changed (--dry-run)" : OfflineOptions.NextStep(report.Node, members)) is { } step)
             WriteError(line, step);
         return ExitCode.Done;
     }
@@ -261,7 +242,4 @@ internal sealed class RestoreVerb : Verb
             argument.AddError($"--at {text}: must be the time of this restore");
         return time;
     }
-
-    private static string Names(IEnumerable<Member> members) =>
-        string.Join(", ", members.Select(member => member.Node));
 }

@@ -71,10 +71,11 @@ public sealed class RestoredNodesSpecs
     {
         using var backup = Backup.Open(new MemoryStream(_file));
         var disk = new NodeBootstrapped("simulated", _three[0].Id, 7, ClusterConfiguration.Empty);
-        var record = RecoveryEvents.Restore(backup.Snapshot, disk, Members(), Monday);
+        var record = RestorePlan.Of("shop", backup.Snapshot, disk, Members(), Monday, Assert.Fail)
+            .WriteImage(_three[0].Node.Disk, backup.CopyImageTo);
         var members = record.Snapshot.Configuration.From(default, 0);
         record = record with { Snapshot = record.Snapshot with { Configuration = members } };
-        _three[0].Node.Disk.Restore(RestoredImage.Write(_three[0].Node.Disk, record, RestoredImage.CopyOf(backup)));
+        _three[0].Node.Disk.Restore(record);
 
         _three[..2].ForEach(server => server.Start());
         Assert.True(_site.Cluster.RunUntil(() => _three[1].Ledger.Log.LastIndex > 0, Site.Ms(5000)));

@@ -125,11 +125,15 @@ internal sealed class Runbook(Site site)
         Server server, Backup backup, NewMembers members, DateTimeOffset now, DateTimeOffset? label = null,
         Numbering numbering = default)
     {
+        var plan = RestorePlan.Of("shop", backup.Snapshot, NewDisk(server), members, now, _ => { }, label, numbering);
+        new SimulatedFolder((plan.Group, server)).Restore(plan, backup);
+    }
+
+    /// <summary>The disk that a restore gives a node.</summary>
+    public NodeBootstrapped NewDisk(Server server)
+    {
         site.Cluster.Say($"raft restore on {server.Id}");
-        var disk = new NodeBootstrapped(
-            "simulated", server.Id, site.Random.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
-        var snapshot = RecoveryEvents.Restore(backup.Snapshot, disk, members, now, label, numbering);
-        server.Node.Disk.Restore(RestoredImage.Write(server.Node.Disk, snapshot, RestoredImage.CopyOf(backup)));
+        return new("simulated", server.Id, site.Random.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
     }
 
     /// <summary>The members that the settings of a node expect, if its file lists these.</summary>

@@ -1,4 +1,3 @@
-using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Host;
@@ -84,7 +83,7 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         foreach (var (hasTime, writes) in new[] { (firstHasTime, 500), (secondHasTime, 5) })
         {
             time = time.AddMinutes(40);
-            var restored = RecoveryEvents.Restore(
+            var restored = RestoredRecord.Of(
                 monday, monday.Bootstrap with { Incarnation = 6 }, new([.. Members.Members.Values]), time,
                 hasTime ? time : null);
 

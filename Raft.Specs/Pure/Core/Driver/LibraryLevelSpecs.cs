@@ -16,7 +16,7 @@ public sealed class LibraryLevelSpecs
     {
         var backup = (LedgerSnapshot)RaftCodec.Decode("LS", RaftCodec.Encode(SnapshotAt(Raised)));
 
-        var restored = RecoveryEvents.Restore(backup, new("c", Me.Node, 2, ClusterConfiguration.Empty),
+        var restored = RestoredRecord.Of(backup, new("c", Me.Node, 2, ClusterConfiguration.Empty),
             new([Me]), default);
 
         Assert.Equal(Raised, restored.Snapshot.Configuration.Levels);
@@ -30,7 +30,7 @@ public sealed class LibraryLevelSpecs
         var backup = SnapshotAt(default);
         var members = ClusterConfiguration.Of(Me with { Levels = new(0, told) });
 
-        var restored = RecoveryEvents.Restore(
+        var restored = RestoredRecord.Of(
             backup with { Snapshot = backup.Snapshot with { Configuration = members } },
             new("c", Me.Node, 2, ClusterConfiguration.Empty), new([Me]), default);
 

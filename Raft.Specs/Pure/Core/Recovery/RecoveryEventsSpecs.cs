@@ -97,7 +97,7 @@ public sealed class RecoveryEventsSpecs
             PreviousPosition = 40,
         };
 
-        var restored = RecoveryEvents.Restore(backup, Disk(77), new(Members[..1]), Time);
+        var restored = RestoredRecord.Of(backup, Disk(77), new(Members[..1]), Time);
 
         Assert.Equal("voters(n1)", restored.Snapshot.Configuration.ToString());
         Assert.True(restored.Snapshot.Configuration.Epoch > taken.Configuration.Epoch);
@@ -111,7 +111,7 @@ public sealed class RecoveryEventsSpecs
         // All nodes of the new cluster must come to the same epoch.
         Assert.Equal(
             restored.Snapshot.Configuration.Epoch,
-            RecoveryEvents.Restore(backup, Disk(78), new(Members[..1]), Time.AddMinutes(1))
+            RestoredRecord.Of(backup, Disk(78), new(Members[..1]), Time.AddMinutes(1))
                 .Snapshot.Configuration.Epoch);
     }
 

@@ -1,5 +1,4 @@
 using Raft.Actors.Consensus;
-using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using static Raft.Specs.Pure.Consensus.Given;
 
@@ -30,7 +29,7 @@ public sealed class RestoredTwiceSpecs
     public void Restores_with_other_members_have_other_epochs()
     {
         static long EpochOf(Member[] members) =>
-            RecoveryEvents.Restore(Backup, Disk(Me), new(members), Tuesday).Snapshot.Configuration.Epoch;
+            RestoredRecord.Of(Backup, Disk(Me), new(members), Tuesday).Snapshot.Configuration.Epoch;
 
         Assert.NotEqual(EpochOf(Members), EpochOf(Members[..1]));
         Assert.Equal(EpochOf(Members), EpochOf([Members[2], Members[0], Members[1]]));
@@ -39,7 +38,7 @@ public sealed class RestoredTwiceSpecs
     [Fact]
     public void A_restore_with_a_least_position_does_not_follow_one_without_it()
     {
-        var demanding = RecoveryEvents.Restore(Backup, Disk(Me), new(Members), Tuesday, numbering: new(Least: 77));
+        var demanding = RestoredRecord.Of(Backup, Disk(Me), new(Members), Tuesday, numbering: new(Least: 77));
 
         Assert.True(Restored(Third, Tuesday, false).IsOtherEpoch(demanding.Snapshot.Configuration.Epoch));
     }
@@ -91,7 +90,7 @@ public sealed class RestoredTwiceSpecs
     private static (long First, LedgerSnapshot Backup) RunAlone(LedgerSnapshot backup, DateTimeOffset time)
     {
         var ledger = new Ledger();
-        ledger.Apply(RecoveryEvents.Restore(backup, Disk(Me), new(Members[..1]), time));
+        ledger.Apply(RestoredRecord.Of(backup, Disk(Me), new(Members[..1]), time));
         new Follower(new Replica(Me, new(), ledger, new Random(1), TimeSpan.Zero), Start)
             .On(CampaignNow.Instance, Start);
         var (index, members) = (backup.Snapshot.Index, ledger.Configuration);
@@ -117,7 +116,7 @@ public sealed class RestoredTwiceSpecs
     private static Ledger Restored(NodeId self, DateTimeOffset time, bool isShared)
     {
         var ledger = new Ledger();
-        ledger.Apply(RecoveryEvents.Restore(Backup, Disk(self), new(Members), time, isShared ? time : null));
+        ledger.Apply(RestoredRecord.Of(Backup, Disk(self), new(Members), time, isShared ? time : null));
         ledger.Apply(new TermStarted(ledger.Term + 1));
         var index = ledger.Log.LastIndex + 1;
         ledger.Apply(new EntriesAppended(index - 1, [Entry(index, ledger.Term)]));

@@ -17,14 +17,15 @@ internal sealed class SetShell
 
     private static readonly DateTimeOffset Today = new(2027, 3, 1, 12, 0, 0, TimeSpan.Zero);
 
-    private readonly int?[] _numbers = new int?[Hosts];
-    private readonly HashSet<(int Host, int Shard)> _unfinished = [];
+    private readonly SimulatedFolder[] _folders;
     private long _writes;
 
     public SetShell(int seed)
     {
         HashSet<Subject> features = seed % 2 == 0 ? [Subject.Memory] : [Subject.Memory, Subject.AllFounders];
         Shards = [.. Enumerable.Range(0, Count).Select(shard => new Site((seed * Count) + shard, features))];
+        _folders = [.. Enumerable.Range(0, Hosts).Select(host => new SimulatedFolder(
+            [.. ShardPlace.All(Name, Count).Select(place => (place.Group, Shards[place.Index].Servers[host]))]))];
     }
 
     /// <summary>The shards. <see cref="Site.Promised"/> is the last write of each that must survive.</summary>
@@ -56,13 +57,14 @@ internal sealed class SetShell
     /// <summary>Starts a host, unless its disk demands another number of shards.</summary>
     public void Start(int host, int count = Count)
     {
-        var (folder, node, first) = (Folder(host), Shards[0].Servers[host].Id, new ShardPlace(Name, 0, count));
+        var folder = _folders[host].List();
+        var (node, first) = (Shards[0].Servers[host].Id, new ShardPlace(Name, 0, count));
         var missing = ShardDoubt.Missing(Name, Count + 2, node, folder);
         List<ReplicaData> replicas = [.. ShardPlace.All(Name, Count + 2)
             .Select(shard => missing.Contains(shard.Group) ? ReplicaData.None : ReplicaData.Used)];
-        if (first.CountOn(_numbers[host], replicas) is var right && right != count)
-            throw new CommandRefused(first.Mismatch(right, isGuess: right != _numbers[host]));
-        _numbers[host] = count;
+        if (first.CountOn(_folders[host].Shards, replicas) is var right && right != count)
+            throw new CommandRefused(first.Mismatch(right, isGuess: right != _folders[host].Shards));
+        _folders[host].Shards = count;
         foreach (var (place, shard) in ShardPlace.All(Name, count).Zip(Shards))
         {
             var server = shard.Servers[host];
@@ -75,12 +77,7 @@ internal sealed class SetShell
     }
 
     /// <summary>Stops a host, and gives it an empty folder.</summary>
-    public void Wipe(int host)
-    {
-        foreach (var shard in Shards)
-            shard.Servers[host].Wipe();
-        _numbers[host] = null;
-    }
+    public void Wipe(int host) => _folders[host].Wipe();
 
     /// <summary>Lets all hosts get a write in each shard.</summary>
     public void Work(bool isPromised)
@@ -105,28 +102,23 @@ internal sealed class SetShell
     public List<byte[]> Backups() =>
         [.. Shards.Select(shard => new Runbook(shard).TakeBackup(LeaderOf(shard)!)!.Value.File)];
 
-    /// <summary><c>raft restore --group bank</c>. An interruption leaves the marker of the next shard.</summary>
-    public void RestoreSet(int host, byte[] file, int interruptedAt = Count)
+    /// <summary><c>raft restore --group bank</c>. It may be interrupted before a step of a shard.</summary>
+    public void RestoreSet(
+        int host, byte[] file, int interruptedAt = Count, RestoreStep step = RestoreStep.SaveSnapshot)
     {
         var set = SetBackup.Open(new MemoryStream(file));
         if (set.Name != Name)
             throw new CommandRefused($"it is a backup of the {set.Parts.Count} shards of {set.Name}");
         foreach (var part in set.Parts)
             set.Read(part).Dispose();
-        var disk = new NodeBootstrapped("simulated", Shards[0].Servers[host].Id, 1, ClusterConfiguration.Empty);
-        var planned = set.Parts.Select(part => (part.Shard.Group,
-            RecoveryEvents.Restore(part.Record, disk, MembersOf(part.Shard.Index, host, part.Record), Today)));
-        var remaining = SetRestore.Remaining([.. planned], Folder(host));
-        foreach (var index in remaining.Select(group => set.Find(group)!.Shard.Index))
+        var plans = set.Parts.Select(part => PlanOf(host, part.Shard, part.Record)).ToList();
+        foreach (var plan in RestorePlan.Remaining(plans, _folders[host].List()))
         {
-            if (index == interruptedAt)
-            {
-                _numbers[host] = set.Parts.Count;
-                _unfinished.Add((host, index));
+            using var backup = set.Read(set.Find(plan.Group)!);
+            var isInterrupted = plan.Shard!.Index == interruptedAt;
+            _folders[host].Restore(plan, backup, isInterrupted ? step : null);
+            if (isInterrupted)
                 return;
-            }
-
-            Restore(host, index, Unpack(file)[index]);
         }
     }
 
@@ -134,28 +126,18 @@ internal sealed class SetShell
     public void Restore(int host, int shard, byte[] file)
     {
         using var backup = Backup.Open(new MemoryStream(file));
-        var (record, server) = (backup.Snapshot, Shards[shard].Servers[host]);
-        if (SetBackup.Misfit(record, new ShardPlace(Name, shard, _numbers[host] ?? record.Shards)) is { } why)
+        var place = new ShardPlace(Name, shard, backup.Snapshot.Shards);
+        if (SetBackup.Misfit(backup.Snapshot, place) is { } why)
             throw new CommandRefused(why);
-        if (server.Node.Disk.Records.Any(StoredNode.ShowsHistory))
-            throw new CommandRefused(OfflineNode.NotEmpty);
-        _numbers[host] = record.Shards > 0 ? record.Shards : _numbers[host];
-        server.Wipe();
-        new Runbook(Shards[shard]).Restore(server, backup, MembersOf(shard, host, record), Today);
-        _unfinished.Remove((host, shard));
+        _folders[host].Restore(PlanOf(host, place, backup.Snapshot), backup);
     }
 
-    private NewMembers MembersOf(int shard, int host, LedgerSnapshot backup) => new Runbook(Shards[shard])
-        .Expected(Shards[shard].Servers[host], NodesOf(Shards[shard]), backup.Snapshot.Configuration)
-        .Spread($"{Name}-{shard + 1}", backup.Snapshot.Configuration, backup.Shards);
-
-    private List<StoredNode> Folder(int host) =>
-    [
-        .. from place in ShardPlace.All(Name, Count)
-           let server = Shards[place.Index].Servers[host]
-           let id = StoredNode.IdOf(place.Group, server.Id)
-           let stored = StoredNode.Of(id, server.Node.Disk.Records)
-           where stored is not null || _unfinished.Contains((host, place.Index))
-           select stored ?? new StoredNode(id, server.Id.Value, StoredKind.UnfinishedRestore),
-    ];
+    private RestorePlan PlanOf(int host, ShardPlace place, LedgerSnapshot backup)
+    {
+        var shard = Shards[place.Index];
+        var (runbook, server) = (new Runbook(shard), shard.Servers[host]);
+        var members = runbook.Expected(server, NodesOf(shard), backup.Snapshot.Configuration);
+        return RestorePlan.Of(
+            place.Group, backup, runbook.NewDisk(server), members, Today, clock => throw new CommandRefused(clock));
+    }
 }

@@ -1,4 +1,5 @@
 using Raft.Actors.Client;
+using Raft.Actors.Offline;
 using static Raft.Specs.Pure.Operations.SetShell;
 
 namespace Raft.Specs.Pure.Operations;
@@ -35,7 +36,7 @@ public sealed class SetSlipSpecs
         ["an interrupted restore"] = (s => s.Shell.RestoreSet(0, s.File, 1), "but lacks bank-2, bank-3"),
         ["an interrupted restore, repeated"] = (s => s.Twice(s.File, interruptedAt: 1), Whole),
         ["an interrupted restore of an older file"] = (s => s.Twice(s.Older, 1), "not from this restore"),
-        ["a repeated restore"] = (s => s.Twice(s.File, Count), "have been restored there from this backup"),
+        ["a repeated restore"] = (s => s.Twice(s.File, Count), "has been restored there before"),
         ["a restore on two hosts"] = (s => s.OnTwoHosts(), Whole),
         ["a host that starts fewer shards"] = (s => s.StartWith(Unpack(s.File), Count - 1), "Start 3 shards"),
         ["fewer shards than an older version had"] = (s => s.StartWith(s.Unnumbered, Count - 1), "at least 3"),
@@ -57,6 +58,14 @@ public sealed class SetSlipSpecs
                 $"seed {seed}: the operator is told '{told}'");
         }
     }
+
+    [Fact]
+    public void A_restore_that_is_killed_before_any_step_can_be_repeated() =>
+        Assert.All(Enum.GetValues<RestoreStep>(), step => Assert.Equal(Whole, Run(new Scene((int)step), scene =>
+        {
+            scene.Shell.RestoreSet(0, scene.File, interruptedAt: 0, step);
+            scene.Shell.RestoreSet(0, scene.File);
+        })));
 
     /// <summary>Returns what the operator is told, or <see cref="Whole"/> if all is well.</summary>
     private static string Run(Scene scene, Action<Scene> restore)

@@ -157,20 +157,17 @@ internal sealed class Shell
         using var saved = Actors.Client.Backup.Open(
             new MemoryStream(file ?? throw new CommandRefused("could not find the file")));
         using var backup = _isOfEtcd ? AsOfEtcd(saved) : saved;
-        var now = Clock(slip, backup.Configuration);
+        var listed = FileWith(slip == Slip.OtherName ? [machine] : []);
+        var members = _runbook.Expected(server, listed, backup.Configuration);
+        var plan = RestorePlan.Of(
+            Machine.Group, backup.Snapshot, _runbook.NewDisk(server), members, Clock(slip),
+            clock => throw new CommandRefused(clock), numbering: _numbering);
         if (slip == Slip.OtherFolder)
             return;
         RefuseIfRunning(machine);
-        if (server.Node.Disk.Records.Any(StoredNode.ShowsHistory))
-            throw new CommandRefused(OfflineNode.NotEmpty);
-        server.Wipe();
-        machine.Restoring = server.Id;
-        if (slip == Slip.Interrupt)
-            return;
-        var listed = FileWith(slip == Slip.OtherName ? [machine] : []);
-        var members = _runbook.Expected(server, listed, backup.Configuration);
-        _runbook.Restore(server, backup, members, now, numbering: _numbering);
-        machine.Restoring = null;
+        RestoreStep? killedAt = slip != Slip.Interrupt ? null
+            : _site.Pick([RestoreStep.DeleteState, RestoreStep.SaveSnapshot, RestoreStep.Unmark]);
+        machine.Folder.Restore(plan, backup, killedAt);
     }
 
     /// <summary><c>raft recover</c>. Its one write is atomic, so an interrupted one has done all or nothing.</summary>
@@ -182,7 +179,9 @@ internal sealed class Shell
         var ledger = slip == Slip.OtherFolder ? new Ledger() : server.Node.Disk.ReadLedger();
         if (JournalLossDetector.LostEntries(server.Node.Disk.Mark, ledger) is { } warning)
             throw new CommandRefused(warning);  // the command prints it, and asks for confirmation
-        var (now, next) = (Clock(slip, ledger.Configuration), new NewMembers([.. Three.Select(one => one.Own.Member)]));
+        var (now, next) = (Clock(slip), new NewMembers([.. Three.Select(one => one.Own.Member)]));
+        if (_numbering.ClockProblem(ledger.Configuration, now) is { } clock)
+            throw new CommandRefused(clock);
         var events = RecoveryEvents.Of(
             ledger, server.Id, next.AsLearners(), "", now, _site.Random.NextInt64(), _numbering);
         if (slip != Slip.Interrupt || _site.Coin())
@@ -244,12 +243,8 @@ internal sealed class Shell
     private Server? Leader() => _site.Servers.FirstOrDefault(
         server => server is { Node.Role: Actors.Consensus.Leader } && server.Status.Problem() is null);
 
-    private DateTimeOffset Clock(Slip slip, ClusterConfiguration data)
-    {
-        var now = slip != Slip.OtherClock ? Now : _site.Pick<DateTimeOffset>(
-            [DateTimeOffset.UnixEpoch, Now.AddYears(30), Now.AddDays(-5), Now.AddHours(-30), Now.AddDays(30)]);
-        return _numbering.ClockProblem(data, now) is { } problem ? throw new CommandRefused(problem) : now;
-    }
+    private DateTimeOffset Clock(Slip slip) => slip != Slip.OtherClock ? Now : _site.Pick<DateTimeOffset>(
+        [DateTimeOffset.UnixEpoch, Now.AddYears(30), Now.AddDays(-5), Now.AddHours(-30), Now.AddDays(30)]);
 
     private void Change(Func<ClusterConfiguration, ChangeMembership?> of, Slip slip)
     {

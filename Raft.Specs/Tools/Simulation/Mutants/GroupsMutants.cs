@@ -20,8 +20,10 @@ internal static class GroupsMutants
     {
         new("slip: a shard that a restore has missed is founded again", nameof(ShardDoubt),
             "RestartsIn(one.Epoch) > 0", "RestartsIn(one.Epoch) > 99"),
-        new("slip: a restore continues one of another backup", nameof(SetRestore),
-            "epoch != one.Epoch", "epoch == -one.Epoch"),
+        new("slip: a restore continues one of another backup", nameof(RestorePlan),
+            "!= one.Epoch", "== -one.Epoch"),
+        new("slip: a restore removes its marker before it has saved the snapshot", nameof(RestorePlan),
+            "RestoreStep.SaveSnapshot, RestoreStep.Unmark", "RestoreStep.Unmark, RestoreStep.SaveSnapshot"),
         new("the restored host leads all shards", nameof(NewMembers), "(shard.Index)", "(0 * shard.Index)"),
     }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(SetSlipSpecs) });
 }
