@@ -22,10 +22,48 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     private readonly ConcurrentDictionary<string, (RaftClient Client, StrongBox<OwnNode> Latest)> _clients =
         new(StringComparer.Ordinal);
 
+    private readonly Lazy<IReadOnlyList<NodeCertificate>> _certificates =
+        new(() => Remoting.AkkaTls.CertificatesOf(system));
+
+    /// <summary>The dependencies of a node. It refuses settings that do not fit the actor system.</summary>
+    public NodeSetup SetupOf(NodeRecipe recipe, AutopilotSettings? autopilot)
+    {
+        var settings = recipe.Settings;
+        if (Threads.NodeThreads.DispatcherOf(system) is var path && !system.Dispatchers.HasDispatcher(path))
+            throw new RaftConfigException("raft.use-dispatcher", path, "the actor system has no such dispatcher");
+        var setup = new NodeSetup
+        {
+            Group = recipe.Group,
+            Settings = settings with
+            {
+                Shard = recipe.Shard,
+                InitialConfiguration = autopilot is not null ? ClusterConfiguration.Empty
+                    : recipe.Shard is null ? settings.InitialConfiguration
+                    : settings.InitialConfiguration.PreferLeader(recipe.Shard.Index),
+            },
+            Machine = recipe.Machine,
+            Peers = new RemotePeers(system, recipe.Group),
+            Clock = MachineClock.Of(system),
+            Random = new Random(),
+        };
+        if (system.Settings.Setup.Get<NodeSurroundings>() is { HasValue: true } test)
+            setup = test.Value.Adjust(setup);
+        setup = recipe.Adjust?.Invoke(setup) ?? setup;
+        const string frame = "akka.remote.dot-netty.tcp.maximum-frame-size";
+        var isRemote = system.Provider.DefaultAddress.HasGlobalScope;
+        if (setup.Peers is RemotePeers && !isRemote && settings.InitialConfiguration.Members.Count > 1)
+            throw new RaftConfigException(
+                "akka.actor.provider", system.Settings.ProviderClass,
+                "raft.members has other nodes, which need Akka.Remote: set remote or cluster, and the address of this "
+                + "node in akka.remote.dot-netty.tcp. In a host, call AddAkka before AddRaftGroup");
+        if (setup.Peers is RemotePeers && isRemote && system.Settings.Config.GetByteSize(frame) is { } bytes)
+            settings.CheckFrame(bytes);
+        return setup;
+    }
+
     public void StartAutopilot(RaftGroup group, AutopilotSettings settings)
     {
         _ = group.Leadership;                   // starts to observe the node
-        group.ShutdownTransferLimit = RaftGroupsExtension.StopLimit;
         var actor = AutopilotActor.Props(
             group.Name, group.Settings.Node, group.Node, group.Local,
             MemberHealth.LimitOf(group.Settings.Consensus), settings with { Shard = group.Link.Shard?.Index },
@@ -40,14 +78,11 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             ended.Client.Gateway.Tell(PoisonPill.Instance, ActorRefs.NoSender);
     }
 
-    /// <summary>Starts a node. No two calls run at the same time.</summary>
-    /// <param name="setup">Its dependencies.</param>
-    /// <param name="settings">Its settings.</param>
-    /// <param name="work">The work of the earlier nodes of its group.</param>
-    /// <param name="neighbours">See <see cref="OwnNode.Neighbours"/>.</param>
+    /// <summary>Starts the node that follows the last one of its group. No two calls run at the same time.</summary>
     public RaftGroup Start(
-        NodeSetup setup, RaftSettings settings, BackgroundWork work, IEnumerable<ClusterConfiguration> neighbours)
+        NodeRecipe recipe, NodeSetup setup, RaftGroup? last, IEnumerable<ClusterConfiguration> neighbours)
     {
+        var settings = recipe.Settings;
         Keyring.Of(system).Adopt(settings.Secret);
         foreach (var warning in settings.Warnings)
             system.Log.Warning("{0}", warning);
@@ -59,26 +94,33 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         var plan = MemoryPlans.Of(system).For(settings.MemoryBytes);
         setup = setup with { Settings = setup.Settings with { Plan = plan } };
         var time = SystemTime.Of(system);
+        var certificates = _certificates.Value;
         var link = new NodeLink(time)
         {
             Factory = FactoryOf(setup.Group, settings, setup.Machine),
-            Work = work,
+            Work = last?.Link.Work ?? new(),
             Shard = setup.Settings.Shard,
+            Release = recipe.Release,
+            Health = new(time) { Certificates = recipe.Certificates ?? (() => certificates) },
         };
         link.Health.HasCaughtUp = _clients.ContainsKey(setup.Group);     // its process is not starting
-        setup = setup with { Link = link, Machine = link.Create, Background = work.Counting(setup.Background) };
+        setup = setup with { Link = link, Machine = link.Create, Background = link.Work.Counting(setup.Background) };
         var guardian = system.ActorOf(RaftGuardian.Props(setup, stopped), name);
         var own = new OwnNode(settings.Node, guardian, link, setup.Peers, stopped.Task) { Neighbours = neighbours };
-        var client = ClientWith(own, setup);
-        var group = new RaftGroup(system, setup.Group, settings, own, client, client.OnlyOf(own, plan));
-        link.Runner = (handlers, attempts) =>
-            EffectRunner.Props(group.Name, settings.Node, group.Local, handlers, attempts, settings.HoldsEffects);
-        link.Front = GroupActor.Props(client, settings.AskTimeout, () => group.Leadership);
-        link.Around = request => Reach.Group.Covers(request) && own is { CannotServe: true, HasOthers: true }
-            ? Send(client, request, settings.AskTimeout)
-            : null;
+        var (client, latest) = _clients.GetOrAdd(setup.Group, _ => NewClient(setup, new(own)));
+        var group = new RaftGroup(system, recipe, own, client, client.OnlyOf(own, plan));
+        guardian.Tell(ServicesOf(group, settings), ActorRefs.NoSender);
+        latest.Value = own;                     // from now on the client prefers this node
         return group;
     }
+
+    private static NodeServices ServicesOf(RaftGroup group, RaftSettings settings) => new(
+        Runner: (handlers, attempts) =>
+            EffectRunner.Props(group.Name, settings.Node, group.Local, handlers, attempts, settings.HoldsEffects),
+        Front: GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership),
+        Around: request => Reach.Group.Covers(request) && group.Own is { CannotServe: true, HasOthers: true }
+            ? Send(group.Client, request, settings.AskTimeout)
+            : null);
 
     private static async Task<ClientAnswer> Send(RaftClient client, IClientRequest request, TimeSpan timeout) =>
         request switch
@@ -88,20 +130,8 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             _ => await client.OpenSession(timeout).ConfigureAwait(false),
         };
 
-    /// <summary>The client of a group, which from now on prefers this node.</summary>
-    private RaftClient ClientWith(OwnNode node, NodeSetup setup)
-    {
-        if (_clients.TryGetValue(setup.Group, out var known))
-        {
-            known.Latest.Value = node;
-            return known.Client;
-        }
-
-        var latest = new StrongBox<OwnNode>(node);
-        var client = ClientFactory.OfNode(system, setup, () => latest.Value);
-        _clients[setup.Group] = (client, latest);
-        return client;
-    }
+    private (RaftClient, StrongBox<OwnNode>) NewClient(NodeSetup setup, StrongBox<OwnNode> latest) =>
+        (ClientFactory.OfNode(system, setup, () => latest.Value), latest);
 
     // A method of its own, so that no other closure keeps the user's function, which can hold a state machine.
     private Func<IStateMachine> FactoryOf(string group, RaftSettings settings, Func<IStateMachine> create) =>

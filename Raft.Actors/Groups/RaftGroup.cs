@@ -16,17 +16,19 @@ public sealed class RaftGroup : IClientSource
     private readonly Lazy<Leadership> _leadership;
     private volatile Task? _handOver;
 
-    internal RaftGroup(
-        ActorSystem system, string name, RaftSettings settings, OwnNode own, RaftClient client, RaftClient local)
+    internal RaftGroup(ActorSystem system, NodeRecipe recipe, OwnNode own, RaftClient client, RaftClient local)
     {
         Own = own;
         System = system;
-        Name = name;
-        Settings = settings;
+        Name = recipe.Group;
+        Settings = recipe.Settings;
         Client = client;
         Local = local;
-        Judge = new GroupProblems(name);
-        _leadership = new Lazy<Leadership>(() => new Leadership(system, name, settings.Node, Node, Link.Role));
+        Judge = recipe.Judge ?? new GroupProblems(Name);
+        Journal = recipe.Journal?.Invoke(this);
+        ShutdownTransferLimit = recipe.TransferLimit ?? TimeSpan.Zero;
+        Recipe = recipe.Shard is null ? null : recipe;
+        _leadership = new Lazy<Leadership>(() => new Leadership(system, Name, Settings.Node, Node, Link.Role));
         Nodes.Add(Node, this);
     }
 
@@ -79,13 +81,13 @@ public sealed class RaftGroup : IClientSource
     internal OwnNode Own { get; }
 
     /// <summary>Derives the group's problems. The store has other commands, and its own limit for a lag.</summary>
-    internal GroupProblems Judge { get; set; }
+    internal GroupProblems Judge { get; }
 
     /// <summary>The contents of a journal for persistent actors; null for any other group.</summary>
-    internal Machines.IJournalContents? Journal { get; set; }
+    internal Machines.IJournalContents? Journal { get; }
 
-    /// <summary>For a shard: starts its next node after this one has stopped, with some newer addresses.</summary>
-    internal Func<ClusterConfiguration, RaftGroup>? StartAgain { get; set; }
+    /// <summary>The recipe of a shard, or null. No other group keeps it, because it can hold a state machine.</summary>
+    internal NodeRecipe? Recipe { get; }
 
     /// <summary>What the node shows to this process.</summary>
     internal Actors.Node.NodeLink Link => Own.Link;
@@ -94,7 +96,7 @@ public sealed class RaftGroup : IClientSource
     /// The time limit for the transfer of leadership when the actor system stops. With zero the node does not transfer
     /// it.
     /// </summary>
-    internal TimeSpan ShutdownTransferLimit { get; set; }
+    internal TimeSpan ShutdownTransferLimit { get; }
 
     /// <summary>Completes when the node stops. It fails with the reason if the node could not continue.</summary>
     public Task Stopped => Own.Stopped;

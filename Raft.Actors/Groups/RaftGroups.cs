@@ -5,13 +5,11 @@ using Akka.Configuration;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
-using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Actors.Timing;
 
 namespace Raft.Actors;
 
@@ -46,7 +44,6 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ShardCounts _counts;
     private readonly Lazy<ShardKeeper> _keeper;
     private readonly DestroyedGroups _destroyed = new();
-    private readonly Lazy<IReadOnlyList<NodeCertificate>> _certificates;
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
@@ -59,7 +56,6 @@ public sealed class RaftGroupsExtension : IExtension
         SystemDefaults.AddTo(system);
         Remoting.ConnectionCheck.Start(system);
         LostMessages.Watch(system);
-        _certificates = new(() => Remoting.AkkaTls.CertificatesOf(system));
         GroupHealth.Export(this, system);
 
         // For all groups together, because a task cannot be removed when its group stops.
@@ -156,7 +152,7 @@ public sealed class RaftGroupsExtension : IExtension
     /// the transport.
     /// </exception>
     public RaftGroup Start(string group, RaftSettings settings, Func<IStateMachine> machine) =>
-        Start(group, settings, machine, setup => setup);
+        Start(new NodeRecipe(group, settings, machine));
 
     /// <summary>
     /// Starts this process's nodes of several groups with the settings below <c>raft</c> in the configuration of the
@@ -192,7 +188,7 @@ public sealed class RaftGroupsExtension : IExtension
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
         var shards = ShardPlace.All(name, count).ToList();
         shards.ForEach(shard => CheckIsFree(shard.Group));
-        return shards.ConvertAll(shard => StartShard(name, shard.Index + 1, count, settings, machine));
+        return shards.ConvertAll(shard => Start(new NodeRecipe(shard.Group, settings, machine, Shard: shard)));
     }
 
     /// <summary>
@@ -209,7 +205,7 @@ public sealed class RaftGroupsExtension : IExtension
         ArgumentOutOfRangeException.ThrowIfLessThan(number, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(number, count);
         var shard = new ShardPlace(name, number - 1, count);
-        return Start(shard.Group, settings, machine, setup => setup, shard: shard);
+        return Start(new NodeRecipe(shard.Group, settings, machine, Shard: shard));
     }
 
     /// <summary>
@@ -242,100 +238,36 @@ public sealed class RaftGroupsExtension : IExtension
     public Task<bool> Destroy(string group, RaftSettings? settings = null, CancellationToken cancel = default) =>
         DeleteReplica(group, settings, null, cancel);
 
-    /// <summary>
-    /// Starts this process's node of a group with other dependencies, such as a clock, a network or an observer.
-    /// </summary>
-    /// <param name="group">The group's name, the same on all its nodes. It is part of the actor's path.</param>
-    /// <param name="settings">The node's settings.</param>
-    /// <param name="machine">Creates the state machine.</param>
-    /// <param name="adjust">Changes the node's dependencies.</param>
-    /// <param name="config">The whole configuration of the group, or null for that of the actor system.</param>
-    /// <param name="shard">Its place if it is a shard. A shard that starts again keeps its place.</param>
-    /// <exception cref="ArgumentException">The group's name is not valid.</exception>
-    /// <exception cref="InvalidOperationException">The group runs already.</exception>
-    /// <exception cref="RaftConfigException">
-    /// The actor system has no Akka.Remote and there are other members, or a message of the node can be too large for
-    /// the transport.
-    /// </exception>
-    internal RaftGroup Start(
-        string group, RaftSettings settings, Func<IStateMachine> machine, Func<NodeSetup, NodeSetup> adjust,
-        Config? config = null, ShardPlace? shard = null)
+    /// <summary>Starts a node, as <see cref="Start(string, RaftSettings, Func{IStateMachine})"/> does.</summary>
+    internal RaftGroup Start(NodeRecipe recipe)
     {
-        CheckIsFree(group);
-        shard ??= Latest(group)?.Link.Shard;
-        if (Threads.NodeThreads.DispatcherOf(_system) is var path && !_system.Dispatchers.HasDispatcher(path))
-            throw new RaftConfigException("raft.use-dispatcher", path, "the actor system has no such dispatcher");
-        var autopilot = AutopilotSettings.Create(config ?? Config, _system.Settings.HasCluster);
-        var setup = new NodeSetup
+        var (name, settings) = (recipe.Group, recipe.Settings);
+        CheckIsFree(name);
+        var autopilot = AutopilotSettings.Create(recipe.Config ?? Config, _system.Settings.HasCluster);
+        recipe = recipe with
         {
-            Group = group,
-            Settings = settings with
-            {
-                Shard = shard,
-                InitialConfiguration = autopilot is not null ? ClusterConfiguration.Empty
-                    : shard is null ? settings.InitialConfiguration
-                    : settings.InitialConfiguration.PreferLeader(shard.Index),
-            },
-            Machine = machine,
-            Peers = new RemotePeers(_system, group),
-            Clock = MachineClock.Of(_system),
-            Random = new Random(),
+            Shard = recipe.Shard ?? Latest(name)?.Link.Shard,
+            TransferLimit = recipe.TransferLimit ?? (autopilot is null ? TimeSpan.Zero : StopLimit),
         };
-        if (_system.Settings.Setup.Get<NodeSurroundings>() is { HasValue: true } test)
-            setup = test.Value.Adjust(setup);
-        setup = adjust(setup);
-        const string frame = "akka.remote.dot-netty.tcp.maximum-frame-size";
-        var isRemote = _system.Provider.DefaultAddress.HasGlobalScope;
-        if (setup.Peers is RemotePeers && !isRemote && settings.InitialConfiguration.Members.Count > 1)
-            throw new RaftConfigException(
-                "akka.actor.provider", _system.Settings.ProviderClass,
-                "raft.members has other nodes, which need Akka.Remote: set remote or cluster, and the address of this "
-                + "node in akka.remote.dot-netty.tcp. In a host, call AddAkka before AddRaftGroup");
-        if (setup.Peers is RemotePeers && isRemote && _system.Settings.Config.GetByteSize(frame) is { } bytes)
-            settings.CheckFrame(bytes);
-        if (shard is not null)
+        var setup = _launcher.SetupOf(recipe, autopilot);
+        if (recipe.Shard is { } shard)
             setup = setup with { Permit = PermitOf(shard, settings), SetDoubt = _counts.Doubt(shard, settings) };
-        var started = Start(setup, settings);
-        if (shard is not null)
-            LetRestart(started, machine, adjust, config);
-        if (autopilot is not null)
-            _launcher.StartAutopilot(started, autopilot);
-        return started;
-    }
-
-    /// <summary>A restore of one shard stops its nodes and starts them again, while their processes go on.</summary>
-    private void LetRestart(
-        RaftGroup shard, Func<IStateMachine> machine, Func<NodeSetup, NodeSetup> adjust, Config? config)
-    {
-        _ = Keeper;                             // from now on it takes the orders of other hosts
-        shard.StartAgain = addresses =>
-        {
-            var listed = shard.Settings.InitialConfiguration;
-            var settings = listed.Members.IsEmpty ? shard.Settings
-                : shard.Settings with { InitialConfiguration = Reconfiguration.Move(listed, addresses) };
-            var next = Start(shard.Name, settings, machine, adjust, config, shard.Link.Shard);
-            (next.Link.Release, next.ShutdownTransferLimit) = (shard.Link.Release, shard.ShutdownTransferLimit);
-            return next;
-        };
-    }
-
-    private RaftSettings Settings() => RaftSettings.Create(Config.GetConfig("raft"));
-
-    internal RaftGroup Start(NodeSetup setup, RaftSettings settings)
-    {
         lock (_starts)
         {
-            CheckIsFree(setup.Group);
-            var neighbours = NeighboursOf(setup.Settings.Shard, settings);
-            var group = _launcher.Start(setup, settings, Latest(setup.Group)?.Link.Work ?? new(), neighbours);
-            var certificates = _certificates.Value;
-            group.Link.Health.Certificates = () => certificates;
-            _groups[setup.Group] = group;
-            if (_starts.Remove(setup.Group, out var awaited))
+            CheckIsFree(name);
+            var group = _launcher.Start(recipe, setup, Latest(name), NeighboursOf(recipe.Shard, settings));
+            _groups[name] = group;
+            if (recipe.Shard is not null)
+                _ = Keeper;                     // from now on it takes the orders of other hosts
+            if (autopilot is not null)
+                _launcher.StartAutopilot(group, autopilot);
+            if (_starts.Remove(name, out var awaited))
                 awaited.SetResult(group);
             return group;
         }
     }
+
+    private RaftSettings Settings() => RaftSettings.Create(Config.GetConfig("raft"));
 
     private IEnumerable<ClusterConfiguration> NeighboursOf(ShardPlace? shard, RaftSettings settings)
     {

@@ -17,9 +17,10 @@ namespace Raft.Actors.Hosting;
 /// <param name="options">The options of the node.</param>
 /// <param name="services">Returns the services of the host.</param>
 /// <param name="machine">Creates the state machine.</param>
+/// <param name="journal">See <see cref="NodeRecipe.Journal"/>.</param>
 internal sealed class HostedGroup(
     string name, RaftGroupOptions options, Func<ActorSystem, IServiceProvider> services,
-    Func<IServiceProvider, ActorSystem, IStateMachine> machine)
+    Func<IServiceProvider, ActorSystem, IStateMachine> machine, Func<RaftGroup, IJournalContents>? journal = null)
 {
     // The shards of a set have the same options, and reading these takes longer than starting a node.
     private static readonly ConditionalWeakTable<RaftGroupOptions, Prepared> OfShards = [];
@@ -74,10 +75,9 @@ internal sealed class HostedGroup(
     private RaftGroup Start(ActorSystem system)
     {
         var (settings, config) = Shard is null ? Prepare(system) : OfShards.GetValue(options, _ => Prepare(system));
-        var group = RaftGroups.Get(system).Start(name, settings, () => Create(system), setup => setup, config, Shard);
-        group.Link.Release = () => Replace(null, system);
-        group.ShutdownTransferLimit = options.TransferTimeout;
-        return group;
+        return RaftGroups.Get(system).Start(new NodeRecipe(
+            name, settings, () => Create(system), config, Shard, options.TransferTimeout,
+            Release: () => Replace(null, system), Journal: journal));
     }
 
     /// <summary>Reads and checks the settings.</summary>

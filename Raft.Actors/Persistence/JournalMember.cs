@@ -104,9 +104,9 @@ internal sealed class JournalMember
             _options.Members[named] = Self.HasGlobalScope ? $"{Self.Host}:{Self.Port}" : NewMembers.NoAddress;
         var supported = HasDefault(_options, All, "max-state-size") ? SupportedBytes : long.MaxValue;
         var node = new HostedGroup(
-            _group, _options, _ => null!, (_, _) => new JournalMachine { SupportedBytes = supported });
-        var group = node.StartIn(_system);
-        group.Journal = new JournalContents(group);
+            _group, _options, _ => null!, (_, _) => new JournalMachine { SupportedBytes = supported },
+            group => new JournalContents(group));
+        node.StartIn(_system);
         name.Keep(named);
         return node;
     }

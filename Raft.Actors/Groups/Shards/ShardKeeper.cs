@@ -54,7 +54,7 @@ internal sealed class ShardKeeper
     /// <param name="first">What to do before the step, if this restore may still change the replica; or null.</param>
     public async Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null)
     {
-        if (_latest(order.Group) is not { StartAgain: not null } shard || shard.Settings.Node != order.To
+        if (_latest(order.Group) is not { Recipe: not null } shard || shard.Settings.Node != order.To
             || shard.Settings.ClusterId != order.ClusterId)
             return ShardReport.NoNode;
         if (StoredNodes.Of(_system.Settings.Config, shard.Settings) is not { IsComplete: true } folder)
@@ -126,12 +126,19 @@ internal sealed class ShardKeeper
             case ShardStep.Check: ReplicaCopy.CheckSpace(folder, IdOf(shard)); break;
             case ShardStep.Stop: await Stop(shard).ConfigureAwait(false); break;
             case ShardStep.SetAside: return await SetAside(shard, folder).ConfigureAwait(false);
-            case ShardStep.Start: shard.StartAgain!(order.Members); break;
+            case ShardStep.Start: Start(shard.Recipe!, order.Members); break;
             case ShardStep.Finish: folder.EndRestore(IdOf(shard)); break;
             default: break;
         }
 
         return "";
+    }
+
+    private void Start(NodeRecipe recipe, ClusterConfiguration addresses)
+    {
+        var listed = recipe.Settings.InitialConfiguration;
+        var moved = listed.Members.IsEmpty ? listed : Consensus.Reconfiguration.Move(listed, addresses);
+        RaftGroups.Get(_system).Start(recipe with { Settings = recipe.Settings with { InitialConfiguration = moved } });
     }
 
     private async Task Stop(RaftGroup shard)

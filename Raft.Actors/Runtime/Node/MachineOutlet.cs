@@ -114,9 +114,9 @@ internal sealed class MachineOutlet(
             FollowVersion();
         if (_runner?.Leader != leader)
             StopRunner();
-        if (leader is null || link.Runner is null || Machine.Last.Agenda.HasWorkOf(_told))
+        if (leader is null || Machine.Last.Agenda.HasWorkOf(_told))
             return;
-        _runner ??= (actor.ActorOf(link.Runner(Machine.Handlers, Machine.Attempts = new())), leader);
+        _runner ??= (actor.ActorOf(setup.Services!.Runner(Machine.Handlers, Machine.Attempts = new())), leader);
         _runner.Value.Actor.Tell(new AgendaChanged(_told = Machine.Last.Agenda));
     }
 }

@@ -58,7 +58,7 @@ internal sealed class NodeHealth(TimeProvider time)
     public TimeSpan Age => time.GetElapsedTime(_startedAt);
 
     /// <summary>Returns the node's certificates. The node's thread calls it too, so it must not read a file.</summary>
-    public Func<IReadOnlyList<NodeCertificate>> Certificates { get; set; } = () => [];
+    public Func<IReadOnlyList<NodeCertificate>> Certificates { get; init; } = () => [];
 
     /// <summary>Called by the node after a turn.</summary>
     public void Show(NodeStatus status) => _shown = new(status, time.GetTimestamp());

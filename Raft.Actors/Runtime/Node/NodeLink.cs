@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Raft.Actors.Machines;
 
 namespace Raft.Actors.Node;
@@ -88,7 +87,7 @@ internal sealed class NodeLink(TimeProvider time)
     public bool IsSuspended => _hasEnded;
 
     /// <summary>The facts for the node's list of problems.</summary>
-    public NodeHealth Health { get; } = new(time);
+    public NodeHealth Health { get; init; } = new(time);
 
     /// <summary>The members whose states differ, or null.</summary>
     public Protocol.Divergence? Divergence
@@ -120,19 +119,8 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>The states of a <see cref="RaftMachine{TState}"/>, for readers.</summary>
     public StateFeed States { get; } = new(time);
 
-    /// <summary>The actor for the effects of a leader, or null before the group exists.</summary>
-    public Func<Handlers, EffectAttempts, Props>? Runner { get; set; }
-
-    /// <summary>The actor for the messages of the application, or null before the group exists.</summary>
-    public Props? Front { get; set; }
-
-    /// <summary>
-    /// Sends a plain request of the application to another member if this node cannot serve; otherwise returns null.
-    /// </summary>
-    public Func<Protocol.IClientRequest, Task<Protocol.ClientAnswer>?>? Around { get; set; }
-
     /// <summary>Called when the node has stopped, or null.</summary>
-    public Action? Release { get; set; }
+    public Action? Release { get; init; }
 
     public IStateMachine Create()
     {

@@ -60,7 +60,18 @@ internal sealed record NodeSetup
 
     /// <summary>Observes the node's turns, or null.</summary>
     public INodeObserver? Observer { get; init; }
+
+    /// <summary>What the node needs of its group. The guardian has it before it creates the node.</summary>
+    public NodeServices? Services { get; init; }
 }
+
+/// <summary>The parts of a node that need its guardian's address. This message makes the guardian start it.</summary>
+/// <param name="Runner">The actor for the effects of a leader.</param>
+/// <param name="Front">The actor for the messages of the application.</param>
+/// <param name="Around">Sends a plain request to another member if this node cannot serve; or returns null.</param>
+internal sealed record NodeServices(
+    Func<Handlers, EffectAttempts, Props> Runner, Props Front,
+    Func<Protocol.IClientRequest, Task<Protocol.ClientAnswer>?> Around) : INoSerializationVerificationNeeded;
 
 /// <summary>Replaces the network, the disk and the random numbers of all nodes of an actor system in a test.</summary>
 internal sealed class NodeSurroundings(Func<NodeSetup, NodeSetup> adjust) : Akka.Actor.Setup.Setup

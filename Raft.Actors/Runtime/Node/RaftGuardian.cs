@@ -23,6 +23,7 @@ internal sealed class RaftGuardian : UntypedActor
     private readonly TaskCompletionSource _stopped;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private IActorRef _node = ActorRefs.Nobody;
+    private NodeServices? _services;
     private IActorRef? _front;
     private NodeFailed? _failure;
 
@@ -49,8 +50,6 @@ internal sealed class RaftGuardian : UntypedActor
     protected override void PreStart()
     {
         HostLoad.Of(Context.System).Join();
-        var props = RaftNode.Props(_setup).WithDispatcher(NodeThreads.DispatcherOf(Context.System));
-        _node = Context.Watch(Context.ActorOf(props, NodeName));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(BytesMoving));
     }
@@ -69,6 +68,7 @@ internal sealed class RaftGuardian : UntypedActor
     {
         switch (message)
         {
+            case NodeServices services: StartNode(_setup with { Services = _services = services }); break;
             case NodeFailed failed: _failure ??= failed; break;
             case Terminated ended when ended.ActorRef.Equals(_node): Report(); break;
             case CampaignNow or StepDownNow or PrepareStop or BootstrapGroup or Suspend or Resume or DiscardState:
@@ -77,7 +77,7 @@ internal sealed class RaftGuardian : UntypedActor
             case DisassociatedEvent gone: ReportPeerLost(gone.RemoteAddress); break;
             case BytesMoving slow when _setup.Peers.At(slow.Remote) is { } at: _node.Tell(new PeerActive(at)); break;
             case BytesMoving: break;
-            case IClientRequest request when _setup.Link.Around?.Invoke(request) is { } answer:
+            case IClientRequest request when _services?.Around(request) is { } answer:
                 answer.PipeTo(Sender, Self);
                 break;
             case IClientRequest: _node.Forward(message); break;
@@ -85,10 +85,13 @@ internal sealed class RaftGuardian : UntypedActor
         }
     }
 
+    private void StartNode(NodeSetup setup) => _node = Context.Watch(
+        Context.ActorOf(RaftNode.Props(setup).WithDispatcher(NodeThreads.DispatcherOf(Context.System)), NodeName));
+
     /// <summary>Passes on a message of the application. Most groups never get one, and need no actor for it.</summary>
     private void ToFront(object message)
     {
-        if (_setup.Link.Front is { } front)
+        if (_services?.Front is { } front)
             (_front ??= Context.ActorOf(front, "front")).Forward(message);
         else
             Unhandled(message);

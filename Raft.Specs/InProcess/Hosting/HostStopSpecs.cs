@@ -19,6 +19,7 @@ using Raft.Specs.Embedding.Machines;
 using Raft.Specs.Host;
 using Raft.Specs.Pure.Typed;
 using Shop;
+using Raft.Testing;
 
 namespace Raft.Specs.Embedding;
 
@@ -143,10 +144,9 @@ public sealed class HostStopSpecs : IDisposable
     [Fact]
     public void A_leader_hands_over_when_the_application_begins_to_stop_and_can_be_elected_again()
     {
-        using var cluster = DiaryCluster.Of(() => new Diary());
+        using var cluster = HandingOver();
         var first = cluster.WaitForLeader();
         var group = first.Group();
-        group.ShutdownTransferLimit = TimeSpan.FromSeconds(3);
 
         cluster.Wait(cluster.Start(() => Begin(group)));
         cluster.Pass(0.1);
@@ -161,9 +161,8 @@ public sealed class HostStopSpecs : IDisposable
     [Fact]
     public void The_last_step_of_a_stop_waits_for_the_transfer_that_the_first_has_begun()
     {
-        using var cluster = DiaryCluster.Of(() => new Diary());
+        using var cluster = HandingOver();
         var group = cluster.WaitForLeader().Group();
-        group.ShutdownTransferLimit = TimeSpan.FromSeconds(3);
         cluster.Wait(cluster.Start(() => Begin(group)));
 
         cluster.Wait(cluster.Start(() => group.TransferLeadership(group.ShutdownTransferLimit)));
@@ -266,6 +265,12 @@ public sealed class HostStopSpecs : IDisposable
 
         await host.StopAsync();
     }
+
+    private static RaftTestCluster HandingOver() => new(node => RaftGroups.Get(node.System).Start(
+        new NodeRecipe("diary", RaftSettings.Create(node.System.Settings.Config.GetConfig("raft")), () => new Diary())
+        {
+            TransferLimit = TimeSpan.FromSeconds(3),
+        }));
 
     private static Task Begin(RaftGroup group)
     {

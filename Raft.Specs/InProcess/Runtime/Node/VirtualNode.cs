@@ -160,9 +160,12 @@ internal sealed class VirtualNode
         _audit.Promises.Watch(Id, system, PersistenceId);
         _world.Spawn(system, Props.Create(() => new Witness(this)), "witness");
         _asker = _world.Record(system, "asker");
-        _group = RaftGroups.Get(system).Start(
-            GroupName, Settings, () => Machine = new AuditedMachine(Id, _audit.Agreement, _machine?.Invoke()),
-            setup => setup with { Peers = Peers = new VirtualPeers(_world, Id, _audit.Promises), Observer = Observer });
+        _group = RaftGroups.Get(system).Start(new NodeRecipe(
+            GroupName, Settings, () => Machine = new AuditedMachine(Id, _audit.Agreement, _machine?.Invoke()))
+        {
+            Adjust = setup =>
+                setup with { Peers = Peers = new VirtualPeers(_world, Id, _audit.Promises), Observer = Observer },
+        });
     }
 
     private static string ReadDefaults()

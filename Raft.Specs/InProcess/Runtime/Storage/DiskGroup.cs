@@ -42,9 +42,9 @@ internal sealed class DiskGroup : IPeers, IDisposable
         {
             var config = ConfigurationFactory.ParseString($"node = {IdOf(node)}\n{Settings}")
                 .WithFallback(_hosts.Systems[node - 1].Settings.Config.GetConfig("raft"));
-            _nodes[IdOf(node)] = _hosts[node - 1].Start(
+            _nodes[IdOf(node)] = _hosts[node - 1].Start(new NodeRecipe(
                 "disk", RaftSettings.Create(config), () => new KeyValueMachine(),
-                setup => setup with { Peers = this });
+                Adjust: setup => setup with { Peers = this }));
         }
     }
 
