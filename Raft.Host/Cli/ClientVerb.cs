@@ -122,8 +122,8 @@ internal abstract class ClientVerb : Verb
                 var nodes = await store.GetStatus(cancel);
                 if (nodes.Any(node => node.Status is not null))
                     return null;
-                var code = Fail(line, refusal);
-                if (!WantsJson(line) && refusal.Status == HttpStatusCode.BadRequest)
+                var code = Fail(line, refusal!);
+                if (!WantsJson(line) && refusal!.Status == HttpStatusCode.BadRequest)
                     WriteError(line, $"no node of the store responds there either: {nodes[0].Error}");
                 return code;
             }
@@ -143,7 +143,7 @@ internal abstract class ClientVerb : Verb
         Set = why.Status == HttpStatusCode.BadRequest ? await EmbeddedSet.Find(client, roots, name, cancel) : null;
         if (Set is not null && AsksFirstShard)
         {
-            (_embedded, why) = await EmbeddedGroup.Find(client, roots, $"{name}-1", cancel);
+            (_embedded, why) = await EmbeddedGroup.Find(client, roots, Set.Shards.First().Group, cancel);
             return why is null ? null
                 : why.Status != HttpStatusCode.BadRequest ? Fail(line, why)
                 : throw new UsageException(

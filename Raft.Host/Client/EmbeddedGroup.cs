@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
@@ -34,7 +33,7 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
         var found = roots.Zip(answers, (root, answer) => (Root: root, Body: BodyOf(answer)))
             .Where(one => one.Body is not null).ToList();
         if (found.Count == 0)
-            return (null, Explain(answers, roots));
+            return (null, await Explain(answers, roots, async at => (await List(client, [at], cancel)).Names != null));
         var nodes = found.SelectMany(one => one.Body!.Nodes.Keys).Distinct().Order(StringComparer.Ordinal).Select(
             node => (found.Find(one => one.Body!.Node == node).Root
                 ?? found.Find(one => one.Body!.Nodes.ContainsKey(node)).Root, node));
@@ -42,17 +41,16 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
     }
 
     /// <summary>The names of an application's groups, or why there are none.</summary>
-    public static async Task<(List<string>? Names, HttpAnswer Refusal)> List(
+    public static async Task<(List<string>? Names, HttpAnswer? Refusal)> List(
         ClusterClient client, IReadOnlyList<Uri> roots, CancellationToken cancel)
     {
+        // Shards count as their set. A process before 0.5.0 lists only groups.
+        if (await EmbeddedSet.List(client, roots, cancel) is [var (sets, groups), ..] && sets.Count + groups.Count > 0)
+            return ([.. groups, .. sets.Select(set => set.Name)], null);
         var answers = await AskAll(client, roots, "/v1/groups", cancel);
         var names = answers.Where(answer => answer.Ok).Select(answer => NamesIn(answer.Body))
             .FirstOrDefault(names => names?.Count > 0);
-        // Shards count as their set, and the list has only the first of many.
-        if (names?.Exists(name => ShardPlace.Of(name) is not null) == true
-            && await EmbeddedSet.List(client, roots, cancel) is [var (sets, groups), ..])
-            names = [.. groups, .. sets.Select(set => set.Name)];
-        return (names, Explain(answers, roots));
+        return (names, await Explain(answers, roots, listsGroups: _ => Task.FromResult(false)));
     }
 
     /// <summary>The names in a list of groups; null if the body is something else.</summary>
@@ -76,7 +74,8 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
         ClusterClient client, IReadOnlyList<Uri> roots, string path, CancellationToken cancel) =>
         Task.WhenAll(roots.Select(root => client.Ask(root, HttpMethod.Get, path, cancel)));
 
-    private static HttpAnswer Explain(HttpAnswer[] answers, IReadOnlyList<Uri> roots)
+    private static async Task<HttpAnswer> Explain(
+        HttpAnswer[] answers, IReadOnlyList<Uri> roots, Func<Uri, Task<bool>> listsGroups)
     {
         var at = Math.Max(0, Array.FindIndex(answers, one => one.Problem.Title != HttpAnswer.NoNode));
         var (answer, root) = (answers[at], roots[at]);
@@ -90,7 +89,7 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
             >= 300 and < 400 => Refusal(
                 HttpStatusCode.Unauthorized, $"{answer.Problem.Detail}, which is probably a login. The policy of "
                 + "MapRaft must accept a bearer token or a client certificate"),
-            404 when answer.Problem.Detail.StartsWith("This process", StringComparison.Ordinal) =>
+            404 when !answer.IsForeign && await listsGroups(root) =>    // the store denies the path in the same way
                 Refusal(HttpStatusCode.BadRequest, answer.Problem.Detail),
             < 300 or 404 => Refusal(
                 HttpStatusCode.BadRequest,

@@ -16,8 +16,8 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
 
     public int Count => Body.Shards;
 
-    /// <summary>The names of the shards, in their order.</summary>
-    public IEnumerable<string> Shards => ShardPlace.All(Name, Count).Select(shard => shard.Group);
+    /// <summary>The shards, in their order.</summary>
+    public IEnumerable<ShardPlace> Shards => ShardPlace.All(Name, Count);
 
     /// <summary>The sets and the other groups of each process that lists them. Those before 0.5.0 do not.</summary>
     public static async Task<List<SetsBody>> List(
@@ -87,7 +87,7 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
         var all = await SetChanges.InSteps(Shards, Step, mayGiveUp: _ => true);
         return (SetSummary.Of(Name, node, wanted, all), refusal);
 
-        async Task<ShardChangeBody[]> Step(string[] some)
+        async Task<ShardChangeBody[]> Step(ShardPlace[] some)
         {
             var (shards, last) = await Collect(
                 some,
@@ -99,7 +99,7 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
             refusal ??= shards is null && tried == 0 ? last : null;
             progress(tried += some.Length);
             return shards
-                ?? [.. some.Select(name => new ShardChangeBody(name, ShardChangeBody.Failed, last.Problem.Detail))];
+                ?? [.. some.Select(one => new ShardChangeBody(one.Group, ShardChangeBody.Failed, last.Problem.Detail))];
         }
     }
 
@@ -111,14 +111,15 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
     /// <summary>Asks one process after the other, until each of some consecutive shards has a final result.</summary>
     /// <returns>The results, or null if no answer has one for exactly these shards; and the last answer.</returns>
     private async Task<(T[]? Results, HttpAnswer Last)> Collect<T>(
-        string[] shards, Func<Uri, string, Task<HttpAnswer>> ask, Func<HttpAnswer, IReadOnlyList<T>?> read,
+        ShardPlace[] shards, Func<Uri, string, Task<HttpAnswer>> ask, Func<HttpAnswer, IReadOnlyList<T>?> read,
         Func<T, string> nameOf, Func<T, bool> isFinal)
     {
-        var range = FormattableString.Invariant($"?from={ShardPlace.Of(shards[0])!.Index}&count={shards.Length}");
+        var range = FormattableString.Invariant($"?from={shards[0].Index}&count={shards.Length}");
         var (results, last) = ((T[]?)null, (HttpAnswer?)null);
         foreach (var root in Roots.TakeWhile(_ => results?.All(isFinal) != true))
         {
-            if (read(last = await ask(root, range)) is { } next && next.Select(nameOf).SequenceEqual(shards))
+            if (read(last = await ask(root, range)) is { } next
+                && next.Select(nameOf).SequenceEqual(shards.Select(shard => shard.Group)))
                 results = [.. (results ?? next).Zip(next, (old, one) => isFinal(one) && !isFinal(old) ? one : old)];
             else if (last.Ok)
                 last = HttpAnswer.Unknown($"the response is not about {ShardPlace.Names(shards)}");

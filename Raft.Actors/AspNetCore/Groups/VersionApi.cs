@@ -58,8 +58,8 @@ internal sealed class VersionApi(ProcessGroups groups)
         }
 
         var set = shards is null ? null : shard;
-        List<string> names = set is null ? [] : [.. ShardPlace.All(set.Name, set.Count).Select(one => one.Group)];
-        if (names.FindAll(name => groups.Find(name) is null) is [_, ..] missing)
+        List<ShardPlace> all = set is null ? [] : [.. ShardPlace.All(set.Name, set.Count)];
+        if (all.FindAll(one => groups.Find(one.Group) is null) is [_, ..] missing)
         {
             await Problems.Conflict(
                 context,
@@ -68,7 +68,7 @@ internal sealed class VersionApi(ProcessGroups groups)
             return;
         }
 
-        var clients = set is null ? [site.Group.Client] : names.Select(name => groups.Find(name)!.Client);
+        var clients = set is null ? [site.Group.Client] : all.Select(one => groups.Find(one.Group)!.Client);
         var ofQuery = timeout < MachineClient.DefaultTimeout ? timeout : MachineClient.DefaultTimeout;
         var calls = new VersionCalls(_ => Task.FromResult(clients), ofQuery);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);

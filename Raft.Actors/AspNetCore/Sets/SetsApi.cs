@@ -27,7 +27,7 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
             (api, context) => api.Change(context, (string)context.Request.RouteValues["node"]!, null)),
     ];
 
-    private IEnumerable<string> Names => ShardPlace.All(set.Name, set.Shards).Select(shard => shard.Group);
+    private IEnumerable<ShardPlace> Shards => ShardPlace.All(set.Name, set.Shards);
 
     /// <summary>Refuses a request that needs a replica of some shards in this process.</summary>
     public static Task NoReplica(HttpContext context, string shards)
@@ -52,8 +52,8 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
             return;
         List<ShardBody> all = [];
         foreach (var some in shards.Chunk(AskedAtOnce))
-            all.AddRange(await Task.WhenAll(
-                some.Select(name => ShardStatus.Of(name, groups.Find(name), isAdmin, context.RequestAborted))));
+            all.AddRange(await Task.WhenAll(some.Select(
+                one => ShardStatus.Of(one.Group, groups.Find(one.Group), isAdmin, context.RequestAborted))));
         await context.Response.WriteAsJsonAsync(
             SetSummary.Of(set, all) with { IsAdmin = isAdmin }, SetJson.Bodies.SetStatusBody);
     }
@@ -77,10 +77,10 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
             return;
         // Each shard may overrun its limit by a try, and the answer must still reach the client.
         var all = await SetChanges.InSteps(
-            shards, some => Task.WhenAll(some.Select(async name => groups.Find(name) is { } shard
+            shards, some => Task.WhenAll(some.Select(async one => groups.Find(one.Group) is { } shard
                 ? await new ShardChange(new NodeId(node), wanted).Run(shard, timeout * 0.9, context.RequestAborted)
-                : new ShardChangeBody(name, ShardChangeBody.Failed, "This process does not have the shard."))),
-            mayGiveUp: some => some.Any(name => groups.Find(name) is not null));
+                : new ShardChangeBody(one.Group, ShardChangeBody.Failed, "This process does not have the shard."))),
+            mayGiveUp: some => some.Any(one => groups.Find(one.Group) is not null));
         var outcome = SetSummary.Of(set.Name, node, wanted, all);
         if (all.Exists(shard => shard.Outcome == ShardChangeBody.Failed))
             await Refuse(context, Problems.Unavailable("Not complete", $"{outcome.Summary}.", "unknown"), outcome);
@@ -95,17 +95,16 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
         if (await GroupSite.Reader.Timeout(context, "consistency", "maxStaleness") is not { } timeout
             || await RequestReader.Freshness(context) is not { } freshness)
             return;
-        var names = Names.ToList();
-        if (names.FindAll(name => groups.Find(name) is not { Own.IsElsewhere: false }) is [_, ..] elsewhere)
+        if (Shards.Where(one => groups.Find(one.Group) is not { Own.IsElsewhere: false }).ToList() is [_, ..] others)
         {
-            await NoReplica(context, ShardPlace.Names(elsewhere));
+            await NoReplica(context, ShardPlace.Names(others));
             return;
         }
 
         var writer = new SetBackup.Writer(context.Response.Body, set.Name, set.Shards);
         var cancel = context.RequestAborted;
         context.Response.ContentType = "application/octet-stream";
-        foreach (var shard in names.Select(name => groups.Find(name)!))
+        foreach (var shard in Shards.Select(one => groups.Find(one.Group)!))
         {
             try
             {
@@ -127,10 +126,10 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
 
     private GroupSite SiteOf(RaftGroup shard) => new(shard, shard.Client, isAdmin, groups.Stopping);
 
-    private async Task<(List<string> Shards, TimeSpan Timeout)?> Range(HttpContext context) =>
+    private async Task<(List<ShardPlace> Shards, TimeSpan Timeout)?> Range(HttpContext context) =>
         await GroupSite.Reader.Timeout(context, "from", "count") is { } timeout
         && await RequestReader.Number(context, "from", 0, 0, set.Shards - 1) is { } from
         && await RequestReader.Number(context, "count", set.Shards, 1, int.MaxValue) is { } count
-            ? ([.. Names.Skip((int)from).Take((int)count)], timeout)
+            ? ([.. Shards.Skip((int)from).Take((int)count)], timeout)
             : null;
 }

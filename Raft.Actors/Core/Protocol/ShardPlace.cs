@@ -31,7 +31,7 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
     public static IEnumerable<ShardPlace> All(string name, int count) =>
         Enumerable.Range(0, count).Select(index => new ShardPlace(name, index, count));
 
-    /// <summary>Splits a name such as <c>bank-5</c>. Returns null if no shard can have that name.</summary>
+    /// <summary>Parses a stored or typed name such as <c>bank-5</c>; null if no shard can have it.</summary>
     /// <param name="group">The name of a group, or null.</param>
     /// <param name="count">The number of shards, or 0 if it is not known.</param>
     public static ShardPlace? Of(string? group, int count = 0) => group?.LastIndexOf('-') is > 0 and var dash
@@ -40,11 +40,14 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
             ? new ShardPlace(group[..dash], number - 1, count)
             : null;
 
+    /// <summary>Names some shards that are known only from a response or a folder.</summary>
+    public static string Names(IEnumerable<string> groups) => Names(groups.Select(one => Of(one)).OfType<ShardPlace>());
+
     /// <summary>Names some shards in a sentence, such as <c>bank-1 to bank-4, bank-7</c>. The text is short.</summary>
-    public static string Names(IEnumerable<string> groups)
+    public static string Names(IEnumerable<ShardPlace> shards)
     {
         List<List<ShardPlace>> ranges = [];
-        foreach (var shard in groups.Select(group => Of(group)).OfType<ShardPlace>().OrderBy(one => one.Index))
+        foreach (var shard in shards.OrderBy(one => one.Index))
         {
             if (ranges is [.., var last] && last[^1].Index + 1 == shard.Index)
                 last.Add(shard);
@@ -108,7 +111,7 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
         : right > Count ? $"{Name} has at least {right} shards, because this node has restored that many. Start the "
             + "number that the backups were taken with"
         : $"this node has restored shards of {Name}, but lacks "
-            + $"{Names(All(Name, Count).Skip(right).Select(one => one.Group))}. Restore what is missing. These backups "
+            + $"{Names(All(Name, Count).Skip(right))}. Restore what is missing. These backups "
             + "do not store the number of shards, so also check that it is the one that they were taken with. If this "
             + "host holds only some shards, set raft.ignore-other-data = on for one start";
 }

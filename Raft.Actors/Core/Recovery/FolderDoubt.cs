@@ -52,9 +52,8 @@ internal static class FolderDoubt
     private static string Remedy(StoredNode one, string group) => one switch
     {
         { Misplaced: not null } => "Correct the node's data folder, or repeat the restore with the right --data",
-        { Kind: StoredKind.UnfinishedRestore } when ShardPlace.Of(group) is not null =>
-            "Unless it is still running, repeat the restore",     // one shard is restored while its host runs
-        { Kind: StoredKind.UnfinishedRestore } => "Stop that node, and repeat the restore",
+        { Kind: StoredKind.UnfinishedRestore } =>
+            "Unless it is still running, repeat the restore. For an offline restore, stop that node first",
         { Kind: StoredKind.Unreadable } => "Check that file, and start the node again",
         { Group: { } stored } when stored != group => $"Call the group {stored} again",
         { Sibling: not null } => "If the nodes were renamed, give them their former names again (raft.node and "

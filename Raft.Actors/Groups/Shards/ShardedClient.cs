@@ -29,7 +29,7 @@ public sealed class ShardedClient(IReadOnlyList<RaftClient> shards)
     public static ShardedClient Connect(ActorSystem system, string name, int count, params IEnumerable<Address> nodes)
     {
         var given = nodes.ToList();
-        var groups = Enumerable.Range(0, count).Select(index => new Driver.ShardPlace(name, index, count).Group);
+        var groups = Driver.ShardPlace.All(name, count).Select(shard => shard.Group);
         return new([.. groups.Select(group => RaftClient.Connect(system, group, given))]);
     }
 

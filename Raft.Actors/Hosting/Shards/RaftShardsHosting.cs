@@ -38,7 +38,7 @@ public static class RaftShardsHosting
         var options = new RaftGroupOptions();
         SettingsSection.Read(settings, options);
         configure?.Invoke(options);
-        var nodes = Enumerable.Range(0, count).Select(index => new ShardPlace(name, index, count)).Select(
+        var nodes = ShardPlace.All(name, count).Select(
             shard => new HostedGroup(shard.Group, options, RaftAkkaHosting.ServicesOf, MachineServices.Create<TMachine>)
             {
                 Shard = shard,

@@ -138,7 +138,7 @@ internal sealed class BackupVerb : ClientVerb
     {
         var writer = new SetBackup.Writer(output.Stream, set.Name, set.Count);
         var progress = new ShardProgress(line, "saved", set.Count);
-        foreach (var (done, shard) in set.Shards.Index())
+        foreach (var (done, shard) in set.Shards.Select(one => one.Group).Index())
         {
             progress.Report(done);
             using var part = new DurableFile.UnfinishedFile(file, replaces: false);
