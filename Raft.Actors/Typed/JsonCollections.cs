@@ -123,8 +123,8 @@ internal sealed class JsonCollections : JsonConverterFactory
 
         public object Read(JsonStream json)
         {
-            var items = new List<TItem>();
-            return Create(json.ReadItems(() => items.Add(ReadItem(json))), items);
+            var (head, items) = json.OpenCollection();
+            return Create(head, items.Select(ReadItem));
         }
 
         public override void Write(Utf8JsonWriter writer, TAll value, JsonSerializerOptions options)
@@ -166,9 +166,9 @@ internal sealed class JsonCollections : JsonConverterFactory
         protected abstract bool HasHashOrder(object all);
 
         protected abstract object Create(
-            string kind, List<TItem> items, IEqualityComparer<TKey>? equal, IComparer<TKey>? order);
+            string kind, IEnumerable<TItem> items, IEqualityComparer<TKey>? equal, IComparer<TKey>? order);
 
-        private TAll Create(string head, List<TItem> items)
+        private TAll Create(string head, IEnumerable<TItem> items)
         {
             var (kind, comparer) = (typeof(TAll).Name, default(StringComparer));
             if (head.StartsWith(Sorted, StringComparison.Ordinal))
@@ -178,6 +178,9 @@ internal sealed class JsonCollections : JsonConverterFactory
             if (kind is "RaftMap`2" or "RaftSet`1" && head is not ("" or "Ordinal"))
                 throw new JsonException(
                     $"the stored keys have the comparer {head}, which a {TypeNames.Show(typeof(TAll))} cannot keep");
+            // These two build their tree while they read. The collections of .NET size themselves by a list's length.
+            if (kind is not ("RaftMap`2" or "RaftSet`1"))
+                items = items as List<TItem> ?? [.. items];
             return (TAll)Create(kind, items, comparer as IEqualityComparer<TKey>, comparer as IComparer<TKey>);
         }
 
@@ -246,7 +249,7 @@ internal sealed class JsonCollections : JsonConverterFactory
             or FrozenDictionary<TKey, TValue>;
 
         protected override object Create(
-            string kind, List<KeyValuePair<TKey, TValue>> items, IEqualityComparer<TKey>? equal,
+            string kind, IEnumerable<KeyValuePair<TKey, TValue>> items, IEqualityComparer<TKey>? equal,
             IComparer<TKey>? order) => kind switch
             {
                 "SortedDictionary`2" => new SortedDictionary<TKey, TValue>(items.ToDictionary(equal), order),
@@ -289,8 +292,8 @@ internal sealed class JsonCollections : JsonConverterFactory
         protected override bool HasHashOrder(object all) => all is ImmutableHashSet<T> or FrozenSet<T>;
 
         // A stack lists its top first.
-        protected override object Create(string kind, List<T> items, IEqualityComparer<T>? equal, IComparer<T>? order)
-            => kind switch
+        protected override object Create(
+            string kind, IEnumerable<T> items, IEqualityComparer<T>? equal, IComparer<T>? order) => kind switch
             {
                 "SortedSet`1" => new SortedSet<T>(items, order),
                 "ImmutableHashSet`1" or "IImmutableSet`1" => items.ToImmutableHashSet(equal),

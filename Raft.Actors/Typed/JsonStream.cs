@@ -52,21 +52,27 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
         }
     }
 
-    /// <summary>Reads a large collection of <see cref="JsonCollections"/>. Returns the name before its items.</summary>
-    /// <param name="readItem">Reads one item.</param>
-    public string ReadItems(Action readItem)
+    /// <summary>
+    /// Begins a large collection of <see cref="JsonCollections"/>. Returns the name before its items, and a sequence
+    /// that stops before each item. The caller enumerates it once, and reads an item at each stop.
+    /// </summary>
+    public (string Head, IEnumerable<JsonStream> Items) OpenCollection()
     {
         var head = Take('{') ? TextOf(TakeName()) : null;
         if (head is not null)
             Expect(':');
-        Expect('[');
-        do
-            readItem();
-        while (Take(','));
-        Expect(']');
-        if (head is not null)
-            Expect('}');
-        return head ?? "";
+        return (head ?? "", Items());
+
+        IEnumerable<JsonStream> Items()
+        {
+            Expect('[');
+            do
+                yield return this;
+            while (Take(','));
+            Expect(']');
+            if (head is not null)
+                Expect('}');
+        }
     }
 
     /// <summary>Takes a character of the syntax, which must be the next one.</summary>

@@ -7,7 +7,15 @@ internal sealed record RequestHandler(Type Type, Type Reply, Func<object, object
 
 /// <summary>The handler of an effect.</summary>
 internal sealed record EffectHandler(
-    Type Type, Func<object, RaftEffectRun, Task<IAnyRaftCommand?>> Run, int Concurrency, TimeSpan Timeout);
+    Type Type, Func<object, RaftEffectRun, Task<IAnyRaftCommand?>> Run, int Concurrency, TimeSpan Timeout)
+{
+    /// <summary>The compiler takes the task of a specific command for a plain one, which must not lose it.</summary>
+    public static async Task<IAnyRaftCommand?> CommandOf(Task work)
+    {
+        await work.ConfigureAwait(false);
+        return work.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(work) as IAnyRaftCommand;
+    }
+}
 
 /// <summary>The handlers of a machine by their stored names. They do not change after its constructor.</summary>
 internal sealed class Handlers

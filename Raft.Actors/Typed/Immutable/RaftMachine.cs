@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 
 namespace Raft.Actors.Machines;
@@ -181,6 +182,22 @@ public abstract class RaftMachine : IObjectMachine
         where TEffect : IRaftEffect => Core.Handlers.AddEffect(new(
             typeof(TEffect), (effect, run) => handler((TEffect)effect, run), concurrency,
             timeout ?? TimeSpan.FromSeconds(30)));
+
+    /// <summary>
+    /// Registers the handler of an effect that needs no result. The leader runs it after the commit, at least once: if
+    /// it throws, it runs again after a pause. It can use services and I/O, but not the state.
+    /// </summary>
+    /// <param name="handler">
+    /// Does the work. If its task does yield a command, as a <c>Task&lt;Paid&gt;</c> would, that is applied once.
+    /// </param>
+    /// <param name="concurrency">The most effects of this type that run at a time, 1 to 1,024.</param>
+    /// <param name="timeout">The time after which an attempt has failed: 30 s by default, at most a day.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
+    [OverloadResolutionPriority(-1)]
+    protected void Effect<TEffect>(
+        Func<TEffect, RaftEffectRun, Task> handler, int concurrency = 16, TimeSpan? timeout = null)
+        where TEffect : IRaftEffect =>
+        Effect<TEffect>((effect, run) => EffectHandler.CommandOf(handler(effect, run)), concurrency, timeout);
 
     /// <summary>
     /// Registers a handler for effects that an operator gives up, so that the machine can compensate:

@@ -18,6 +18,15 @@ internal static class KeyOrder
     /// <summary>Whether a type can be a key.</summary>
     public static bool Exists(Type type) => Exists(type, []);
 
+    /// <summary>Whether a key is an enum or contains one, and is therefore sorted by a name.</summary>
+    public static bool HasEnum(Type type)
+    {
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        return StorableTypes.IsAtom(type)
+            ? type.IsEnum
+            : StorableTypes.FieldsOf(type).Any(field => HasEnum(field.FieldType));
+    }
+
     private static bool Exists(Type type, Type[] owners)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Collections;
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
@@ -64,4 +65,15 @@ public sealed class RaftBytesConverter : JsonConverter<RaftBytes>
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, RaftBytes value, JsonSerializerOptions options) =>
         writer.WriteBase64StringValue(value.Span);
+
+    /// <inheritdoc/>
+    public override RaftBytes ReadAsPropertyName(
+        ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.GetString() is { } name && Base64.IsValid(name)
+            ? new(Convert.FromBase64String(name).AsSpan())
+            : throw new JsonException("The key is not in Base64");
+
+    /// <inheritdoc/>
+    public override void WriteAsPropertyName(Utf8JsonWriter writer, RaftBytes value, JsonSerializerOptions options) =>
+        writer.WritePropertyName(Convert.ToBase64String(value.Span));
 }

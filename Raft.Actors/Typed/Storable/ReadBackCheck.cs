@@ -40,7 +40,7 @@ internal sealed class ReadBackCheck
         var isMap = types.Length == 2;
         var items = Items(isMap ? type.GetProperty("Values")!.GetValue(written)! : written);
         var keys = isMap ? Items(type.GetProperty("Keys")!.GetValue(written)!) : null;
-        json.ReadItems(() =>
+        foreach (var _ in json.OpenCollection().Items)
         {
             if (!items.MoveNext())
                 throw new JsonException($"a {TypeNames.Show(type)} has too many items");
@@ -54,7 +54,8 @@ internal sealed class ReadBackCheck
             Compare(json, types[^1], items.Current);
             if (isMap)
                 json.Expect(']');
-        });
+        }
+
         if (items.MoveNext())
             throw new JsonException($"a {TypeNames.Show(type)} has too few items");
         _compared.Add(written);

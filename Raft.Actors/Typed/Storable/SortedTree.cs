@@ -30,6 +30,44 @@ internal sealed class SortedTree<TKey, TValue>
         return level is [var root] ? root : Empty;
     }
 
+    /// <summary>Builds a tree while it reads the items. If they are sorted, it holds no other copy of them.</summary>
+    /// <param name="items">The items, which are enumerated once.</param>
+    /// <param name="order">The order of the keys.</param>
+    /// <param name="sort">Sorts all items and removes duplicates. It runs only if that is necessary.</param>
+    public static SortedTree<TKey, TValue> Of(
+        IEnumerable<KeyValuePair<TKey, TValue>> items, IComparer<TKey> order,
+        Func<IEnumerable<KeyValuePair<TKey, TValue>>, IEnumerable<KeyValuePair<TKey, TValue>>> sort)
+    {
+        using var source = items.GetEnumerator();
+        var hasMore = source.MoveNext();
+        if (!hasMore)
+            return Empty;
+        var beginning = Of(Ascending());
+        return hasMore ? Of(sort(beginning.Items().Concat(Rest()))) : beginning;
+
+        IEnumerable<KeyValuePair<TKey, TValue>> Ascending()
+        {
+            KeyValuePair<TKey, TValue> last;
+            do
+            {
+                last = source.Current;
+                yield return last;
+                hasMore = source.MoveNext();
+            }
+            while (hasMore && order.Compare(last.Key, source.Current.Key) < 0);
+        }
+
+        IEnumerable<KeyValuePair<TKey, TValue>> Rest()
+        {
+            do
+                yield return source.Current;
+            while (source.MoveNext());
+        }
+    }
+
+    /// <summary>Counts the items by visiting every node.</summary>
+    public int CountItems() => _children?.Sum(child => child.CountItems()) ?? Width;
+
     public bool TryFind(TKey key, IComparer<TKey> order, out TValue value)
     {
         var node = this;
@@ -46,6 +84,18 @@ internal sealed class SortedTree<TKey, TValue>
         foreach (var leaf in Leaves())
         {
             for (var at = 0; at < leaf.Width; at++)
+                yield return new(leaf._keys[at], leaf._values![at]);
+        }
+    }
+
+    /// <summary>The items of a range. It finds the first one in logarithmic time.</summary>
+    /// <param name="sideOf">Negative for a key before the range, 0 within it, and positive after it.</param>
+    /// <param name="isDescending">Whether the highest key comes first.</param>
+    public IEnumerable<KeyValuePair<TKey, TValue>> Items(Func<TKey, int> sideOf, bool isDescending)
+    {
+        foreach (var leaf in Leaves(sideOf, isDescending))
+        {
+            foreach (var at in leaf.Within(sideOf, isDescending))
                 yield return new(leaf._keys[at], leaf._values![at]);
         }
     }
@@ -76,6 +126,33 @@ internal sealed class SortedTree<TKey, TValue>
     }
 
     private IEnumerable<SortedTree<TKey, TValue>> Leaves() => _children?.SelectMany(child => child.Leaves()) ?? [this];
+
+    private IEnumerable<SortedTree<TKey, TValue>> Leaves(Func<TKey, int> sideOf, bool isDescending) => _children is null
+        ? [this]
+        : Within(sideOf, isDescending).SelectMany(at => _children[at].Leaves(sideOf, isDescending));
+
+    /// <summary>The positions of the values that are in a range, or of the children that may reach into it.</summary>
+    private IEnumerable<int> Within(Func<TKey, int> sideOf, bool isDescending)
+    {
+        var first = _children is null ? FirstWithSide(0, sideOf, from: 0) : FirstWithSide(0, sideOf, from: 1) - 1;
+        var end = FirstWithSide(1, sideOf, from: _children is null ? first : first + 1);
+        for (var done = 0; done < end - first; done++)
+            yield return isDescending ? end - 1 - done : first + done;
+    }
+
+    private int FirstWithSide(int atLeast, Func<TKey, int> sideOf, int from)
+    {
+        for (var end = Width; from < end;)
+        {
+            var middle = (from + end) / 2;
+            if (sideOf(_keys[middle]) >= atLeast)
+                end = middle;
+            else
+                from = middle + 1;
+        }
+
+        return from;
+    }
 
     private int Search(int from, TKey key, IComparer<TKey> order)
     {

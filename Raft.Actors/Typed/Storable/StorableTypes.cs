@@ -61,7 +61,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
 
     /// <summary>Whether a user's converter writes a type: that of its attribute, or one in the options.</summary>
     public static bool HasConverter(Type type, JsonSerializerOptions? options) =>
-        (type.IsDefined(typeof(JsonConverterAttribute), inherit: false) && !ValueComparer.IsOfDotNet(type))
+        (type.IsDefined(typeof(JsonConverterAttribute), inherit: false) && !ValueComparer.IsOfDotNet(type)
+            && !IsCollection(type))
         || options?.Converters.Any(converter => converter.CanConvert(type)) == true;
 
     /// <summary>Whether a converter hides a hash table in a type. Equal values may then have different JSON.</summary>
@@ -94,6 +95,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
         var (kind, items) = (type.IsGenericType ? type.GetGenericTypeDefinition() : type, type.GenericTypeArguments);
         if (Keyed.Contains(kind) && !KeyOrder.Exists(items[0]))
             throw Refusal(path, $"{TypeNames.Show(items[0])} cannot be a key. {KeyOrder.Rule}");
+        if (kind == typeof(RaftMap<,>) && IndexedMembers.ProblemOf(items[1]) is { } problem)
+            throw Refusal(path, problem);
         if (IsCollection(type) || (isReply && kind == typeof(IReadOnlyList<>)))
             Array.ForEach(items, item => Check(item, $"{path}[]"));
         else if (isReply && type.IsSZArray)

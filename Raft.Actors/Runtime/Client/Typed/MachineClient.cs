@@ -76,6 +76,8 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     public async Task<TReply> Read<TReply>(IRaftQuery<TReply> query, CancellationToken cancel)
     {
         var answer = await TryRead(query, ReadConsistency.Linearizable, null, cancel).ConfigureAwait(false);
+        if (answer.HasInvalidPageToken)
+            throw new InvalidPageTokenException();
         return answer.IsAnswered ? answer.Value! : throw new RaftRequestException(answer.Outcome);
     }
 

@@ -67,6 +67,10 @@ public sealed record TypedReadAnswer<TAnswer>(ReadAnswer Outcome, TAnswer? Value
     /// <summary>Whether there is a value.</summary>
     public bool IsAnswered => Outcome is ReadAnswer.Value;
 
+    /// <summary>Whether the query failed with an <see cref="InvalidPageTokenException"/>. Do not repeat it.</summary>
+    public bool HasInvalidPageToken => Outcome is ReadAnswer.Unavailable { Reason: var reason }
+        && reason.Contains(InvalidPageTokenException.Reason, StringComparison.Ordinal);
+
     /// <summary>The query that this answers, if the answer came from the group's actor. Otherwise null.</summary>
     public object? Request { get; init; }
 

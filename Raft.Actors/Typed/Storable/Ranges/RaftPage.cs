@@ -1,0 +1,29 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>A part of a <see cref="RaftRange{TKey, TItem}"/>. It can be the reply to a query.</summary>
+/// <param name="Items">The items, in the order of the range.</param>
+/// <param name="Next">
+/// The token for the next page, or null on the last one. It needs no escaping in a URL. It is not encrypted, and shows
+/// the key and the indexed property of this page's last item.
+/// </param>
+public sealed record RaftPage<T>(RaftList<T> Items, string? Next)
+{
+    /// <summary>Returns the same page with converted items, such as only the values of a map.</summary>
+    public RaftPage<TResult> Select<TResult>(Func<T, TResult> convert) => new(new(Items.Select(convert)), Next);
+}
+
+/// <summary>An item in a range of a map. Unlike a <c>KeyValuePair</c>, it can be part of a reply.</summary>
+/// <param name="Key">Its key in the map.</param>
+/// <param name="Value">Its value.</param>
+public readonly record struct RaftItem<TKey, TValue>(TKey Key, TValue Value);
+
+/// <summary>
+/// The token of a page is damaged, or is from another range or an earlier type of key. It is the caller's mistake, so
+/// an HTTP API should respond with 400.
+/// </summary>
+public sealed class InvalidPageTokenException() : Exception(Reason)
+{
+    /// <summary>Clients of other versions recognize the failure by this text, so it never changes.</summary>
+    internal const string Reason =
+        "The page token is damaged, outdated or from another list. Begin again with the first page";
+}

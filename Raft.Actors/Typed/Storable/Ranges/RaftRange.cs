@@ -1,0 +1,90 @@
+using System.Collections;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Consecutive items of a map, a set or an index, which <c>Seek</c> returns. It is immutable and lazy: each bound
+/// returns a narrower range, and enumerating it finds the first item in logarithmic time.
+/// </summary>
+/// <remarks>
+/// A bound cannot be null, and excludes an item whose key is null. Enums are sorted by name, so <see cref="From"/>,
+/// <see cref="After"/>, <see cref="Through"/> and <see cref="Before"/> throw a <see cref="NotSupportedException"/> for
+/// a key that is or contains one.
+/// </remarks>
+/// <typeparam name="TKey">What the items are sorted by: the key, or the indexed property.</typeparam>
+/// <typeparam name="TItem">The type of the items.</typeparam>
+public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
+{
+    private static readonly bool HasEnum = KeyOrder.HasEnum(typeof(TKey));
+
+    private protected RaftRange()
+    {
+    }
+
+    /// <summary>Keeps the items at or above a bound.</summary>
+    public RaftRange<TKey, TItem> From(TKey bound) => Limit(bound, order => order < 0 ? -1 : 0);
+
+    /// <summary>Keeps the items above a bound.</summary>
+    public RaftRange<TKey, TItem> After(TKey bound) => Limit(bound, order => order <= 0 ? -1 : 0);
+
+    /// <summary>Keeps the items at or below a bound.</summary>
+    public RaftRange<TKey, TItem> Through(TKey bound) => Limit(bound, order => order > 0 ? 1 : 0);
+
+    /// <summary>Keeps the items below a bound.</summary>
+    public RaftRange<TKey, TItem> Before(TKey bound) => Limit(bound, order => order >= 0 ? 1 : 0);
+
+    /// <summary>Keeps the items with exactly this key or property. In an index, they are sorted by key.</summary>
+    public RaftRange<TKey, TItem> At(TKey value) => Match(ComparedWith(value), key => key);
+
+    /// <summary>Returns the same items with the highest first. It does not change the meaning of any bound.</summary>
+    public abstract RaftRange<TKey, TItem> Descending();
+
+    /// <summary>
+    /// Returns the first items, or those after an earlier page. The collection may have changed since then: the page
+    /// continues after the position of the last item, even if that item is gone.
+    /// </summary>
+    /// <param name="size">The most items, 1 to 10,000.</param>
+    /// <param name="token">The <see cref="RaftPage{T}.Next"/> of the previous page; null or empty at first.</param>
+    /// <exception cref="InvalidPageTokenException">The token is damaged, or is not from this range.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The size is outside its limits.</exception>
+    public abstract RaftPage<TItem> Page(int size, string? token = null);
+
+    /// <inheritdoc/>
+    public abstract IEnumerator<TItem> GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>Keeps the items whose keys have the same beginning. Further bounds apply to the rest.</summary>
+    /// <param name="sideOf">Negative for a key before these items, 0 for theirs, and positive after them.</param>
+    /// <param name="restOf">The part of a key by which these items are sorted.</param>
+    internal abstract RaftRange<TRest, TItem> Match<TRest>(Func<TKey, int> sideOf, Func<TKey, TRest> restOf);
+
+    /// <summary>Keeps the items whose tuples have the same first part.</summary>
+    internal RaftRange<TRest, TItem> MatchFirst<TFirst, TRest>(
+        TFirst first, Func<TKey, TFirst> firstOf, Func<TKey, TRest> restOf)
+    {
+        var compare = ComparedWith(first);
+        return Match(key => compare(firstOf(key)), restOf);
+    }
+
+    /// <summary>Keeps the items on one side of a bound, which may move from one page to the next.</summary>
+    private protected abstract RaftRange<TKey, TItem> Limit(Func<TKey, int> sideOf);
+
+    private static Func<T, int> ComparedWith<T>(T bound)
+    {
+        if (bound is null)
+            throw new ArgumentNullException(nameof(bound), "A bound cannot be null. Leave it out for an open range");
+        var order = KeyOrder.Of<T>();
+        return key => order.Compare(key, bound);
+    }
+
+    private RaftRange<TKey, TItem> Limit(TKey bound, Func<int, int> sideOf)
+    {
+        if (HasEnum)
+            throw new NotSupportedException(
+                $"A {TypeNames.Show(typeof(TKey))} cannot limit a range, because enums are sorted by name and not by "
+                + "number. Select one value with At or Under, or store a number");
+        var compare = ComparedWith(bound);
+        return Limit(key => key is null ? -1 : sideOf(compare(key)));
+    }
+}

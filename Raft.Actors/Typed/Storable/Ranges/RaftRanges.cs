@@ -1,0 +1,58 @@
+using System.Linq.Expressions;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Ranges of maps, sets and indexes: <c>loans.Seek(loan =&gt; loan.Member).At("ana").Page(50, token)</c>.
+/// </summary>
+public static class RaftRanges
+{
+    /// <summary>Returns all items of a map as a range, sorted by key.</summary>
+    public static RaftRange<TKey, RaftItem<TKey, TValue>> Seek<TKey, TValue>(this RaftMap<TKey, TValue> map)
+        where TKey : notnull =>
+        new TreeRange<TKey, TValue, RaftItem<TKey, TValue>>(
+            map.Tree, (key, value) => new(key, value), PageTokens<TKey>.OfKeys).By(key => key);
+
+    /// <summary>Returns all items of a set as a range.</summary>
+    public static RaftRange<T, T> Seek<T>(this RaftSet<T> set) =>
+        new TreeRange<T, ValueTuple, T>(set.Tree, (item, _) => item, PageTokens<T>.OfKeys).By(item => item);
+
+    /// <summary>
+    /// Returns the items of a map as a range, sorted by a property and then by key. It omits those whose property is
+    /// null.
+    /// </summary>
+    /// <param name="map">The map.</param>
+    /// <param name="property">Names a property with a <see cref="RaftIndexAttribute"/>. It is never run.</param>
+    /// <exception cref="ArgumentException">The expression is anything else.</exception>
+    public static RaftRange<TProperty, RaftItem<TKey, TValue>> Seek<TKey, TValue, TProperty>(
+        this RaftMap<TKey, TValue> map, Expression<Func<TValue, TProperty?>> property)
+        where TKey : notnull
+    {
+        var name = property.Body is MemberExpression { Expression: ParameterExpression } read ? read.Member.Name : null;
+        var index = map.Indexes.OfType<MapIndex<TKey, TValue, TProperty>>().FirstOrDefault(one => one.Name == name);
+        return index?.Seek() ?? throw new ArgumentException(
+            $"The map has no index for {property}. Name one property of {TypeNames.Show(typeof(TValue))} itself, and "
+            + "mark it with [RaftIndex]", nameof(property));
+    }
+
+    /// <summary>Keeps the items whose key or property begins with a text. The comparison is ordinal.</summary>
+    public static RaftRange<string, TItem> StartingWith<TItem>(this RaftRange<string, TItem> range, string prefix)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        return range.Match(key => string.CompareOrdinal(key, 0, prefix, 0, prefix.Length), key => key);
+    }
+
+    /// <summary>Keeps the items whose tuple has this first part. Further bounds apply to the second part.</summary>
+    public static RaftRange<T2, TItem> Under<T1, T2, TItem>(this RaftRange<(T1, T2), TItem> range, T1 first) =>
+        range.MatchFirst(first, key => key.Item1, key => key.Item2);
+
+    /// <summary>Keeps the items whose tuple has this first part. Further bounds apply to the other parts.</summary>
+    public static RaftRange<(T2, T3), TItem> Under<T1, T2, T3, TItem>(
+        this RaftRange<(T1, T2, T3), TItem> range, T1 first) =>
+        range.MatchFirst(first, key => key.Item1, key => (key.Item2, key.Item3));
+
+    /// <summary>Keeps the items whose tuple has this first part. Further bounds apply to the other parts.</summary>
+    public static RaftRange<(T2, T3, T4), TItem> Under<T1, T2, T3, T4, TItem>(
+        this RaftRange<(T1, T2, T3, T4), TItem> range, T1 first) =>
+        range.MatchFirst(first, key => key.Item1, key => (key.Item2, key.Item3, key.Item4));
+}

@@ -1,0 +1,71 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// A range of a <see cref="SortedTree{TKey, TValue}"/>. The tree's keys are called positions here, because a user's
+/// bounds may apply to only a part of them. All bounds together are one function, which tells on which side of the
+/// range a position lies: negative before it, 0 within it, and positive after it.
+/// </summary>
+internal sealed record TreeRange<TPosition, TValue, TItem>(
+    SortedTree<TPosition, TValue> Tree, Func<TPosition, TValue, TItem> ItemOf, PageTokens<TPosition> Tokens)
+{
+    private const int MaxPageSize = 10_000;
+
+    private Func<TPosition, int> SideOf { get; init; } = _ => 0;
+
+    /// <summary>Only the bounds that say which list this is. A token outside them is from another list.</summary>
+    private Func<TPosition, int> SideOfList { get; init; } = _ => 0;
+
+    private bool IsDescending { get; init; }
+
+    /// <summary>The public form of this range, whose bounds apply to a part of the position.</summary>
+    public RaftRange<TKey, TItem> By<TKey>(Func<TPosition, TKey> keyOf) => new Keyed<TKey>(this, keyOf);
+
+    // The inner bound may look at the rest of a tuple, which is sorted only within the outer one.
+    private static Func<TPosition, int> Narrow(Func<TPosition, int> outer, Func<TPosition, int> inner) =>
+        position => outer(position) is not 0 and var side ? side : inner(position);
+
+    private RaftPage<TItem> Page(int size, string? token)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(size, MaxPageSize);
+        var sideOf = string.IsNullOrEmpty(token) ? SideOf : Narrow(SideOf, Beyond(token));
+        var found = Tree.Items(sideOf, IsDescending).Take(size + 1).ToList();
+        var next = found.Count > size ? Tokens.Write(found[size - 1].Key, IsDescending) : null;
+        return new(new(found.Take(size).Select(entry => ItemOf(entry.Key, entry.Value))), next);
+    }
+
+    private Func<TPosition, int> Beyond(string token)
+    {
+        var last = Tokens.Read(token, IsDescending);
+        if (SideOfList(last) != 0)
+            throw new InvalidPageTokenException();
+        var order = KeyOrder.Of<TPosition>();
+        if (IsDescending)
+            return position => order.Compare(position, last) < 0 ? 0 : 1;
+        return position => order.Compare(position, last) > 0 ? 0 : -1;
+    }
+
+    private sealed class Keyed<TKey>(TreeRange<TPosition, TValue, TItem> range, Func<TPosition, TKey> keyOf)
+        : RaftRange<TKey, TItem>
+    {
+        public override RaftRange<TKey, TItem> Descending() => (range with { IsDescending = true }).By(keyOf);
+
+        public override RaftPage<TItem> Page(int size, string? token = null) => range.Page(size, token);
+
+        public override IEnumerator<TItem> GetEnumerator() => range.Tree.Items(range.SideOf, range.IsDescending)
+            .Select(entry => range.ItemOf(entry.Key, entry.Value)).GetEnumerator();
+
+        internal override RaftRange<TRest, TItem> Match<TRest>(Func<TKey, int> sideOf, Func<TKey, TRest> restOf)
+        {
+            var matching = range with
+            {
+                SideOf = Narrow(range.SideOf, position => sideOf(keyOf(position))),
+                SideOfList = Narrow(range.SideOfList, position => sideOf(keyOf(position))),
+            };
+            return matching.By(position => restOf(keyOf(position)));
+        }
+
+        private protected override RaftRange<TKey, TItem> Limit(Func<TKey, int> sideOf) =>
+            (range with { SideOf = Narrow(range.SideOf, position => sideOf(keyOf(position))) }).By(keyOf);
+    }
+}
