@@ -22,9 +22,6 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     private readonly ConcurrentDictionary<string, (RaftClient Client, StrongBox<OwnNode> Latest)> _clients =
         new(StringComparer.Ordinal);
 
-    private readonly Lazy<IReadOnlyList<NodeCertificate>> _certificates =
-        new(() => Remoting.AkkaTls.CertificatesOf(system));
-
     /// <summary>The dependencies of a node. It refuses settings that do not fit the actor system.</summary>
     public NodeSetup SetupOf(NodeRecipe recipe, AutopilotSettings? autopilot)
     {
@@ -94,14 +91,14 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         var plan = MemoryPlans.Of(system).For(settings.MemoryBytes);
         setup = setup with { Settings = setup.Settings with { Plan = plan } };
         var time = SystemTime.Of(system);
-        var certificates = _certificates.Value;
+        var certificates = Remoting.PeerSecurity.Of(system).Watch(settings.Node);
         var link = new NodeLink(time)
         {
             Factory = FactoryOf(setup.Group, settings, setup.Machine),
             Work = last?.Link.Work ?? new(),
             Shard = setup.Settings.Shard,
             Release = recipe.Release,
-            Health = new(time) { Certificates = recipe.Certificates ?? (() => certificates) },
+            Health = new(time) { Certificates = recipe.Certificates ?? certificates },
         };
         link.Health.HasCaughtUp = _clients.ContainsKey(setup.Group);     // its process is not starting
         setup = setup with { Link = link, Machine = link.Create, Background = link.Work.Counting(setup.Background) };

@@ -243,6 +243,7 @@ public sealed class RaftGroupsExtension : IExtension
     {
         var (name, settings) = (recipe.Group, recipe.Settings);
         CheckIsFree(name);
+        Remoting.PeerSecurity.Of(_system).Check(recipe.Config ?? Config);
         var autopilot = AutopilotSettings.Create(recipe.Config ?? Config, _system.Settings.HasCluster);
         recipe = recipe with
         {

@@ -40,6 +40,7 @@ internal sealed class HostedNodes : Setup
             .AddHocon(options.ToRemoteConfig(), HoconAddMode.Append)
             .AddHocon(new RaftLeaseOption().ToConfig(), HoconAddMode.Append)
             .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append);
+        PeerPort.Configure(akka, options);
         all._isPortChecked = all._isPortChecked || PeerPort.Check(akka, options);
         return akka;
     }

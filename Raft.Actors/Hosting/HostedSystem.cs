@@ -120,6 +120,9 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
             HoconAddMode.Append);
         if (!AkkaTls.Searches(options.ToConfig().GetConfig($"{AkkaTls.Section}.certificate")))
             akka.WithRaftTransport();
+        // The groups share the port, whichever of them starts first.
+        foreach (var other in provider.GetServices<HostedGroup>().Where(one => one.Options != options))
+            PeerPort.Configure(akka, other.Options);
         HostedNodes.Configure(akka, options, isFirst: true);
         PeerPort.Check(akka.Configuration.Value, options);
         var system = ActorSystem.Create("raft", akka.Configuration.Value);

@@ -11,12 +11,23 @@ using Raft.Actors.Remoting;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// Finds out that the port for peers is in use before Akka.Remote does, whose nested exceptions name neither the port
-/// nor its setting.
+/// Prepares the port for peers. It finds a port that is in use, or a bad certificate, before Akka.Remote does, whose
+/// nested exceptions hide the setting.
 /// </summary>
 internal static class PeerPort
 {
     private const string Section = "akka.remote.dot-netty.tcp";
+
+    /// <summary>Gives an actor system a group's settings below <c>raft.peers</c>, and the transport for them.</summary>
+    /// <exception cref="RaftConfigException">A file for TLS is missing or cannot be used.</exception>
+    public static AkkaConfigurationBuilder Configure(AkkaConfigurationBuilder akka, RaftGroupOptions options)
+    {
+        foreach (var (key, value) in new PeerSettings(options.ToConfig()).Written)
+            akka.AddHocon($"{key} = {HoconText.Quote(value)}", HoconAddMode.Prepend);
+        var peers = new PeerSettings(akka.Configuration.GetOrElse(Config.Empty));
+        _ = peers.ReadTls();
+        return peers.Written.Count > 0 ? akka.WithRaftTransport() : akka;
+    }
 
     /// <summary>Checks the complete configuration of an actor system.</summary>
     /// <exception cref="RaftConfigException">The port is in use.</exception>
@@ -38,9 +49,13 @@ internal static class PeerPort
         if (ProblemOf(akka.Configuration.Value, options, mayShare: false) is { } problem)
         {
             var address = AddressOf(akka.Configuration.Value);
+            var isChecked = false;
             akka.WithCustomSerializer("raft-port-check", [], system =>
             {
-                Check(system.Settings.Config, options);
+                // The journal runs the factories again, when this process has the port itself.
+                if (!isChecked)
+                    Check(system.Settings.Config, options);
+                isChecked = true;
                 return new NullSerializer(system);
             });
             akka.WithActors((system, _) =>
@@ -59,14 +74,15 @@ internal static class PeerPort
     private static RaftConfigException? ProblemOf(Config config, RaftGroupOptions options, bool mayShare)
     {
         var tcp = config.GetConfig(Section) ?? Config.Empty;
-        var host = tcp.GetString("hostname", "") is { Length: > 0 } named ? named : $"{IPAddress.Any}";
-        if (!int.TryParse(tcp.GetString("port", ""), out var port) || port is <= 0 or > IPEndPoint.MaxPort
-            || !IsInUse(host, port, tcp, mayShare))
+        var peers = new PeerSettings(config);
+        var host = peers.Host(tcp);
+        var port = peers.Port() ?? (int.TryParse(tcp.GetString("port", ""), out var akkas) ? akkas : 0);
+        if (port is <= 0 or > IPEndPoint.MaxPort || !IsInUse(host, port, tcp, mayShare))
             return null;
         var (key, value) = options.Node is { } node && options.Members.TryGetValue(node, out var member)
             && MemberRules.EndPoint(member)?.Port == port
                 ? ($"raft.members.{node}", member)
-                : ($"{Section}.port", $"{port}");
+                : (peers.Port() is null ? $"{Section}.port" : PeerSettings.PortKey, $"{port}");
         return new RaftConfigException(
             key, value, $"port {port} on {host} is in use by another process. Stop that one, or choose another port");
     }
@@ -78,6 +94,8 @@ internal static class PeerPort
         {
             var address = HostLookup.ToListenOn(host, tcp.GetBoolean("dns-use-ipv6"));
             using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            if (address.Equals(IPAddress.IPv6Any))
+                socket.DualMode = true;
             var isOurs = tcp.GetString("transport-class", "").Contains(nameof(RaftTcpTransport));
             if (mayShare && !isOurs && !OperatingSystem.IsWindows())
                 socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);

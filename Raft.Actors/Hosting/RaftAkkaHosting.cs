@@ -110,6 +110,24 @@ public static class RaftAkkaHosting
         .AddHocon($"{RemotingAdvice.Dispatcher} = {Threads.NodeThreads.Own}", HoconAddMode.Prepend)
         .AddHocon(SettingsReader.Defaults(), HoconAddMode.Append);
 
+    /// <summary>
+    /// As <see cref="WithRaftRemoting(AkkaConfigurationBuilder)"/>, with the address to listen on and the mutual TLS of
+    /// a section: <c>peers:host</c>, <c>peers:port</c> and the files below <c>peers:tls</c>. With TLS, the addresses of
+    /// actor systems begin with <c>akka.ssl.tcp://</c>.
+    /// </summary>
+    /// <param name="akka">The configuration of the actor system.</param>
+    /// <param name="settings">A group's section. A process without a node needs only its <c>peers</c>.</param>
+    /// <exception cref="RaftConfigException">
+    /// The section is missing or has an unknown key, or a file cannot be used.
+    /// </exception>
+    public static AkkaConfigurationBuilder WithRaftRemoting(
+        this AkkaConfigurationBuilder akka, IConfigurationSection settings)
+    {
+        var options = new RaftGroupOptions();
+        SettingsSection.Read(settings, options);
+        return PeerPort.Configure(akka.WithRaftRemoting(), options);
+    }
+
     /// <summary>Waits until the node of a group has started. Returns the group.</summary>
     /// <typeparam name="TMachine">The group's state machine.</typeparam>
     /// <param name="node">The node.</param>

@@ -1,9 +1,10 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tls;
 using Raft.Host.Configuration;
-using Raft.Host.Security;
 
 namespace Raft.Host.Client;
 

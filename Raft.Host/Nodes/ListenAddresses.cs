@@ -12,7 +12,7 @@ namespace Raft.Host.Nodes;
 internal sealed class ListenAddresses(Config config)
 {
     /// <summary>The value for all addresses of the machine.</summary>
-    public const string All = "*";
+    public const string All = PeerSettings.All;
 
     private const string Clients = "raft.host.http.host";
     private const string PeerHost = "raft.host.peers.host", PeerPort = "raft.host.peers.port";
@@ -36,9 +36,9 @@ internal sealed class ListenAddresses(Config config)
     public DnsEndPoint ForPeers(DnsEndPoint advertised)
     {
         var host = HostKey == Member ? advertised.Host : config.GetString(HostKey);
-        return host != All && Uri.CheckHostName(host) == UriHostNameType.Unknown
-            ? throw _read.Bad(HostKey, $"must be an IP address or a name without a port, or \"{All}\"")
-            : new DnsEndPoint(host, PortKey == Member ? advertised.Port : _read.Count(PortKey, 1, 65535));
+        return new DnsEndPoint(
+            PeerSettings.CheckHost(host, _read, HostKey),
+            PortKey == Member ? advertised.Port : _read.Count(PortKey, 1, 65535));
     }
 
     /// <summary>The settings with the IP addresses to bind.</summary>
@@ -47,11 +47,8 @@ internal sealed class ListenAddresses(Config config)
     /// <exception cref="RaftConfigException">A name has no address.</exception>
     public HostSettings Resolve(HostSettings host, bool isOpen)
     {
-        // A machine in a trusted IPv4 network often has a public IPv6 address too.
-        var all = new Lazy<IPAddress>(() => Socket.OSSupportsIPv6
-            && (!isOpen || AddressOf(host.Remoting, Member).AddressFamily == AddressFamily.InterNetworkV6)
-                ? IPAddress.IPv6Any
-                : IPAddress.Any);
+        var all = new Lazy<IPAddress>(() => PeerSettings.AllAddresses(
+            !isOpen, () => AddressOf(host.Remoting, Member).AddressFamily == AddressFamily.InterNetworkV6));
         var peers = host.Listening.Host == All ? all.Value : AddressOf(host.Listening, HostKey);
         return host with
         {

@@ -4,6 +4,8 @@ using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
+using Raft.Actors.Tls;
 using Raft.Host.Security;
 
 namespace Raft.Host.Nodes;
@@ -14,10 +16,8 @@ namespace Raft.Host.Nodes;
 /// </summary>
 /// <param name="Http">HTTPS; null for plain HTTP.</param>
 /// <param name="Peers">TLS between nodes; null for none.</param>
-/// <param name="Nodes">The authorities for nodes; null without TLS between them.</param>
 /// <param name="Tokens">The tokens and their rights.</param>
-internal sealed record NodeSecurity(
-    IReloaded<HttpTls>? Http, PeerTls? Peers, IReloaded<Trust>? Nodes, AccessTokens Tokens)
+internal sealed record NodeSecurity(IReloaded<HttpTls>? Http, PeerTls? Peers, AccessTokens Tokens)
 {
     private const string Acceptance = "raft.host.security.i-accept-that-anyone-can-read-and-write";
     private const string HttpSection = "raft.host.http.tls";
@@ -26,8 +26,8 @@ internal sealed record NodeSecurity(
     /// <summary>The rights of client certificates.</summary>
     public CertificateRights Clients { get; private init; } = CertificateRights.None;
 
-    // The certificate that it shows to other nodes; null without TLS between them.
-    private ReloadedFiles<PemIdentity>? Own { get; init; }
+    /// <summary>The settings with the files for HTTPS.</summary>
+    public required TlsFiles HttpFiles { private get; init; }
 
     /// <summary>The settings with a path. It is relative to the file that has the setting.</summary>
     public static IReadOnlyList<string> Paths { get; } =
@@ -52,14 +52,19 @@ internal sealed record NodeSecurity(
     public static NodeSecurity Create(Config config, TimeProvider? clock = null)
     {
         clock ??= TimeProvider.System;
-        var (own, nodes) = PeerFilesOf(config, clock);
-        var peers = own is null ? null : new PeerTls(own.Current, nodes!.Current);
-        var (http, clients) = (HttpTlsOf(config, clock), CertificateRights.Create(config));
+        if (new PeerSettings(config).Written.FirstOrDefault() is ({ } key, var value))
+            throw new RaftConfigException(
+                key, value, $"is for an application with the library: write raft.host.{key["raft.".Length..]}");
+        var peerFiles = new TlsFiles(config, PeerSection, clock);
+        var peers = peerFiles.HasIdentity ? new PeerTls(peerFiles) : null;
+        var httpFiles = new TlsFiles(config, HttpSection, clock);
+        var http = httpFiles.HasIdentity ? HttpTlsOf(config, httpFiles) : null;
+        var clients = CertificateRights.Create(config);
         if (http?.Current().Clients is null && (clients.AllUsers || clients.ByName.Count > 0))
             throw new RaftConfigException(
                 $"{HttpSection}.client-authority", "",
                 $"names no file: {CertificateRights.Section} needs HTTPS and the CA of the clients' certificates");
-        return new NodeSecurity(http, peers, nodes, AccessTokens.Create(config)) { Own = own, Clients = clients };
+        return new NodeSecurity(http, peers, AccessTokens.Create(config)) { HttpFiles = httpFiles, Clients = clients };
     }
 
     /// <summary>Whether a setting lets the node listen beyond this machine without protection.</summary>
@@ -67,23 +72,8 @@ internal sealed record NodeSecurity(
 
     /// <summary>The certificates that the node uses now, and why others would refuse them.</summary>
     /// <param name="host">The name or address at which the peers connect to the node.</param>
-    public IReadOnlyList<NodeCertificate> Certificates(string host)
-    {
-        var used = new List<NodeCertificate>();
-        if (Http is not null)
-            used.Add(Describe("clients", Http.Current().Identity.Certificate, Http.Problem));
-        if (Peers is null)
-            return used;
-        var (own, trust) = (Peers.Identity(), Peers.Nodes());
-        var refusal = PemFiles.Problem(own.Certificate, own.Between, trust, forServers: true, forClients: true)
-            ?? (PemFiles.IsFor(own.Certificate, host) ? null : $"is not for {host}, where its peers connect");
-        used.Add(Describe("peers", own.Certificate, Own?.Problem) with { Refusal = refusal });
-        used.Add(Describe("authority", PemFiles.AuthorityOf(own, trust), Nodes?.Problem));
-        return used;
-
-        static NodeCertificate Describe(string use, X509Certificate2 one, string? unused) =>
-            new(use, one.NotAfter.ToUniversalTime()) { Start = one.NotBefore.ToUniversalTime(), UnusedFile = unused };
-    }
+    public IReadOnlyList<NodeCertificate> Certificates(string host) =>
+        [.. ShownToClients(), .. Peers?.Certificates(host) ?? [], .. ClientAuthority()];
 
     /// <summary>Sets the callbacks for changed files.</summary>
     /// <param name="tokens">Gets null if the node uses the changed file of tokens, or the reason why not.</param>
@@ -94,10 +84,7 @@ internal sealed record NodeSecurity(
             file.Changed = tokens;
         if (Http is not null)
             Http.Changed = certificates;
-        if (Nodes is not null)
-            Nodes.Changed = certificates;
-        if (Own is not null)
-            Own.Changed = certificates;
+        Peers?.WhenChanged(certificates);
     }
 
     /// <summary>
@@ -136,20 +123,14 @@ internal sealed record NodeSecurity(
     /// <param name="raft">Whether it has a secret.</param>
     public IEnumerable<string> Warnings(Config config, HostSettings host, RaftSettings raft)
     {
-        // A container has no other users, and every user can read its volumes.
-        var inContainer = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true";
-        foreach (var key in inContainer ? [] : Secrets)
+        foreach (var key in Secrets)
         {
-            var file = config.GetString(key, "");
-            if (PrivateFile.IsOpen(file) && (key != TokenFile.Key || Tokens.File!.IsReadable))
-                yield return $"every user of this machine can read {file} ({key}): chmod 600 it";
+            if (TextFile.WarningIfOpen(config.GetString(key, ""), key) is { } open
+                && (key != TokenFile.Key || Tokens.File!.IsReadable))
+                yield return open;
         }
-        foreach (var key in (string[])[$"{HttpSection}.revoked", $"{PeerSection}.revoked"])
-        {
-            if (config.GetString(key, "") is var file && File.Exists(file)
-                && PemFiles.Damage(TextFile.Read(file, Wrong(key, file))) is { } damage)
-                yield return $"{file} ({key}) {damage}, so some revoked certificates get in: copy it again";
-        }
+        foreach (var cut in Certificates(host.Remoting.Host).Select(one => one.CutList).OfType<string>())
+            yield return $"{cut}: copy it again";
         if (raft.Secret is not null && Peers is null && !HasOwnTls(config)
             && !HostNames.IsLoopback(host.Listening.Host))
             yield return $"raft.secret without {PeerSection}: anyone who can listen to this network can read the "
@@ -162,106 +143,51 @@ internal sealed record NodeSecurity(
         config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl")
         && !config.GetBoolean("akka.remote.dot-netty.tcp.ssl.suppress-validation");
 
-    private static IReloaded<HttpTls>? HttpTlsOf(Config config, TimeProvider clock)
+    private static IReloaded<HttpTls> HttpTlsOf(Config config, TlsFiles files)
     {
-        if (IdentityOf(config, HttpSection) is null)
-            return null;
+        _ = files.ReadIdentity();               // its problems come first
         var isOptional = !new SettingsReader(config).Switch($"{HttpSection}.require-client-certificate");
         X509Certificate2? shown = null;
-        if (config.GetString($"{HttpSection}.client-authority", "").Length == 0)
-            return Reloaded(config, HttpSection, ["certificate", "key"], () => new HttpTls(Next(), null), clock);
+        if (!files.Has("client-authority"))
+            return files.FollowIdentity(identity => new HttpTls(Accept(identity), null));
         return new ReloadedPair<PemIdentity, Trust, HttpTls>(
-            Reloaded(config, HttpSection, ["certificate", "key"], Next, clock),
-            TrustOf(config, HttpSection, "client-authority", clock),
-            (identity, clients) => new HttpTls(identity, clients with { IsOptional = isOptional }));
+            files.FollowIdentity(Accept), files.FollowTrust("client-authority"),
+            (identity, clients) => new HttpTls(identity, clients with { IsOptional = isOptional, FailsClosed = true }));
 
-        PemIdentity Next()
+        PemIdentity Accept(PemIdentity identity)
         {
-            var identity = IdentityOf(config, HttpSection)!;
             // A valid certificate stays in use until its successor is valid too.
             var lapse = shown is null || PemFiles.Lapse(shown) is not null
                 ? null
                 : PemFiles.Lapse(identity.Certificate);
             if ((PemFiles.IsForServers(identity.Certificate) ? lapse : "is not valid for servers") is { } wrong)
-                throw new RaftConfigException(
-                    $"{HttpSection}.certificate", config.GetString($"{HttpSection}.certificate"), wrong);
+                throw files.Bad("certificate", wrong);
             shown = identity.Certificate;
             return identity;
         }
     }
 
-    private static (ReloadedFiles<PemIdentity>? Own, IReloaded<Trust>? Nodes) PeerFilesOf(
-        Config config, TimeProvider clock)
+    private IEnumerable<NodeCertificate> ShownToClients()
     {
-        if (IdentityOf(config, PeerSection) is null)
-            return (null, null);
-        const string key = $"{PeerSection}.authority";
-        if (config.GetString(key, "").Length == 0)
-            throw new RaftConfigException(
-                key, "", "names no file: it must name the CA that signed the nodes' certificates");
-        var nodes = TrustOf(config, PeerSection, "authority", clock);
-        var own = Reloaded(
-            config, PeerSection, ["certificate", "key"], () => OwnIdentity(config, nodes.Current()), clock);
-        return (own, nodes);
-    }
-
-    private static PemIdentity OwnIdentity(Config config, Trust nodes)
-    {
-        const string key = $"{PeerSection}.authority";
-        var identity = IdentityOf(config, PeerSection)!;
-        // The peers would refuse this certificate: report it now.
-        if (PemFiles.Problem(
-            identity.Certificate, identity.Between, nodes, forServers: true, forClients: true) is { } wrong)
+        if (Http?.Current() is not var (own, clients))
+            yield break;
+        yield return CertificateChains.Describe("clients", own.Certificate) with
         {
-            throw new RaftConfigException(
-                $"{PeerSection}.certificate",
-                config.GetString($"{PeerSection}.certificate"),
-                wrong.Replace("this cluster's CA", key, StringComparison.Ordinal)
-                    + (DateTime.Now > identity.Certificate.NotAfter ? ": make a new one (raft init --renew)" : ""))
+            UnusedFile = Http.Problem,
+            CutList = clients is null ? null : HttpFiles.CutListOf(clients),
+        };
+        foreach (var above in CertificateChains.Above(own.Certificate, own.Between, trusted: []))
+            yield return CertificateChains.DescribeIssuer("clients", above);
+    }
+
+    /// <summary>The node does not know which of their CAs the clients need, so this is the first to expire.</summary>
+    private IEnumerable<NodeCertificate> ClientAuthority()
+    {
+        var all = CertificateChains.Newest(Http?.Current().Clients?.Authority ?? []);
+        if (all.MinBy(one => one.NotAfter) is { } first)
+            yield return CertificateChains.DescribeIssuer(NodeCertificate.ClientAuthority, first) with
             {
-                // The clock of a machine that has just booted can be wrong.
-                CanPass = DateTime.Now < identity.Certificate.NotBefore,
+                MayBeUnused = all.Any(one => !one.Equals(first) && PemFiles.Lapse(one) is null),
             };
-        }
-        return identity;
     }
-
-    private static ReloadedFiles<T> Reloaded<T>(
-        Config config, string section, string[] names, Func<T> read, TimeProvider clock)
-        where T : class
-    {
-        var files = names.Select(name => config.GetString($"{section}.{name}", "")).Where(file => file.Length > 0);
-        return new ReloadedFiles<T>(section, [.. files], read, clock) { Damage = PemFiles.Damage };
-    }
-
-    private static ReloadedPair<X509Certificate2Collection, RevocationList, Trust> TrustOf(
-        Config config, string section, string authority, TimeProvider clock)
-    {
-        var (key, revokedKey) = ($"{section}.{authority}", $"{section}.revoked");
-        var (file, revoked) = (config.GetString(key), config.GetString(revokedKey, ""));
-        return new(
-            Reloaded(config, section, [authority], () => PemFiles.Certificates(file, Wrong(key, file)), clock),
-            Reloaded(config, section, ["revoked"], Revoked, clock),
-            (authorities, list) => new Trust(authorities, list));
-
-        RevocationList Revoked() =>
-            revoked.Length > 0 ? RevocationList.Read(revoked, Wrong(revokedKey, revoked)) : RevocationList.Empty;
-    }
-
-    private static PemIdentity? IdentityOf(Config config, string section)
-    {
-        var (certificate, key) =
-            (config.GetString($"{section}.certificate", ""), config.GetString($"{section}.key", ""));
-        if (certificate.Length == 0 && key.Length == 0)
-            return null;
-        if (certificate.Length == 0 || key.Length == 0)
-            throw new RaftConfigException(
-                $"{section}.{(key.Length == 0 ? "key" : "certificate")}", "",
-                "names no file: a certificate and its key must both be set");
-        return PemFiles.Identity(
-            certificate, key, Wrong($"{section}.certificate", certificate), Wrong($"{section}.key", key));
-    }
-
-    private static Func<string, Exception> Wrong(string key, string value) =>
-        problem => new RaftConfigException(key, value, problem);
 }

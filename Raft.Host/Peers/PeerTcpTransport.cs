@@ -1,4 +1,3 @@
-using System.Net.Security;
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Remoting;
@@ -24,19 +23,4 @@ public sealed class PeerTcpTransport(ActorSystem system, Config config) : RaftTc
             : user.HasPath("transport-class") || user.GetBoolean("enable-ssl") || user.GetBoolean("log-transport") ? ""
             : own;
     }
-
-    /// <summary>Mutual TLS between nodes, with the CA of this cluster instead of those of the machine.</summary>
-    internal static PeerHandshake Handshake(PeerTls tls) => new(
-        () =>
-        {
-            var (certificate, between) = tls.Identity();
-            return (certificate, between);
-        },
-        (certificate, chain, errors, _) =>
-            errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? PeerHandshake.OtherHost
-            : PemFiles.Problem(
-                certificate, chain?.ChainPolicy.ExtraStore ?? [], tls.Nodes(), forServers: true, forClients: true)
-                is { } problem ? $"that {problem}"
-            : null,
-        "raft.host.peers.tls");
 }

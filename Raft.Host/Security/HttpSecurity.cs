@@ -1,21 +1,13 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Tls;
 
 namespace Raft.Host.Security;
-
-/// <summary>Which certificates are valid, and which are revoked.</summary>
-/// <param name="Authority">The authorities that sign them.</param>
-/// <param name="Revoked">The revoked certificates.</param>
-public sealed record Trust(X509Certificate2Collection Authority, RevocationList Revoked)
-{
-    /// <summary>Whether a client may also connect without a certificate.</summary>
-    internal bool IsOptional { get; init; }
-}
 
 /// <summary>HTTPS of a node.</summary>
 /// <param name="Identity">The node's certificate and key.</param>
 /// <param name="Clients">The authorities for clients' certificates; null if clients need none.</param>
-public sealed record HttpTls(PemIdentity Identity, Trust? Clients)
+internal sealed record HttpTls(PemIdentity Identity, Trust? Clients)
 {
     // With the names of the CAs in the handshake, a browser does not offer its user's other certificates. Windows
     // sends only the names in one of its stores.
@@ -57,11 +49,6 @@ public sealed record HttpTls(PemIdentity Identity, Trust? Clients)
         return options;
     }
 }
-
-/// <summary>TLS between the nodes.</summary>
-/// <param name="Identity">Returns the node's current certificate and key, for each connection.</param>
-/// <param name="Nodes">Returns the current authorities for nodes.</param>
-public sealed record PeerTls(Func<PemIdentity> Identity, Func<Trust> Nodes);
 
 /// <summary>Limits of the HTTP server for sizes, rates and times.</summary>
 public sealed record HttpLimits

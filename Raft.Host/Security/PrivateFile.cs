@@ -30,9 +30,4 @@ internal static class PrivateFile
             // private.
         }
     }
-
-    /// <summary>Whether every user of the machine can read a file.</summary>
-    public static bool IsOpen(string path) =>
-        !OperatingSystem.IsWindows() && File.Exists(path)
-        && (File.GetUnixFileMode(path) & UnixFileMode.OtherRead) != 0;
 }

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
+using Raft.Actors.Tls;
 using Raft.Host.Security;
 
 namespace Raft.Host.Server;

@@ -5,7 +5,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
-using Raft.Host.Security;
+using Raft.Actors.Tls;
 using Raft.Specs.Host;
 using Raft.Specs.Host.Security;
 
@@ -145,7 +145,8 @@ public sealed class SecuredClusterSpecs : IDisposable
 
     private static ActorSystem System(string more) =>
         ActorSystem.Create("client", ConfigurationFactory.ParseString($$"""
-        akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+        akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
+        akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         {{more}}
         """).WithFallback(RaftSettings.DefaultConfig()));
 

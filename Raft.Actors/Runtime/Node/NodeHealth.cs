@@ -90,7 +90,9 @@ internal sealed class NodeHealth(TimeProvider time)
         if (cannotServe && ServedBy is { } other)
             yield return new(ProblemCode.FailedOver, node, $"The requests of this process go through {other}.");
         var now = time.GetUtcNow();
-        foreach (var symptom in Certificates().Select(one => one.SymptomAt(now, node)).OfType<Symptom>())
+        // A list has only the first problem of each kind for a node.
+        var certificates = Certificates().OrderBy(one => one.MayBeUnused && one.End < now).ThenBy(one => one.End);
+        foreach (var symptom in certificates.Select(one => one.SymptomAt(now, node)).OfType<Symptom>())
             yield return symptom;
     }
 

@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport.DotNetty;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tls;
 
 namespace Raft.Actors.Remoting;
 
@@ -65,17 +66,11 @@ internal static class AkkaTls
     /// <summary>A certificate, and the one that expires first among the known CAs above it.</summary>
     private static List<NodeCertificate> ChainOf(X509Certificate2 own, X509Certificate2Collection between)
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.ExtraStore.AddRange(between);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
-        chain.Build(own);                       // only the peers decide whether they trust it
-        var above = chain.ChainElements.Skip(1).Select(one => one.Certificate).MinBy(one => one.NotAfter);
+        var above = CertificateChains.Above(own, between, trusted: null).MinBy(one => one.NotAfter);
         return above is null ? [Describe("peers", own)] : [Describe("peers", own), Describe("authority", above)];
 
-        static NodeCertificate Describe(string use, X509Certificate2 one) => new(use, one.NotAfter.ToUniversalTime())
+        static NodeCertificate Describe(string use, X509Certificate2 one) => CertificateChains.Describe(use, one) with
         {
-            Start = one.NotBefore.ToUniversalTime(),
             Advice = $"Replace the certificate of {Section}, and restart one process at a time.",
         };
     }

@@ -6,6 +6,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Event;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tls;
 
 namespace Raft.Actors.Remoting;
 
@@ -30,6 +31,26 @@ internal sealed class PeerHandshake(
     // Otherwise the node would download from any address that is written in a certificate.
     private static X509ChainPolicy Offline =>
         new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
+
+    /// <summary>Mutual TLS between nodes, with the CA of their cluster.</summary>
+    /// <param name="identity">Returns the node's current certificate and key.</param>
+    /// <param name="nodes">Returns the current authorities for nodes.</param>
+    /// <param name="section">The name of the settings, for the log.</param>
+    public static PeerHandshake Of(Func<PemIdentity> identity, Func<Trust> nodes, string section) => new(
+        () =>
+        {
+            var (certificate, between) = identity();
+            return (certificate, between);
+        },
+        (certificate, chain, errors, _) =>
+        {
+            if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+                return OtherHost;
+            var problem = PemFiles.Problem(
+                certificate, chain?.ChainPolicy.ExtraStore ?? [], nodes(), forServers: true, forClients: true);
+            return problem is null ? null : $"that {problem}";
+        },
+        section);
 
     /// <summary>Returns the encrypted stream, which owns the socket.</summary>
     /// <exception cref="ConnectException">The certificate of the other end is refused.</exception>

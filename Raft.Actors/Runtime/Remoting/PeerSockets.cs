@@ -9,11 +9,13 @@ namespace Raft.Actors.Remoting;
 
 /// <summary>Creates sockets as the settings of Akka's own transport say.</summary>
 /// <param name="config">The settings below <c>akka.remote.dot-netty.tcp</c>, with Akka's defaults.</param>
-internal sealed class PeerSockets(Config config)
+/// <param name="peers">The library's own settings, which can name another address to listen on.</param>
+internal sealed class PeerSockets(Config config, PeerSettings peers)
 {
     private readonly HostLookup _lookup = new(HostLookup.OfSystem);
     private readonly bool _prefersIPv6 = config.GetBoolean("dns-use-ipv6");
-    private readonly string _host = config.GetString("hostname") is { Length: > 0 } host ? host : $"{IPAddress.Any}";
+    private readonly string _host = peers.Host(config);
+    private readonly int? _port = peers.Port();
 
     /// <summary>Whether each connection has a <see cref="ReadingThread"/>.</summary>
     public bool HasReadingThreads { get; init; }
@@ -34,10 +36,11 @@ internal sealed class PeerSockets(Config config)
     /// <summary>The address that other actor systems use for this one.</summary>
     public Address PublicAddress(string scheme, string system, IPEndPoint bound)
     {
-        var host = config.GetString("public-hostname") is { Length: > 0 } named ? named : _host;
+        string?[] hosts = [config.GetString("public-hostname"), config.GetString("hostname"), _host];
+        int[] ports = [config.GetInt("public-port"), config.GetInt("port"), bound.Port];
         return new Address(
-            scheme, system, HostNames.InAkka(host),
-            config.GetInt("public-port") is > 0 and var port ? port : bound.Port);
+            scheme, system, HostNames.InAkka(hosts.First(host => host is { Length: > 0 })!),
+            ports.First(port => port > 0));
     }
 
     public async Task<Socket> Listen()
@@ -48,7 +51,7 @@ internal sealed class PeerSockets(Config config)
         {
             if (address.Equals(IPAddress.IPv6Any))
                 socket.DualMode = true;
-            socket.Bind(new IPEndPoint(address, config.GetInt("port")));
+            socket.Bind(new IPEndPoint(address, _port ?? config.GetInt("port")));
             socket.Listen(config.GetInt("backlog"));
             return socket;
         }

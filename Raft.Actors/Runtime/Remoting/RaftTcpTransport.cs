@@ -13,7 +13,8 @@ namespace Raft.Actors.Remoting;
 /// <summary>
 /// A transport for Akka.Remote (<c>akka.remote.dot-netty.tcp.transport-class</c>) with the addresses, the settings and
 /// the bytes of Akka's own. It tries each address of a name, uses the last known addresses while name servers are slow,
-/// and takes arriving bytes as a sign of life. A failed TLS handshake ends only its connection.
+/// and takes arriving bytes as a sign of life. A failed TLS handshake ends only its connection. It also follows
+/// <c>raft.peers</c>, which has an address to listen on, and mutual TLS with the cluster's own CA.
 /// </summary>
 public class RaftTcpTransport : Transport
 {
@@ -42,7 +43,8 @@ public class RaftTcpTransport : Transport
         // Another transport would send a ticket as it is, and an adapter could drop it.
         var getsAllFrames = system.Settings.Config.GetStringList("akka.remote.enabled-transports", []).Count == 1
             && config.GetStringList("applied-adapters", []).Count == 0;
-        _sockets = new PeerSockets(config)
+        var peers = new PeerSettings(system.Settings.Config);
+        _sockets = new PeerSockets(config, peers)
         {
             HasReadingThreads = Threads.NodeThreads.AreOwn(system),
             Parcels = getsAllFrames ? Parcels.Of(system) : null,
@@ -53,7 +55,7 @@ public class RaftTcpTransport : Transport
         _silent = new SilentConnections(_sockets.Timeout, () => _log.Error(
             "More than {0} connections to the port for peers have sent nothing, so the oldest are closed. Send other "
             + "clients than those of Akka.Remote to the port for clients", SilentConnections.Most));
-        _tls = system.Settings.Setup.Get<PeerHandshake>().GetOrElse(null!);
+        _tls = system.Settings.Setup.Get<PeerHandshake>().GetOrElse(null!) ?? PeerSecurity.Of(system).Follow(peers);
         if (_tls is null && config.GetBoolean("enable-ssl"))
             _tls = AkkaTls.Handshake(system, config.GetConfig("ssl"), _log);
         (SchemeIdentifier, MaximumPayloadBytes) = (_tls is null ? "tcp" : "ssl.tcp", _sockets.FrameBytes);
@@ -66,8 +68,7 @@ public class RaftTcpTransport : Transport
     public override long MaximumPayloadBytes { get; protected set; }
 
     /// <summary>The setting with which a node listens on all addresses, for the log.</summary>
-    internal virtual string ListenSetting =>
-        "akka.remote.dot-netty.tcp.hostname = 0.0.0.0, with the name in public-hostname";
+    internal virtual string ListenSetting => $"{PeerSettings.HostKey} = \"{PeerSettings.All}\"";
 
     /// <inheritdoc/>
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Tls;
 using Raft.Host.Security;
 using Raft.Specs.Docs;
 using Raft.Specs.Host;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
-using Raft.Host.Security;
+using Raft.Actors.Tls;
 using Raft.Specs.Host;
 using Raft.Specs.Host.Security;
 

@@ -3,9 +3,9 @@ using System.Text.RegularExpressions;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tls;
 using Raft.Host.Course.Controller;
 using Raft.Host.Http;
-using Raft.Host.Security;
 using Raft.Specs.Tidy;
 
 namespace Raft.Specs.Host;

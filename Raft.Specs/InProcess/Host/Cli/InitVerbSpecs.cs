@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Raft.Actors.Tls;
 using Raft.Host.Nodes;
 using Raft.Host.Output;
 using Raft.Host.Security;

@@ -17,7 +17,8 @@ internal sealed class Authority : IDisposable
     /// <param name="folder">The folder for the files.</param>
     /// <param name="name">The name of its file.</param>
     /// <param name="above">The authority that signs it; null for a root.</param>
-    public Authority(string folder, string name = "authority", Authority? above = null)
+    /// <param name="days">The days for which it is still valid.</param>
+    public Authority(string folder, string name = "authority", Authority? above = null, int days = 30)
     {
         _folder = folder;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -25,7 +26,7 @@ internal sealed class Authority : IDisposable
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
-        var (from, to) = (DateTimeOffset.UtcNow.AddDays(-50), DateTimeOffset.UtcNow.AddDays(30));
+        var (from, to) = (DateTimeOffset.UtcNow.AddDays(-50), DateTimeOffset.UtcNow.AddDays(days));
         _root = above is null
             ? request.CreateSelfSigned(from, to)
             : request.Create(above._root, from.AddDays(1), to.AddDays(-1), [1]).CopyWithPrivateKey(key);
@@ -47,9 +48,11 @@ internal sealed class Authority : IDisposable
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = PrivateAuthority.RequestFor(
             new X500DistinguishedName($"CN={name}"), key, [host], uses.Length > 0 ? uses : [ForServers, ForClients]);
+        // Unlike the overload with the issuer's certificate, this one lets a certificate outlive its issuer.
+        using var signer = _root.GetECDsaPrivateKey()!;
         using var certificate = request.Create(
-            _root, DateTimeOffset.UtcNow.AddDays(Days.First), DateTimeOffset.UtcNow.AddDays(Days.Last),
-            [(byte)++_serial]);
+            _root.SubjectName, X509SignatureGenerator.CreateForECDsa(signer), DateTimeOffset.UtcNow.AddDays(Days.First),
+            DateTimeOffset.UtcNow.AddDays(Days.Last), [(byte)++_serial]);
         return (
             Write($"{name}.pem", certificate.ExportCertificatePem()),
             Write($"{name}.key", key.ExportPkcs8PrivateKeyPem()));

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Time.Testing;
 using Raft.Actors.Metrics;
+using Raft.Actors.Tls;
 using Raft.Host.Client;
 using Raft.Host.Http;
 using Raft.Host.Security;

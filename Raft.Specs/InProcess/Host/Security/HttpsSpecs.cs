@@ -1,4 +1,5 @@
 using System.Net.Security;
+using Raft.Actors.Tls;
 using Raft.Host.Security;
 
 namespace Raft.Specs.Host.Security;

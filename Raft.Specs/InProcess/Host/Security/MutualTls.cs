@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Tls;
 using Raft.Host.Http;
 using Raft.Host.Security;
 using Raft.Specs.Host.Service;

@@ -69,7 +69,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         var check = await Check($"raft.host.http.tls {{ {Mutual}, revoked = {Path.GetFileName(list)} }}");
 
         Assert.Equal(0, check.Code);
-        Assert.Contains("some revoked certificates get in", check.Output, StringComparison.Ordinal);
+        Assert.Contains("refuses every client certificate", check.Output, StringComparison.Ordinal);
     }
 
     [CertificateFact]

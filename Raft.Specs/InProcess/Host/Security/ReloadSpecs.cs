@@ -1,5 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.Tls;
 using Raft.Host.Security;
 
 namespace Raft.Specs.Host.Security;
@@ -70,7 +72,7 @@ public sealed class ReloadSpecs : IDisposable
 
         IEnumerable<string> SymptomsAt(string host) => security.Certificates(host)
             .Select(one => one.SymptomAt(DateTimeOffset.UtcNow, new("node-1")))
-            .Where(one => one?.Code == Actors.Protocol.ProblemCode.CertificateRefused).Select(one => one!.Sentence);
+            .Where(one => one?.Code == ProblemCode.CertificateRefused).Select(one => one!.Sentence);
     }
 
     [CertificateTheory]
@@ -105,7 +107,7 @@ public sealed class ReloadSpecs : IDisposable
         Assert.Equal("is revoked", Problem());
         var symptom = Assert.Single(
             security.Certificates("127.0.0.1").Select(one => one.SymptomAt(DateTimeOffset.UtcNow, new("node-1"))),
-            one => one?.Code == Actors.Protocol.ProblemCode.CertificateRefused)!;
+            one => one?.Code == ProblemCode.CertificateRefused)!;
         var file = unusable switch { "key" => key, "authority" => _authority.File, _ => certificate };
         Assert.Contains(Path.GetFileName(file), symptom.Sentence, StringComparison.Ordinal);
         Assert.Contains("Correct the file", symptom.Advice, StringComparison.Ordinal);
@@ -144,6 +146,84 @@ public sealed class ReloadSpecs : IDisposable
             return (http.Current().Clients!.Revoked.Has(shown), http.Problem is not null);
         }
     }
+
+    [CertificateTheory]
+    [InlineData("http", "client-authority", "may be in a revocation list that is cut off", "refuses every client")]
+    [InlineData("peers", "authority", null, "some revoked certificates get in")]
+    public void A_node_that_starts_with_a_cut_list_says_so_and_keeps_out_only_clients(
+        string use, string setting, string? refusal, string sentence)
+    {
+        var (certificate, key) = _authority.Sign("node");
+        using var shown = X509Certificate2.CreateFromPem(File.ReadAllText(_authority.Sign("other").Certificate));
+        var list = _authority.Revoke();
+        var whole = File.ReadAllText(list);
+        File.WriteAllText(list, $"{whole}\n{whole[..^50]}");
+        var security = SecurityOf(
+            $$"""
+            raft.host.{{use}}.tls {
+              certificate = "{{certificate}}", key = "{{key}}", {{setting}} = "{{_authority.File}}"
+              revoked = "{{list}}"
+            }
+            """);
+
+        Assert.Equal(refusal, Problem());
+        Assert.Contains(sentence, Assert.Single(SymptomsOf(security)).Sentence, StringComparison.Ordinal);
+        File.WriteAllText(list, whole);
+        _clock.NowMs += 1000;
+        Assert.Null(Problem());
+        Assert.Empty(SymptomsOf(security));
+
+        string? Problem() => PemFiles.Problem(
+            shown, [], security.Peers?.Nodes() ?? security.Http!.Current().Clients!, false, forClients: true);
+    }
+
+    [CertificateTheory]
+    [InlineData("http", "client-authority", "clients")]
+    [InlineData("peers", "authority", "peers")]
+    public void The_end_of_an_intermediate_CA_is_announced(string section, string setting, string use)
+    {
+        using var issuing = new Authority(_folder, "issuing", _authority, days: 5);
+        var (certificate, key) = issuing.Sign("node");
+        File.AppendAllText(certificate, $"\n{File.ReadAllText(issuing.File)}");
+
+        var symptom = Assert.Single(SymptomsOf(SecurityOf(
+            $$"""
+            raft.host.{{section}}.tls {
+              certificate = "{{certificate}}", key = "{{key}}", {{setting}} = "{{_authority.File}}"
+            }
+            """)));
+
+        Assert.StartsWith(
+            $"The CA (CN=issuing) above the node's certificate for {use} expires", symptom.Sentence,
+            StringComparison.Ordinal);
+    }
+
+    [CertificateTheory]
+    [InlineData(5, true, "certificate-expires")]
+    [InlineData(-5, true, "certificate-expires")]
+    [InlineData(-5, false, "certificate-refused")]
+    public void The_end_of_a_CA_of_the_clients_is_announced(int days, bool hasAnother, string code)
+    {
+        using var clients = new Authority(_folder, "clients", days: days);
+        var (certificate, key) = _authority.Sign("node");
+        File.AppendAllText(clients.File, hasAnother ? $"\n{File.ReadAllText(_authority.File)}" : "");
+
+        var symptom = Assert.Single(SymptomsOf(SecurityOf(
+            $$"""
+            raft.host.http.tls {
+              certificate = "{{certificate}}", key = "{{key}}", client-authority = "{{clients.File}}"
+            }
+            """)));
+
+        Assert.Equal(code, symptom.Code.Name());
+        Assert.Contains("the clients' CA (CN=clients)", symptom.Sentence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_program_refuses_the_keys_of_the_library_and_names_its_own() => Assert.EndsWith(
+        "write raft.host.peers.tls.key",
+        Assert.Throws<RaftConfigException>(() => SecurityOf("raft.peers.tls.key = a.key")).Problem,
+        StringComparison.Ordinal);
 
     [CertificateFact]
     public void A_later_authority_in_the_same_file_does_not_hide_the_end_of_the_nodes_own()
@@ -198,6 +278,9 @@ public sealed class ReloadSpecs : IDisposable
     }
 
     private static RaftConfigException Wrong(string problem) => new("tls", "file", problem);
+
+    private static IEnumerable<Symptom> SymptomsOf(Raft.Host.Nodes.NodeSecurity security) => security
+        .Certificates("127.0.0.1").Select(one => one.SymptomAt(DateTimeOffset.UtcNow, new("node-1"))).OfType<Symptom>();
 
     private Raft.Host.Nodes.NodeSecurity SecurityOf(string hocon) => Raft.Host.Nodes.NodeSecurity.Create(
         Akka.Configuration.ConfigurationFactory.ParseString(hocon.Replace('\\', '/'))

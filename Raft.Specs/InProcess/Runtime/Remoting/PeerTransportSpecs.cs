@@ -10,6 +10,7 @@ using Akka.Remote.Transport;
 using Akka.Remote.Transport.DotNetty;
 using Google.Protobuf;
 using Raft.Actors.Remoting;
+using Raft.Actors.Tls;
 using Raft.Host.Nodes;
 using Raft.Host.Security;
 using Raft.Specs.Host.Security;
@@ -281,16 +282,16 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         return socket;
     }
 
-    private PeerTls Tls((string Certificate, string Key) files)
+    private Credentials Tls((string Certificate, string Key) files)
     {
         var identity = PemFiles.Identity(files.Certificate, files.Key, Wrong, Wrong);
         var trust = new Trust([X509CertificateLoader.LoadCertificateFromFile(_authority.File)], RevocationList.Empty);
-        return new PeerTls(() => identity, () => trust);
+        return new Credentials(identity, trust);
 
         static Exception Wrong(string problem) => new InvalidDataException(problem);
     }
 
-    private async Task<End> Start(string settings = "", PeerTls? tls = null, bool isAkka = false)
+    private async Task<End> Start(string settings = "", Credentials? tls = null, bool isAkka = false)
     {
         var config = ConfigurationFactory.ParseString(tls is null ? settings : $"{settings}\nenable-ssl = on")
             .WithFallback($"hostname = 127.0.0.1, port = 0, maximum-frame-size = {FrameBytes}b")
@@ -299,8 +300,8 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig("akka.loggers = []"));
         if (tls is not null)
             setup = isAkka
-                ? setup.And(new DotNettySslSetup(tls.Identity().Certificate, true, requireMutualAuthentication: true))
-                : setup.And(PeerTcpTransport.Handshake(tls));
+                ? setup.And(new DotNettySslSetup(tls.Identity.Certificate, true, requireMutualAuthentication: true))
+                : setup.And(PeerHandshake.Of(() => tls.Identity, () => tls.Nodes, "raft.host.peers.tls"));
         var system = ActorSystem.Create("raft", setup);
         var end = new End(system, isAkka
             ? (Transport)Activator.CreateInstance(Type.GetType(config.GetString("transport-class"))!, system, config)!
@@ -357,4 +358,6 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
             return messages;
         }
     }
+
+    private sealed record Credentials(PemIdentity Identity, Trust Nodes);
 }

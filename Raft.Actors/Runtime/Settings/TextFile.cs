@@ -1,6 +1,4 @@
-using Raft.Host.Configuration;
-
-namespace Raft.Host.Security;
+namespace Raft.Actors.Configuration;
 
 /// <summary>Reads small files that a setting or an option names.</summary>
 internal static class TextFile
@@ -36,5 +34,18 @@ internal static class TextFile
 
     /// <summary>Its lines, without spaces around them.</summary>
     public static IEnumerable<string> Lines(string path, Func<string, Exception> wrong) =>
-        LineEnds.Modern(Read(path, wrong)).Split('\n', StringSplitOptions.TrimEntries);
+        Read(path, wrong).Split(["\r\n", "\r", "\n"], StringSplitOptions.TrimEntries);
+
+    /// <summary>A warning if every user of the machine can read a file with a secret; otherwise null.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="key">The setting that names it.</param>
+    public static string? WarningIfOpen(string path, string key)
+    {
+        // A container has no other users, and every user can read its volumes.
+        var inContainer = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true";
+        return !inContainer && !OperatingSystem.IsWindows() && File.Exists(path)
+            && File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherRead)
+                ? $"every user of this machine can read {path} ({key}): chmod 600 it"
+                : null;
+    }
 }

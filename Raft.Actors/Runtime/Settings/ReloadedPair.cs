@@ -1,4 +1,4 @@
-namespace Raft.Host.Security;
+namespace Raft.Actors.Configuration;
 
 /// <summary>
 /// A value of two parts that reload separately. A file that cannot be used then holds back only its own part: for

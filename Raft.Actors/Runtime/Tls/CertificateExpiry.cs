@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Security;
+namespace Raft.Actors.Tls;
 
 /// <summary>
 /// Watches a node's certificates. It shows their ends as a metric and in the log, and keeps them for its status.
@@ -55,9 +55,14 @@ internal sealed class CertificateExpiry : IDisposable
 
     private void Read() => _latest = [.. _used().Select(one => one with { Advice = $"To renew it: {Renewal(one)}." })];
 
-    private string Renewal(NodeCertificate one) => one.Use == "authority"
-        ? "raft init --renew ca, and copy ca.pem to all nodes and clients"
-        : $"raft init --renew {_node}, and copy its files";
+    private string Renewal(NodeCertificate one) => one switch
+    {
+        { Use: "authority" } => "raft init --renew ca, and copy ca.pem to all nodes and clients",
+        { Use: NodeCertificate.ClientAuthority } => "put its successor into the file of client-authority (raft init "
+            + "--renew ca), and remove this one when no client needs it",
+        { Issuer: not null } => "get a new chain from that CA, and replace the file of the node's certificate",
+        _ => $"raft init --renew {_node}, and copy its files",
+    };
 
     private void Check()
     {
@@ -68,7 +73,8 @@ internal sealed class CertificateExpiry : IDisposable
                 + Renewal(one));
     }
 
-    private IEnumerable<Measurement<double>> Measure() => _used().Select(one => new Measurement<double>(
-        Math.Round((one.End - _clock.GetUtcNow()).TotalSeconds),
-        new KeyValuePair<string, object?>("node", _node), new KeyValuePair<string, object?>("use", one.Use)));
+    private IEnumerable<Measurement<double>> Measure() => _used().GroupBy(one => one.Use).Select(
+        chain => new Measurement<double>(
+            Math.Round((chain.Min(one => one.End) - _clock.GetUtcNow()).TotalSeconds),
+            new KeyValuePair<string, object?>("node", _node), new KeyValuePair<string, object?>("use", chain.Key)));
 }

@@ -1,6 +1,4 @@
-using Raft.Actors.Configuration;
-
-namespace Raft.Host.Security;
+namespace Raft.Actors.Configuration;
 
 /// <summary>
 /// A value from small files that may change while the node runs. A change takes effect within a second. Invalid files

@@ -1,18 +1,20 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Configuration;
 
-namespace Raft.Host.Security;
+namespace Raft.Actors.Tls;
 
 /// <summary>
 /// The identity of this process: a certificate with its private key, and the certificates up to its authority.
 /// </summary>
 /// <param name="Certificate">The certificate, with its key.</param>
 /// <param name="Between">The other certificates in the same file.</param>
-public sealed record PemIdentity(X509Certificate2 Certificate, X509Certificate2Collection Between);
+internal sealed record PemIdentity(X509Certificate2 Certificate, X509Certificate2Collection Between);
 
 /// <summary>Reads certificates and keys from PEM files, and checks whether an authority signed a certificate.</summary>
 internal static class PemFiles
 {
+    private const string Begin = "-----BEGIN";
     private const string ForServers = "1.3.6.1.5.5.7.3.1";
     private const string ForClients = "1.3.6.1.5.5.7.3.2";
 
@@ -62,21 +64,28 @@ internal static class PemFiles
     /// Why a text in PEM is not whole, or null. .NET skips a block that is cut off or damaged, so half a copy of a file
     /// would pass for one with fewer certificates or revocation lists.
     /// </summary>
-    public static string? Damage(string text)
-    {
-        ReadOnlySpan<char> rest = text;
-        while (true)
-        {
-            var hasBlock = PemEncoding.TryFind(rest, out var fields);
-            foreach (var line in (hasBlock ? rest[..fields.Location.Start] : rest).EnumerateLines())
-            {
-                if (line.StartsWith("-----BEGIN") || line.StartsWith("-----END"))
-                    return "has a block in PEM that is cut off or damaged";
-            }
+    public static string? Damage(string text) =>
+        DamagedParts(text).Count > 0 ? "has a block in PEM that is cut off or damaged" : null;
 
-            if (!hasBlock)
-                return null;
-            rest = rest[fields.Location.End..];
+    /// <summary>Each part of a text from the first sign of a damaged block up to the next whole one.</summary>
+    public static List<string> DamagedParts(string text)
+    {
+        var parts = new List<string>();
+        var rest = text.AsSpan();
+        for (; PemEncoding.TryFind(rest, out var fields); rest = rest[fields.Location.End..])
+            Inspect(rest[..fields.Location.Start]);
+        Inspect(rest);
+        return parts;
+
+        void Inspect(ReadOnlySpan<char> outside)
+        {
+            var lines = outside.ToString().ReplaceLineEndings("\n").Split('\n');
+            var first = Array.FindIndex(lines, line => line.AsSpan().StartsWith(Begin)
+                || line.AsSpan().StartsWith("-----END"));
+            if (first >= 0)
+                parts.Add(string.Join('\n', lines[first..]));
+            else if (lines[^1].Length > 0 && Begin.StartsWith(lines[^1], StringComparison.Ordinal))
+                parts.Add(lines[^1]);           // the text ends inside the first word of a block
         }
     }
 
@@ -137,6 +146,8 @@ internal static class PemFiles
         }
         if (chain.ChainElements.Any(element => trust.Revoked.Has(element.Certificate)))
             return "is revoked";
+        if (trust.FailsClosed && trust.Revoked.CouldHave(chain.ChainElements.Select(element => element.Certificate)))
+            return "may be in a revocation list that is cut off";
         return isValid
             ? null
             : (forServers, forClients) switch
@@ -145,19 +156,6 @@ internal static class PemFiles
                 (true, false) => "is not valid for servers",
                 _ => "is not valid for clients",
             };
-    }
-
-    /// <summary>
-    /// The authority on which a node's certificate depends. While a CA is replaced, its file has another one too.
-    /// </summary>
-    public static X509Certificate2 AuthorityOf(PemIdentity own, Trust trust)
-    {
-        var issuers = own.Between.Append(own.Certificate).Select(one => one.Issuer).ToList();
-        return trust.Authority.OrderByDescending(one => one.NotAfter).FirstOrDefault(Signs)
-            ?? trust.Authority.MaxBy(one => one.NotAfter)!;
-
-        bool Signs(X509Certificate2 one) => issuers.Contains(one.Subject)
-            && Problem(own.Certificate, own.Between, new([one], RevocationList.Empty), true, true) is null;
     }
 
     /// <summary>Whether a certificate names a host, as TLS checks it.</summary>

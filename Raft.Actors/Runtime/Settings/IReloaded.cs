@@ -1,4 +1,4 @@
-namespace Raft.Host.Security;
+namespace Raft.Actors.Configuration;
 
 /// <summary>A value that follows files which may change while the node runs.</summary>
 /// <typeparam name="T">The type of the value.</typeparam>
