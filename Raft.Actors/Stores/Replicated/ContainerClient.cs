@@ -32,6 +32,11 @@ internal sealed class ContainerClient(
     /// </summary>
     public static long MillisecondsOf(TimeSpan time) => Math.Max(0, (long)time.TotalMilliseconds);
 
+    /// <summary>What is left of the time limit of an operation, in the range that a timer accepts.</summary>
+    public TimeSpan TimeLeft(TimeSpan since) => timeout == Timeout.InfiniteTimeSpan
+        ? timeout
+        : TimeSpan.FromMilliseconds(Math.Clamp((timeout - (locks.Now - since)).TotalMilliseconds, 0, int.MaxValue));
+
     /// <exception cref="ArgumentNullException">The value is null. No client could read it.</exception>
     public ReadOnlyMemory<byte> Write<T>(T value)
     {
@@ -47,12 +52,17 @@ internal sealed class ContainerClient(
         : default;
 
     /// <summary>Sends a command. If the state machine refuses it, the outcome is Refused.</summary>
+    public Task<TypedAnswer<T>> Execute<T>(
+        ContainerCommand command, Func<ContainerFrame, T> read, CancellationToken cancel) =>
+        Execute(command, read, timeout, cancel);
+
+    /// <summary>The same with another time limit.</summary>
     public async Task<TypedAnswer<T>> Execute<T>(
-        ContainerCommand command, Func<ContainerFrame, T> read, CancellationToken cancel)
+        ContainerCommand command, Func<ContainerFrame, T> read, TimeSpan limit, CancellationToken cancel)
     {
         if (ContainerLimits.NameProblem(command.Name) is { } wrong)
             return new TypedAnswer<T>(new CommandAnswer.Refused(wrong), default);
-        var outcome = await client.Submit(new ClientCommand(command.ToBytes()), timeout, cancel)
+        var outcome = await client.Submit(new ClientCommand(command.ToBytes()), limit, cancel)
             .ConfigureAwait(false);
         if (outcome is not CommandAnswer.Committed committed)
             return new TypedAnswer<T>(outcome, default);

@@ -59,15 +59,16 @@ public sealed class HeldLock : IAsyncDisposable
 
     /// <summary>
     /// Releases the lock. This owner does not have it any more, whatever the answer is. If the outcome is unknown, the
-    /// lock expires by itself.
+    /// client keeps trying, and the lock expires at the latest.
     /// </summary>
     /// <param name="cancel">Cancels the wait, but not the command.</param>
     /// <returns>Whether this owner still had the lock.</returns>
     public Task<Client.TypedAnswer<bool>> Release(CancellationToken cancel = default)
     {
         _of.Renewer.Remove(this);
+        var answer = _of.Release(_grant, cancel);       // before a callback of Ended can acquire the lock again
         _of.Renewer.Time.CancelSoon(_ended);
-        return _of.Release(_grant, cancel);
+        return answer;
     }
 
     /// <inheritdoc/>
@@ -77,7 +78,7 @@ public sealed class HeldLock : IAsyncDisposable
             await Release().ConfigureAwait(false);
     }
 
-    internal void Renewed(TimeSpan askedAt) => _grant = _of.GrantOf(Token, askedAt, HoldFor);
+    internal void Renewed(TimeSpan askedAt) => _grant = _of.GrantOf(Token, askedAt, HoldFor).Of(_grant.Hold);
 
     internal void Lose(string reason)
     {

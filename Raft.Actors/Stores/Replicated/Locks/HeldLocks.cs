@@ -27,9 +27,6 @@ internal sealed class HeldLocks
         _all.Add(one);
     }
 
-    /// <summary>Whether an owner has a lock through one of these objects.</summary>
-    public bool Contains(string name, string owner) => _all.Exists(one => (one.Name, one.Owner) == (name, owner));
-
     /// <summary>Removes a released lock. Returns the other objects of its owner for it, which end too.</summary>
     public List<HeldLock> Remove(HeldLock one)
     {

@@ -35,6 +35,9 @@ internal sealed class LockRenewer
     /// <summary>The clock and the timers.</summary>
     public TimeProvider Time => _time;
 
+    /// <summary>The owners that use this client.</summary>
+    public LockOwners Owners { get; } = new();
+
     /// <summary>The time, on a monotonic clock.</summary>
     public TimeSpan Now => _time.GetElapsedTime(0);
 
@@ -48,13 +51,6 @@ internal sealed class LockRenewer
         lock (_gate)
             _locks.Add(held, Now);
         Turn();
-    }
-
-    /// <summary>Whether this process has a lock with this owner.</summary>
-    public bool Holds(string name, string owner)
-    {
-        lock (_gate)
-            return _locks.Contains(name, owner);
     }
 
     /// <summary>Stops renewing a released lock. If its owner acquired it several times, all of them end.</summary>

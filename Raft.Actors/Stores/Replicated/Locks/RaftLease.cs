@@ -25,6 +25,7 @@ public sealed class RaftLease : Lease
     private readonly LeaseSource _source;
     private readonly SemaphoreSlim _turn = new(1);
     private volatile HeldLock? _held;
+    private LockOwner? _owner;                  // outlives the client, which changes when the node restarts
     private CancellationTokenRegistration _watch;
 
     /// <summary>Creates the lease. <see cref="LeaseProvider"/> calls this.</summary>
@@ -136,7 +137,10 @@ public sealed class RaftLease : Lease
         var containers = new ContainerClient(
             client, Settings.TimeoutSettings.OperationTimeout, json: null, LockRenewer.Of(client),
             _source.MaxClockDrift);
-        return new ReplicatedLock(containers, Settings.LeaseName, Settings.OwnerName, _source.MaxClockDrift);
+        return new ReplicatedLock(containers, Settings.LeaseName, Settings.OwnerName, _source.MaxClockDrift)
+        {
+            State = _owner ??= containers.Locks.Owners.Of(Settings.LeaseName, Settings.OwnerName),
+        };
     }
 
     private LeaseException Problem(string what, CommandAnswer outcome)

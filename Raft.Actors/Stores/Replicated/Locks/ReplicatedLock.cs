@@ -26,8 +26,11 @@ public sealed class ReplicatedLock
     private readonly ContainerClient _client;
     private readonly double _maxClockDrift;
 
-    internal ReplicatedLock(ContainerClient client, string name, string owner, double maxClockDrift) =>
+    internal ReplicatedLock(ContainerClient client, string name, string owner, double maxClockDrift)
+    {
         (_client, Name, Owner, _maxClockDrift) = (client, name, owner, maxClockDrift);
+        State = Renewer.Owners.Of(name, owner);
+    }
 
     /// <summary>The name.</summary>
     public string Name { get; }
@@ -50,35 +53,14 @@ public sealed class ReplicatedLock
     /// <exception cref="InvalidOperationException">The actor system, or the group's only node, has stopped.</exception>
     public async Task<HeldLock> Acquire(TimeSpan? holdFor = null, CancellationToken cancel = default)
     {
-        var time = holdFor ?? DefaultHoldFor;
-        ContainerCommand ask =
-            new ContainerCommand.AcquireOrWait(Name, Owner, MillisecondsOf(time), MillisecondsOf(PlaceTime));
+        cancel.ThrowIfCancellationRequested();
         try
         {
-            while (true)
-            {
-                var answer = await Order(ask, time, cancel).ConfigureAwait(false);
-                if (answer.Value is LockAnswer.Held { Grant: { IsValid: true } grant })
-                    return Keep(grant, time, time / 4);
-                if (answer.Outcome is CommandAnswer.Refused refused)
-                    throw new ArgumentException(refused.Reason);
-                if (_client.EndedBecause is { } reason)
-                    throw new InvalidOperationException($"the lock {Name} cannot be acquired: {reason}");
-                if (answer.Outcome is CommandAnswer.NeedsUpgrade && ask is ContainerCommand.AcquireOrWait)
-                {
-                    // Some nodes have a version without a queue for locks.
-                    ask = new ContainerCommand.Acquire(Name, Owner, MillisecondsOf(time));
-                    continue;
-                }
-
-                await WaitForTurn(cancel).ConfigureAwait(false);
-            }
+            return await WaitInQueue(holdFor ?? DefaultHoldFor, cancel).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            // With the same owner's name, this would release a lock that another caller in this process has.
-            if (!Renewer.Holds(Name, Owner))
-                _ = ReleaseOrLeave();
+            _ = Renewer.Owners.Leave(() => State.Leave(Renewer.Now, ReleaseOrLeave));
             throw;
         }
     }
@@ -106,9 +88,15 @@ public sealed class ReplicatedLock
     public Task<TypedAnswer<LockAnswer>> Renew(LockGrant grant, TimeSpan time, CancellationToken cancel = default) =>
         Order(RenewalOf(grant, time), time, cancel);
 
-    /// <summary>Releases the lock. The answer's value is whether this owner still had it.</summary>
-    public Task<TypedAnswer<bool>> Release(LockGrant grant, CancellationToken cancel = default) =>
-        Release(grant.Token, cancel);
+    /// <summary>
+    /// Releases the lock. The answer's value is whether this owner still had it. If the outcome is unknown, the client
+    /// keeps trying, and this owner's next request for the lock waits for that.
+    /// </summary>
+    public Task<TypedAnswer<bool>> Release(LockGrant grant, CancellationToken cancel = default)
+    {
+        var answer = State.Release(grant.Token, () => Insist(new ContainerCommand.Release(Name, Owner, grant.Token)));
+        return InTime(answer, cancel);
+    }
 
     /// <summary>
     /// Reads the owner of the lock, or null if it is free. The cluster's clock advances only with commands, so the
@@ -127,30 +115,14 @@ public sealed class ReplicatedLock
 
     internal LockRenewer Renewer => _client.Locks;
 
-    internal Task<TypedAnswer<bool>> Release(long token, CancellationToken cancel) =>
-        _client.Try(new ContainerCommand.Release(Name, Owner, token), cancel);
+    /// <summary>Orders the releases and grants of this owner.</summary>
+    internal LockOwner State { get; init; }
 
-    /// <summary>Leaves the queue. If this owner has the lock, with any token, this releases it.</summary>
-    internal async Task<TypedAnswer<bool>> ReleaseOrLeave()
-    {
-        var answer = await _client.Try(new ContainerCommand.ReleaseOrLeave(Name, Owner), CancellationToken.None)
-            .ConfigureAwait(false);
-        if (answer.Outcome is not CommandAnswer.NeedsUpgrade)
-            return answer;
-        // Some nodes have a version without this command. It has no queue, and needs the token.
-        var holder = await Holder().ConfigureAwait(false);
-        return holder.Value is { } held && held.Owner == Owner
-            ? await Release(held.Token, CancellationToken.None).ConfigureAwait(false)
-            : answer;
-    }
-
-    /// <summary>As <see cref="ReleaseOrLeave"/>, and ends each lock that this process has with this owner.</summary>
-    internal async Task<TypedAnswer<bool>> ReleaseAny()
+    /// <summary>Releases the lock with any token, and ends each hold that this process has with this owner.</summary>
+    internal Task<TypedAnswer<bool>> ReleaseAny()
     {
         Renewer.Remove(Name, Owner);
-        var released = await ReleaseOrLeave().ConfigureAwait(false);
-        Renewer.Remove(Name, Owner);            // another caller may have acquired it in the meantime
-        return released;
+        return InTime(State.Release(LockOwner.AnyToken, ReleaseOrLeave), CancellationToken.None);
     }
 
     internal ContainerCommand RenewalOf(LockGrant grant, TimeSpan time) =>
@@ -162,6 +134,38 @@ public sealed class ReplicatedLock
     /// </summary>
     internal LockGrant GrantOf(long token, TimeSpan askedAt, TimeSpan time) =>
         new(token, askedAt + (time * (1 - _maxClockDrift)), Renewer);
+
+    private async Task<HeldLock> WaitInQueue(TimeSpan time, CancellationToken cancel)
+    {
+        ContainerCommand ask =
+            new ContainerCommand.AcquireOrWait(Name, Owner, MillisecondsOf(time), MillisecondsOf(PlaceTime));
+        State.BeginWait();
+        try
+        {
+            while (true)
+            {
+                var answer = await Order(ask, time, cancel).ConfigureAwait(false);
+                if (answer.Value is LockAnswer.Held { Grant: { IsValid: true } grant })
+                    return Keep(grant, time, time / 4);
+                if (answer.Outcome is CommandAnswer.Refused refused)
+                    throw new ArgumentException(refused.Reason);
+                if (_client.EndedBecause is { } reason)
+                    throw new InvalidOperationException($"the lock {Name} cannot be acquired: {reason}");
+                if (answer.Outcome is CommandAnswer.NeedsUpgrade && ask is ContainerCommand.AcquireOrWait)
+                {
+                    // Some nodes have a version without a queue for locks.
+                    ask = new ContainerCommand.Acquire(Name, Owner, MillisecondsOf(time));
+                    continue;
+                }
+
+                await WaitForTurn(cancel).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            State.EndWait();
+        }
+    }
 
     /// <summary>Waits until this owner may have the lock, or until it must renew its place in the queue.</summary>
     private async Task WaitForTurn(CancellationToken cancel)
@@ -175,10 +179,68 @@ public sealed class ReplicatedLock
         }
     }
 
-    private Task<TypedAnswer<LockAnswer>> Order(ContainerCommand command, TimeSpan time, CancellationToken cancel)
+    /// <summary>Asks for a grant, after all releases of this owner: see <see cref="LockOwner"/>.</summary>
+    private async Task<TypedAnswer<LockAnswer>> Order(ContainerCommand command, TimeSpan time, CancellationToken cancel)
     {
-        var askedAt = Renewer.Now;
-        return _client.Execute(command, answer => Read(answer, askedAt, time), cancel);
+        const string reason = "the cluster has not confirmed a release of this owner yet";
+        CommandAnswer late = new CommandAnswer.NotCommitted(reason);
+        var since = Renewer.Now;
+        while (true)
+        {
+            var releases = State.Releases();
+            if (!await EndsInTime(releases.Answered, since, cancel).ConfigureAwait(false))
+                return new(late, default);
+            var askedAt = Renewer.Now;
+            var answer = await _client
+                .Execute(command, frame => Read(frame, askedAt, time), _client.TimeLeft(since), cancel)
+                .ConfigureAwait(false);
+            if (answer.Value is not LockAnswer.Held held)
+                return answer;
+            if (State.Accept(held.Grant, releases.Count) is { } grant)
+                return new(answer.Outcome, new LockAnswer.Held(grant));
+            late = new CommandAnswer.Unknown(reason);
+        }
+    }
+
+    /// <summary>Leaves the queue. If this owner has the lock, with any token, this releases it.</summary>
+    private async Task<TypedAnswer<bool>> ReleaseOrLeave()
+    {
+        var answer = await Insist(new ContainerCommand.ReleaseOrLeave(Name, Owner)).ConfigureAwait(false);
+        if (answer.Outcome is not CommandAnswer.NeedsUpgrade)
+            return answer;
+        // Some nodes have a version without this command. It has no queue, and needs the token.
+        var holder = await Holder().ConfigureAwait(false);
+        return holder.Value is { } held && held.Owner == Owner
+            ? await Insist(new ContainerCommand.Release(Name, Owner, held.Token)).ConfigureAwait(false)
+            : answer;
+    }
+
+    /// <summary>Sends a release until it is answered, or until its session has ended.</summary>
+    private async Task<TypedAnswer<bool>> Insist(ContainerCommand release)
+    {
+        var answer = await _client
+            .Execute(release, frame => frame.WasDone, Timeout.InfiniteTimeSpan, CancellationToken.None)
+            .ConfigureAwait(false);
+        GC.KeepAlive(State);                    // a new object with the same names must find this release
+        return answer;
+    }
+
+    private async Task<TypedAnswer<bool>> InTime(Task<TypedAnswer<bool>> release, CancellationToken cancel) =>
+        await EndsInTime(release, Renewer.Now, cancel).ConfigureAwait(false)
+            ? await release.ConfigureAwait(false)
+            : new(new CommandAnswer.Unknown("no response arrived in time, and the client keeps trying"), default);
+
+    private async Task<bool> EndsInTime(Task task, TimeSpan since, CancellationToken cancel)
+    {
+        try
+        {
+            await task.WaitAsync(_client.TimeLeft(since), Renewer.Time, cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
     }
 
     private LockAnswer Read(ContainerFrame answer, TimeSpan askedAt, TimeSpan time) => answer switch
@@ -207,15 +269,27 @@ public sealed class LockGrant
     public long Token { get; }
 
     /// <summary>
-    /// The remaining time for which the owner has the lock for certain, by its own clock. It is never negative.
+    /// The remaining time for which the owner has the lock for certain, by its own clock. It is never negative,
+    /// and zero after a release.
     /// </summary>
-    public TimeSpan Left => Until > _clock.Now ? Until - _clock.Now : TimeSpan.Zero;
+    public TimeSpan Left =>
+        Hold is not { IsReleased: true } && Until - _clock.Now is { Ticks: > 0 } left ? left : TimeSpan.Zero;
 
     /// <summary>Whether the owner has the lock for certain.</summary>
     public bool IsValid => Left > TimeSpan.Zero;
 
     /// <summary>The time at which the lock may be lost, on the owner's clock.</summary>
     internal TimeSpan Until { get; }
+
+    /// <summary>The hold whose release ends this grant, or null before its owner has accepted it.</summary>
+    internal LockOwner.Hold? Hold { get; private init; }
+
+    /// <summary>The same grant as a part of a hold.</summary>
+    internal LockGrant Of(LockOwner.Hold? hold)
+    {
+        hold?.ExtendTo(Until);
+        return new(Token, Until, _clock) { Hold = hold };
+    }
 }
 
 /// <summary>The owner of a lock.</summary>
