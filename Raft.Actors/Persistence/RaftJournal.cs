@@ -12,10 +12,11 @@ internal sealed class RaftJournal : AsyncWriteJournal
 {
     private readonly RaftPersistence _journal = RaftPersistence.Get(Context.System, Context.Self.Path.Name);
     private readonly Payloads _payloads = new((ExtendedActorSystem)Context.System, Context.Self.Path.Name);
-    private readonly CallOrder _order = new(Actors.Timing.SystemTime.Of(Context.System));
     private readonly AsyncLocal<RecoveryReads?> _recovery = new();
 
     private JournalClient Client => _journal.Journal;
+
+    private CallOrder Order => Client.Order;
 
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
         CancellationToken cancellationToken = default) => _journal.CheckHealth(cancellationToken);
@@ -25,7 +26,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     {
         var (actor, id) = (Writers.Caller, StoredName.Of(persistenceId));
         var recovery = _recovery.Value ?? new();
-        var page = await _order.Run(persistenceId, _ => Client.Highest(id, recovery.KnownAt, cancellationToken))
+        var page = await Order.Run(persistenceId, _ => Client.Highest(id, recovery.KnownAt, cancellationToken))
             .ConfigureAwait(false);
         // A snapshot can be ahead of the events after a rejected write. If it is gone too, the id was forgotten.
         var isAhead = recovery.Loaded > page.End || (recovery.KnownAt > 0 && page.End == 0);
@@ -103,7 +104,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
         messages.ToList() is [var first, ..] writes
-            ? _order.Run(
+            ? Order.Run(
                 first.PersistenceId, new WriteCall(writes, Client, _payloads, WriterOf(first.PersistenceId)).Run)
             : Task.FromResult<IImmutableList<Exception?>?>(null);
 
@@ -113,7 +114,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     {
         var delete = new DeleteEvents(StoredName.Of(persistenceId), Math.Max(0, toSequenceNr));
         var writer = WriterOf(persistenceId);
-        var first = await _order.Run(persistenceId, since => Client.Run(delete, since, writer)).ConfigureAwait(false);
+        var first = await Order.Run(persistenceId, since => Client.Run(delete, since, writer)).ConfigureAwait(false);
         await Client.FinishDelete(delete.Id, first).ConfigureAwait(false);
     }
 

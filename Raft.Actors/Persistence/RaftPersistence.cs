@@ -109,9 +109,8 @@ public sealed class RaftPersistence
     /// </summary>
     /// <param name="persistenceId">The id. If the journal does not have it, nothing happens.</param>
     /// <param name="actor">
-    /// The persistent actor that asks to remove its own data, or null to remove whatever the id has. If you pass an
-    /// actor that has events, the call cannot remove data that a newer actor has written after the id was forgotten
-    /// once.
+    /// The persistent actor that asks to remove its own data, or null to remove whatever the id has. An actor is
+    /// fenced as for a write: it cannot remove events that it has not seen. That needs version 0.6.0 on all nodes.
     /// </param>
     /// <remarks>
     /// All processes that use the journal must have version 0.5.0 or later. The first call rules out a return to an
@@ -125,7 +124,9 @@ public sealed class RaftPersistence
     {
         ArgumentNullException.ThrowIfNull(persistenceId);
         var forget = new JournalOperation.Forget(StoredName.Of(persistenceId));
-        var first = await Journal.Run(forget, null, Writers.Of(actor, persistenceId)).ConfigureAwait(false);
+        var writer = Writers.Of(actor, persistenceId);
+        var first = await (writer is null ? Journal.Run(forget) : Journal.ForgetOwn(forget, writer))
+            .ConfigureAwait(false);
         await Journal.FinishDelete(forget.Id, first).ConfigureAwait(false);
     }
 

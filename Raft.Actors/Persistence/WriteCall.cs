@@ -26,6 +26,7 @@ internal sealed class WriteCall(List<AtomicWrite> writes, JournalClient client, 
                 throw Stale(first.PersistenceId, first.LowestSequenceNr - 1, result.Number);
             JournalClient.Checked(result);
             writer?.Wrote(result.Position);
+            writer?.Highest = writes[_next - 1].HighestSequenceNr;
         }
 
         return _rejections?.ToImmutableList();

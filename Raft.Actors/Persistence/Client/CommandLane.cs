@@ -20,9 +20,12 @@ internal sealed class CommandLane(GroupCalls group, CommandKind kind)
     /// <param name="operation">The operation. It must fit into a command.</param>
     /// <param name="since">When its caller began to wait.</param>
     /// <param name="writer">The actor that asks for it, or null.</param>
-    public Task<JournalResult> Send(ReadOnlyMemory<byte> operation, long since, Writer? writer = null)
+    /// <param name="expect">A further condition of the operation, or null.</param>
+    public Task<JournalResult> Send(
+        ReadOnlyMemory<byte> operation, long since, Writer? writer = null, JournalOperation.Expect? expect = null)
     {
-        var waiting = new Waiting(writer?.Guard is { } guard ? [guard.ToBytes(), operation] : [operation], since);
+        ReadOnlyMemory<byte>[] guarded = writer?.Guard is { } guard ? [guard.ToBytes(), operation] : [operation];
+        var waiting = new Waiting(expect is null ? guarded : [expect.ToBytes(), .. guarded], since);
         lock (_waiting)
         {
             _waiting.Enqueue(waiting);
@@ -92,7 +95,7 @@ internal sealed class CommandLane(GroupCalls group, CommandKind kind)
     // Its caller continues on the lane's thread: it only tells its actor, which is cheaper than a change of threads.
     private sealed class Waiting(ReadOnlyMemory<byte>[] operations, long since) : TaskCompletionSource<JournalResult>
     {
-        /// <summary>The operation, after its guard if it has one.</summary>
+        /// <summary>The operation, after its conditions if it has any.</summary>
         public ReadOnlyMemory<byte>[] Operations => operations;
 
         public int Bytes { get; } = operations.Sum(one => one.Length + JournalCommand.Overhead);

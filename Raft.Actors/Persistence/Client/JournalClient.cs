@@ -27,6 +27,9 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
 
     public Allowance Pending { get; } = new(pendingBytes, group.Time);
 
+    /// <summary>Orders the calls that read or change the events of an id.</summary>
+    public CallOrder Order { get; } = new(group.Time);
+
     /// <summary>The most bytes of data in one operation, which has an id too.</summary>
     public int PartBytes => group.CommandBytes - JournalLimits.NameBytes - FieldBytes;
 
@@ -90,6 +93,21 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
     /// <summary>Carries out a small operation, or one step of a delete.</summary>
     public async Task<JournalResult> Run(JournalOperation operation, long? since = null, Writer? writer = null) =>
         Checked(await Send(operation, since, writer).ConfigureAwait(false));
+
+    /// <summary>
+    /// The first step of forgetting an actor's own id. It waits for the actor's writes, which would otherwise look like
+    /// those of another actor.
+    /// </summary>
+    public async Task<JournalResult> ForgetOwn(Forget forget, Writer writer)
+    {
+        var result = await Order
+            .Run(writer.Id, since => _forgets.Send(forget.ToBytes(), since, writer, new Expect(writer.Highest)))
+            .ConfigureAwait(false);
+        return result.Outcome != JournalOutcome.Fenced ? Checked(result) : throw new RaftJournalException(
+            JournalProblem.StaleWriter,
+            $"The actor {writer.Id} cannot forget its id, because it has not seen the events up to number "
+            + $"{result.Number}. Another actor with this persistence id has written. This one must recover again");
+    }
 
     /// <summary>Carries out the remaining steps of a delete. Each has the whole timeout.</summary>
     public async Task<JournalResult> Finish(

@@ -13,6 +13,9 @@ internal sealed class Writer(string id, long knownAt)
 
     public string Id => id;
 
+    /// <summary>The highest number that it knows. Use it only within the id's <see cref="CallOrder"/>.</summary>
+    public long Highest { get; set; }
+
     /// <summary>Precedes each of its operations. Null while it has no events, which it could not have lost.</summary>
     public JournalOperation.Guard? Guard => Volatile.Read(ref _knownAt) is > 0 and var at ? new(at) : null;
 
@@ -53,7 +56,7 @@ internal sealed class Writers
     {
         var hasEvents = highest.End > 0 || recovery.Loaded > 0;
         if (actor is not null)
-            _recovered.AddOrUpdate(actor, new Writer(id, hasEvents ? recovery.KnownAt : 0));
+            _recovered.AddOrUpdate(actor, new Writer(id, hasEvents ? recovery.KnownAt : 0) { Highest = highest.End });
     }
 
     private sealed record Begun(string Id, RecoveryReads Reads);

@@ -23,7 +23,7 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
     /// <inheritdoc cref="MachineAbilities.SupportedBytes"/>
     public long SupportedBytes { get; init; } = long.MaxValue;
 
-    public int Level => JournalLives.Level;
+    public int Level => JournalOperation.Expect.Level;
 
     public long StateBytes => _rows.Head.Rows.Bytes;
 
@@ -52,10 +52,13 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
     /// <remarks>
     /// Only a restore and a forgotten id need guards, so other journals can still go back to 0.4.0. Below the level a
     /// guard stops nothing, and one silent member keeps the level from rising. So the command of an actor from before
-    /// the restore requires it.
+    /// the restore requires it. An actor's Forget is fenced as soon as all members can do that.
     /// </remarks>
     public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel)
     {
+        if (JournalCommand.KindOf(command) == CommandKind.Forgets
+            && JournalCommand.Read(command)?.Exists(one => one is JournalOperation.Expect) == true)
+            return new(JournalOperation.Expect.Level);
         var start = Math.Max(JournalLives.EpochStartOf(_members), _members.Base.Jump);
         return start == 0 ? default : new(JournalLives.Level, !JournalLives.AreOn(logLevel, _members)
             && JournalCommand.Read(command)?.OfType<JournalOperation.Guard>().Any(one => one.KnownAt < start) == true);

@@ -21,6 +21,7 @@ internal abstract record JournalOperation
         DropUpload,
         Guard,
         Forget,
+        Expect,
     }
 
     /// <summary>An operation of a persistent actor, which a <see cref="Guard"/> can stop.</summary>
@@ -31,7 +32,7 @@ internal abstract record JournalOperation
 
     /// <summary>Whether it can add data.</summary>
     public bool MayGrow =>
-        this is not (DeleteEvents or DeleteSnapshots or Purge or EndImport or DropUpload or Guard or Forget);
+        this is not (DeleteEvents or DeleteSnapshots or Purge or EndImport or DropUpload or Guard or Forget or Expect);
 
     /// <summary>Returns null if the bytes are not a valid operation.</summary>
     public static JournalOperation? Read(ReadOnlyMemory<byte> bytes)
@@ -54,6 +55,7 @@ internal abstract record JournalOperation
             Kind.DropUpload => new DropUpload(from.Number()),
             Kind.Guard => new Guard(from.Number()),
             Kind.Forget => new Forget(from.Name()),
+            Kind.Expect => new Expect(from.Number()),
             _ => null,
         };
         return from.Complete ? read : null;
@@ -79,6 +81,7 @@ internal abstract record JournalOperation
         DropUpload one => Begin(Kind.DropUpload).Number(one.Upload),
         Guard one => Begin(Kind.Guard).Number(one.KnownAt),
         Forget one => Begin(Kind.Forget).Blob(one.Id.Span),
+        Expect one => Begin(Kind.Expect).Number(one.Highest),
         _ => throw new InvalidOperationException($"{GetType().Name} has no format"),
     }).Written;
 
@@ -135,6 +138,16 @@ internal abstract record JournalOperation
     /// can always send it, and is fenced from the moment at which the level rises.
     /// </summary>
     public sealed record Guard(long KnownAt) : JournalOperation;
+
+    /// <summary>
+    /// Lets the next <see cref="Forget"/> pass only if its id has this highest number. It stands before that
+    /// operation's guard. Below <see cref="Level"/> it is an invalid operation and changes nothing, in all versions.
+    /// </summary>
+    public sealed record Expect(long Highest) : JournalOperation
+    {
+        /// <summary>The feature level from which it has an effect.</summary>
+        public const int Level = 4;
+    }
 
     /// <summary>
     /// Ends the life of an id, hides all its data from it at once, and removes some of its rows. If it is unfinished,

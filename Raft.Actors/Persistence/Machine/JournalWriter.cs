@@ -17,8 +17,17 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
     public List<JournalResult> Apply(List<JournalOperation?> operations)
     {
         EnterEpoch(ref rows.Head);
-        var results = operations
-            .Select((operation, i) => Apply(operation, i == 0 ? null : operations[i - 1] as Guard)).ToList();
+        List<JournalResult> results = new(operations.Count);
+        Guard? guard = null;
+        Expect? expect = null;
+        foreach (var operation in operations)
+        {
+            results.Add(Apply(operation, guard, expect));
+            guard = operation as Guard;
+            if (guard is null && context.Level >= Expect.Level)
+                expect = operation as Expect;
+        }
+
         if (rows.Head.Chores > 0)
         {
             _parts.Expire(limits.UploadMs);
@@ -43,17 +52,18 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
             : PositionBase.After(counter, context.Index);
     }
 
-    private JournalResult Apply(JournalOperation? operation, Guard? guard) => operation switch
+    private JournalResult Apply(JournalOperation? operation, Guard? guard, Expect? expect = null) => operation switch
     {
         Guard or Forget when lives is null => new(Invalid),
         Guard => new(Done),
+        Expect => new(context.Level < Expect.Level ? Invalid : Done),
         Append or DeleteEvents or DeleteSnapshots or Forget when rows.Head.IsImporting => new(Importing),
         _ when Refusal(operation, guard) is { } refusal => Refuse(operation, refusal),
         ImportEvents or ImportHighest or EndImport when !rows.Head.IsImporting => new(InUse),
         Append append => Store(append),
         DeleteEvents delete => Deletes.Delete(delete),
         DeleteSnapshots delete => Deletes.Delete(delete),
-        Forget forget => Deletes.Forget(forget.Id),
+        Forget forget => Fence(forget, expect) ?? Deletes.Forget(forget.Id),
         Purge => Deletes.PurgeAny(),
         SaveSnapshot save => _parts.Save(save),
         AddPart part => _parts.Add(part),
@@ -82,6 +92,13 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
             return operation is Forget ? null : Forgotten;
         return head.Born > guard.KnownAt ? Forgotten : null;
     }
+
+    /// <summary>The refusal of an actor that would forget events which it has never seen, or null.</summary>
+    private JournalResult? Fence(Forget forget, Expect? expect) =>
+        expect is not null && rows.View.Find(RowTable.Entities, forget.Id) is { } row
+        && EntityHead.Of(row) is { IsEnding: false, Highest: var highest } && highest != expect.Highest
+            ? new(Fenced, highest)
+            : null;
 
     private JournalResult Refuse(JournalOperation? operation, JournalOutcome refusal)
     {

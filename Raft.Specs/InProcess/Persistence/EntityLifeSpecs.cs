@@ -118,6 +118,38 @@ public sealed class EntityLifeSpecs : IDisposable
         Assert.Equal(nameof(ReplayMessagesFailure), Say(recovery, "replay"));
     }
 
+    [Theory]
+    [InlineData("?", "new")]
+    [InlineData("old", "oldnew")]
+    public void An_actor_cannot_forget_events_that_it_has_not_seen(string first, string state)
+    {
+        var stale = Notebook.In(Here.System, "a");
+        Say(stale, first);
+        Say(Notebook.In(There.System, "a"), "new");
+
+        Assert.Equal(JournalProblem.StaleWriter, Assert.Throws<RaftJournalException>(() => Forget("a", stale)).Problem);
+
+        var recovered = Notebook.In(Here.System, "a");
+        Assert.Equal(state, Say(recovered, "?"));
+        Forget("a", recovered);
+        Forget("a", recovered);
+        Assert.Empty(Run(the => the.AllEvents()));
+    }
+
+    [Fact]
+    public void An_actor_can_forget_its_id_while_its_own_write_is_in_progress()
+    {
+        var actor = Notebook.In(Here.System, "a");
+        Say(actor, "a");
+        var written = actor.Ask<string>("b");
+        _cluster.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.False(written.IsCompleted);
+
+        Forget("a", actor);
+
+        Assert.Empty(Run(the => the.AllEvents()));
+    }
+
     [Fact]
     public void A_journal_with_a_steady_number_of_entities_has_a_steady_size()
     {

@@ -61,6 +61,20 @@ public sealed class JournalLifeSpecs : IDisposable
         Assert.Equal((isReborn ? 1 : 0, false), Highest(A));
     }
 
+    [Theory]
+    [InlineData(JournalLives.Level, false)]
+    [InlineData(Expect.Level, true)]
+    public void An_expected_number_fences_one_forget_from_its_level_on(int level, bool isFenced)
+    {
+        _at = _at with { Level = level };
+        Run(Write(A, after: 0, count: 2), Write(B, after: 0, count: 2));
+
+        Run(new Expect(1), new Guard(1), new Forget(A), new Forget(B));
+
+        Assert.Equal((isFenced ? 2 : 0, 0), (Highest(A).Number, Highest(B).Number));
+        Assert.Equal(isFenced ? Done : Invalid, Run(new Expect(1)));
+    }
+
     [Fact]
     public void A_refused_upload_is_not_stored_and_keeps_no_room()
     {

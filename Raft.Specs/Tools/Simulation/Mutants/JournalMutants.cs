@@ -24,6 +24,8 @@ internal static class JournalMutants
             "Append or DeleteEvents or DeleteSnapshots or", "DeleteEvents or DeleteSnapshots or") { Spec = Rules },
         new("a persistent actor writes into the next life of its id", nameof(JournalWriter),
             "head.Born > guard.KnownAt", "head.Born < 0") { Spec = Lives },
+        new("a persistent actor forgets events that it has not seen", nameof(JournalWriter),
+            "highest != expect.Highest", "highest < expect.Highest") { Spec = Lives },
         new("a persistent actor survives a restore", nameof(JournalLives),
             "knownAt < EpochStart", "knownAt < 0") { Spec = Lives },
         new("a persistent actor's forgotten id keeps its snapshots", nameof(JournalDeletes),
