@@ -11,6 +11,10 @@ namespace Raft.Host.Store;
 /// Locks and elections. Both are a line: the keys below a name, in the order in which they were created. The first one
 /// has the lock, or leads. Each key has a lease, so it leaves when its owner is gone. etcd's clients use the same keys
 /// when they build a lock themselves.
+/// <para>
+/// All attempts with one lease share a key, and the delete of an earlier attempt may still be on its way. So each
+/// delete names the revision that it means, and an attempt that finds the key writes it before it reports success.
+/// </para>
 /// </summary>
 internal sealed partial class StoreService
 {
@@ -40,21 +44,48 @@ internal sealed partial class StoreService
         var owner = Encoding.ASCII.GetBytes(lease.ToString("x", CultureInfo.InvariantCulture));
         byte[] key = [.. line.Start.Span, .. owner];
         var put = new Operation.Put(key, value ?? default) { Lease = lease };
-        var entered = await Write(caller, new Transaction([Condition.IsAt(key, 0)], [put], []), null, timeout);
-        try
+        while (true)
         {
-            if (!entered.Result.Succeeded && value is not null)
-                await Replace(caller, put, timeout);
-            var own = await WaitForFirst(caller, line, key, changes, timeout);
-            caller.Check(demand);
-            return own;
+            var create = new Transaction([Condition.IsAt(key, 0)], [put], []);
+            var entered = (await Write(caller, create, null, timeout)).Result;
+            try
+            {
+                if (!entered.Succeeded && value is not null)
+                    await Replace(caller, put, timeout);
+                var own = await WaitForFirst(caller, line, key, changes, timeout);
+                if (own is null && entered.Succeeded)
+                    throw RefusalException.Of(new KeyValueReply.Rejected(StoreProblem.NoSuchLease, Revision));
+                caller.Check(demand);
+                if (own is not null && (entered.Succeeded || await TakeOver(caller, own, entered.Revision, timeout)))
+                    return own;
+            }
+            catch when (entered.Succeeded)
+            {
+                // The client waits no more, so the others must not wait for it. That needs no right.
+                ICheckedRights.Current = null;
+                await _store.Execute(Withdrawal(line, key, entered.Revision), null, timeout);
+                throw;
+            }
         }
-        catch when (entered.Result.Succeeded)
+    }
+
+    /// <summary>Deletes a key of a line, and returns the revision of the store.</summary>
+    /// <param name="caller">The request.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="created">The revision at which it must have been created, or null for any.</param>
+    /// <param name="timeout">The time limit of each request to the store.</param>
+    public async Task<long> Leave(Caller caller, ReadOnlyMemory<byte> key, long? created, TimeSpan timeout)
+    {
+        var delete = new Operation.Delete(KeyRange.Of(key));
+        caller.Require(Demand.Of(Transaction.Of(delete)));
+        while (true)
         {
-            // The client waits no more, so the others must not wait for it. That needs no right.
-            ICheckedRights.Current = null;
-            await _store.Execute(Transaction.Of(new Operation.Delete(KeyRange.Of(key))), null, timeout);
-            throw;
+            var (now, revision) = await ReadRange(caller, new RangeRead(delete.Keys), Latest, timeout);
+            if (now.Items is not [var own] || (created is not null && created != own.Created))
+                return revision;
+            var ifUnchanged = new Transaction([Condition.IsAt(key, own.Modified)], [delete], []);
+            if ((await Write(caller, ifUnchanged, null, timeout)).Result is { Succeeded: true } done)
+                return done.Revision;
         }
     }
 
@@ -64,8 +95,7 @@ internal sealed partial class StoreService
     {
         // The condition tells a client nothing that it could not learn by writing the key.
         caller.Require(Demand.Of(Transaction.Of(operation)));
-        var isSame = new Condition(KeyRange.Of(key), ConditionTarget.Created, ConditionOrder.Equal, created);
-        return (await Write(caller, new Transaction([isSame], [operation], []), null, timeout)).Result;
+        return (await Write(caller, new Transaction([CreatedAt(key, created)], [operation], []), null, timeout)).Result;
     }
 
     /// <summary>The first key of a line, or null; and the revision of the store.</summary>
@@ -111,19 +141,21 @@ internal sealed partial class StoreService
     }
 
     /// <summary>A waiter watches its own key and the one before it, so a released lock wakes one client.</summary>
-    private async Task<KeyVersion> WaitForFirst(
+    /// <returns>The key, or null if it has been deleted.</returns>
+    private async Task<KeyVersion?> WaitForFirst(
         Caller caller, KeyRange line, byte[] key, WatchSession changes, TimeSpan timeout)
     {
         var (entered, _) = await ReadRange(caller, new RangeRead(KeyRange.Of(key)), Latest, timeout);
-        var own = entered.Items is [var found] ? found : throw NoLease();
-        var isWaiting = new Condition(KeyRange.Of(key), ConditionTarget.Created, ConditionOrder.Equal, own.Created);
+        if (entered.Items is not [var own])
+            return null;
+        var isWaiting = CreatedAt(key, own.Created);
         var before = FirstOf(line) with { Descending = true, MaxCreated = own.Created, Limit = 2, KeysOnly = true };
         while (true)
         {
             var read = new Transaction([isWaiting], [new Operation.Read(before)], []);
             var now = (await Query(caller, read, mayBeStale: false, timeout)).Result;
             if (now.Results is not [OperationResult.Read { Range.Items: var last }])
-                throw NoLease();
+                return null;
             if (last.FirstOrDefault(item => item.Created < own.Created) is not { } ahead)
                 return own;
             var watches = new[] { own.Key, ahead.Key }.Select((one, id) =>
@@ -131,10 +163,30 @@ internal sealed partial class StoreService
             await changes.Next();
             watches.ForEach(changes.Remove);
         }
-
-        RefusalException NoLease() =>
-            RefusalException.Of(new KeyValueReply.Rejected(StoreProblem.NoSuchLease, Revision));
     }
+
+    /// <summary>Protects the key of an earlier attempt from that attempt's delete. False if it came too late.</summary>
+    private async Task<bool> TakeOver(Caller caller, KeyVersion own, long foundAt, TimeSpan timeout)
+    {
+        if (own.Modified > foundAt)
+            return true;
+        var touch = new Operation.Put(own.Key, default) { KeepValue = true, KeepLease = true };
+        var ifThere = new Transaction([CreatedAt(own.Key, own.Created)], [touch], []);
+        return (await Write(caller, ifThere, null, timeout)).Result.Succeeded;
+    }
+
+    /// <summary>Deletes the key that an attempt has created, unless a later one may hold the lock with it.</summary>
+    private static Transaction Withdrawal(KeyRange line, byte[] key, long created)
+    {
+        var delete = new Operation.Delete(KeyRange.Of(key));
+        var isFirst = new Condition(line, ConditionTarget.Created, ConditionOrder.Greater, created - 1);
+        var unlessFirst = new Operation.Nested(new Transaction([isFirst], [], [delete]));
+        var ifStillWaiting = new Operation.Nested(new Transaction([CreatedAt(key, created)], [unlessFirst], []));
+        return new Transaction([Condition.IsAt(key, created)], [delete], [ifStillWaiting]);
+    }
+
+    private static Condition CreatedAt(ReadOnlyMemory<byte> key, long revision) =>
+        new(KeyRange.Of(key), ConditionTarget.Created, ConditionOrder.Equal, revision);
 
     /// <summary>A candidate that campaigns again with another value keeps its place.</summary>
     private async Task Replace(Caller caller, Operation.Put put, TimeSpan timeout)

@@ -35,8 +35,9 @@ internal sealed class ElectionCalls(EtcdCalls calls) : Election.ElectionBase
 
     public override async Task<ProclaimResponse> Proclaim(ProclaimRequest request, ServerCallContext context)
     {
-        var done = await IfLeads(
-            request.Leader, key => new Operation.Put(key, request.Value.Memory) { KeepLease = true }, context);
+        var put = new Operation.Put(KeyOf(request.Leader), request.Value.Memory) { KeepLease = true };
+        var done = await calls.Service.IfLeads(
+            EtcdCalls.CallerOf(context), put.Key, request.Leader.Rev, put, calls.Timeout(context));
         return done.Succeeded
             ? new ProclaimResponse { Header = calls.Header(done.Revision) }
             : throw NotLeader;
@@ -44,8 +45,9 @@ internal sealed class ElectionCalls(EtcdCalls calls) : Election.ElectionBase
 
     public override async Task<ResignResponse> Resign(ResignRequest request, ServerCallContext context)
     {
-        var done = await IfLeads(request.Leader, key => new Operation.Delete(KeyRange.Of(key)), context);
-        return new ResignResponse { Header = calls.Header(done.Revision) };
+        var revision = await calls.Service.Leave(
+            EtcdCalls.CallerOf(context), KeyOf(request.Leader), request.Leader.Rev, calls.Timeout(context));
+        return new ResignResponse { Header = calls.Header(revision) };
     }
 
     public override async Task<LeaderResponse> Leader(LeaderRequest request, ServerCallContext context)
@@ -68,13 +70,10 @@ internal sealed class ElectionCalls(EtcdCalls calls) : Election.ElectionBase
         }
     }
 
-    private Task<TransactionResult> IfLeads(
-        LeaderKey? leader, Func<ReadOnlyMemory<byte>, Operation> operation, ServerCallContext context)
+    private static ReadOnlyMemory<byte> KeyOf(LeaderKey? leader)
     {
         if (leader is null)
             throw NoLeaderKey;
-        var key = leader.Key.IsEmpty ? throw EtcdError.NoKey : leader.Key.Memory;
-        return calls.Service.IfLeads(
-            EtcdCalls.CallerOf(context), key, leader.Rev, operation(key), calls.Timeout(context));
+        return leader.Key.IsEmpty ? throw EtcdError.NoKey : leader.Key.Memory;
     }
 }

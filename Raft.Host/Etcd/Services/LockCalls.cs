@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
 using LockService = Raft.Host.Etcd.Protocol.Lock;
 
@@ -17,9 +16,8 @@ internal sealed class LockCalls(EtcdCalls calls) : LockService.LockBase
 
     public override async Task<UnlockResponse> Unlock(UnlockRequest request, ServerCallContext context)
     {
-        var delete = new Operation.Delete(StoreMapping.Keys(request.Key, Google.Protobuf.ByteString.Empty));
-        var done = await calls.Service.Execute(
-            EtcdCalls.CallerOf(context), Transaction.Of(delete), calls.Timeout(context));
-        return new UnlockResponse { Header = calls.Header(done.Result.Revision) };
+        var key = request.Key.IsEmpty ? throw EtcdError.NoKey : request.Key.Memory;
+        var revision = await calls.Service.Leave(EtcdCalls.CallerOf(context), key, null, calls.Timeout(context));
+        return new UnlockResponse { Header = calls.Header(revision) };
     }
 }

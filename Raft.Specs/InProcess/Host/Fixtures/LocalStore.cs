@@ -18,6 +18,7 @@ internal sealed class LocalStore
     private readonly KeyValueMachine _machine;
     private readonly Applier _levels;
     private long _index;
+    private TaskCompletionSource<Action>? _delayed;
 
     /// <param name="watches">Gets the changes, or null.</param>
     public LocalStore(WatchHub? watches = null)
@@ -63,8 +64,13 @@ internal sealed class LocalStore
             Apply(new ClientCommand(((IStateMachine)_machine).Abilities.ShortenHistory(0)));
     }
 
+    /// <summary>Leaves the outcome of the next command unknown. Returns the action that applies it after all.</summary>
+    public Task<Action> DelayNextCommand() => (_delayed = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
     private async Task<ClientAnswer> Serve(IClientRequest request, TimeSpan timeout)
     {
+        if (request is ClientCommand && _delayed?.TrySetResult(() => _ = Serve(request, timeout)) == true)
+            return new CommandAnswer.Unknown("no response arrived in time");
         if (request is ClientCommand && Hold is { } hold)
             return await hold();
         lock (_machine)
