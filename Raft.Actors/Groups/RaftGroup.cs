@@ -10,6 +10,9 @@ namespace Raft.Actors;
 /// <summary>The node of a group in this process.</summary>
 public sealed class RaftGroup : IClientSource
 {
+    // With the stop itself it fits into the 5 s that a phase of CoordinatedShutdown has by default.
+    private static readonly TimeSpan LastTransferLimit = TimeSpan.FromSeconds(1.5);
+
     // The groups of the nodes in this process, also of stopped ones.
     private static readonly ConditionalWeakTable<IActorRef, RaftGroup> Nodes = [];
 
@@ -147,14 +150,31 @@ public sealed class RaftGroup : IClientSource
         await Time.Resume();
     }
 
-    /// <summary>
-    /// The application has begun to stop, so its change feeds end and a leader hands over. The node goes on serving,
-    /// and can be elected again: the other members may be stopping too, and open requests need a leader.
-    /// </summary>
+    /// <summary>The application has begun to stop, so its change feeds end and a leader hands over.</summary>
     internal void BeginStop()
     {
         Link.States.Close();
-        _handOver ??= HandOver(ShutdownTransferLimit, default);
+        _ = AnnounceStop();
+    }
+
+    /// <summary>
+    /// Hands over, and tells the other members not to hand leadership back. The node goes on serving, and can be
+    /// elected again: the others may be stopping too, and open requests and stopping entities need a leader.
+    /// </summary>
+    internal Task AnnounceStop()
+    {
+        Node.Tell(StopAnnounced.Instance, ActorRefs.NoSender);
+        if (_handOver is not { IsCompleted: false })
+            _handOver = HandOver(ShutdownTransferLimit, default);
+        return _handOver;
+    }
+
+    /// <summary>Stops the node within one phase of CoordinatedShutdown. It may have been elected again.</summary>
+    internal async Task StopWithSystem()
+    {
+        var limit = ShutdownTransferLimit < LastTransferLimit ? ShutdownTransferLimit : LastTransferLimit;
+        await TransferLeadership(limit).ConfigureAwait(false);
+        await Node.GracefulStop(RaftGroupsExtension.StopLimit).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -62,13 +62,13 @@ public sealed class RaftGroupsExtension : IExtension
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(
             CoordinatedShutdown.PhaseBeforeClusterShutdown, "transfer-raft-leaderships",
-            () => ForEachRunning(group => group.TransferLeadership(group.ShutdownTransferLimit)));
+            () => ForEachRunning(group => group.AnnounceStop()));
         // Before the actor system stops, so that no write is interrupted.
         var hasPhase = system.Settings.Config.GetConfig("akka.coordinated-shutdown.phases")
             .GetStringList("actor-system-terminate.depends-on", []).Contains(StopPhase);
         shutdown.AddTask(
             hasPhase ? StopPhase : CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "stop-raft-nodes",
-            () => ForEachRunning(group => group.Node.GracefulStop(StopLimit)));
+            () => ForEachRunning(group => group.StopWithSystem()));
     }
 
     /// <summary>The options of the host's first group with members, or null.</summary>

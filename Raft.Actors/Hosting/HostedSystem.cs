@@ -69,7 +69,7 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
     /// their own.
     /// </summary>
     public Task StoppedAsync(CancellationToken cancellationToken) => End(group => group.System.HasExtension<Cluster>()
-        ? group.TransferLeadership(group.ShutdownTransferLimit, CancellationToken.None)
+        ? group.AnnounceStop()
         : Stop(group));
 
     public ValueTask DisposeAsync() => new(End(Stop));

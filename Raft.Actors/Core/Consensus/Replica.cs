@@ -179,8 +179,14 @@ internal sealed class Replica
     /// <summary>Whether this node stops soon, so that it must not become the leader.</summary>
     internal bool IsStopping { get; set; }
 
-    /// <summary>The members that say that their thread pool is blocked. A leader avoids them as successors.</summary>
-    internal HashSet<NodeId> Starved { get; } = [];
+    /// <summary>Whether its process has begun to stop. It still stands for election: the others may stop too.</summary>
+    internal bool IsLeaving { get; set; }
+
+    /// <summary>
+    /// The members that would rather not lead, because they are leaving, or have a slow disk or a blocked thread pool.
+    /// A leader avoids them as successors.
+    /// </summary>
+    internal HashSet<NodeId> Reluctant { get; } = [];
 
     /// <summary>Whether a member's time of day is wrong. A leader avoids such a successor too.</summary>
     internal Func<NodeId, bool> HasWrongClock { get; init; } = _ => false;

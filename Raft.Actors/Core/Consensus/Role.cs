@@ -48,6 +48,8 @@ internal abstract class Role(Replica replica)
             Saved(saved);
         else if (message is ImageWritten written)
             replica.Image = written.Image;
+        else if (message is StopAnnounced)
+            replica.IsLeaving = true;
         else if (message is PrepareStop)
             PrepareToStop(turn);
         else if (message is StatesCompared compared)
@@ -245,6 +247,7 @@ internal abstract class Role(Replica replica)
 
     private void PrepareToStop(Turn turn)
     {
+        replica.IsLeaving = true;
         replica.IsStopping = true;
         if (Kind == NodeRole.Candidate)
             StepDown(Ledger.Term, null, "it stops", turn);

@@ -119,6 +119,13 @@ internal sealed record Resign : Signal
     public static readonly Resign Instance = new();
 }
 
+/// <summary>The node's process has begun to stop: see <see cref="Replica.IsLeaving"/>.</summary>
+internal sealed record StopAnnounced : Signal
+{
+    /// <summary>The single instance.</summary>
+    public static readonly StopAnnounced Instance = new();
+}
+
 /// <summary>
 /// The node stops soon. From now on it starts no election: it would be a leader that soon stops.
 /// </summary>

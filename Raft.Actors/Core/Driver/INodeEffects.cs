@@ -33,6 +33,9 @@ internal interface INodeEffects
     /// </summary>
     TimeSpan PoolDelay() => TimeSpan.Zero;
 
+    /// <summary>The time that each of the journal's last few writes has taken at least, or zero.</summary>
+    TimeSpan WriteDelay => TimeSpan.Zero;
+
     /// <summary>Sends a message to a peer. The message may be lost, because Raft sends it again.</summary>
     void Send(NodeId to, PeerMessage message);
 

@@ -25,6 +25,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly DueTimers _timers;
     private readonly StarvedLeader _pool;
     private readonly ClockWatch _clocks;
+    private readonly SlowDisk _disk;
     private readonly TurnOutput _output;
     private readonly WriteBypass _bypass;
     private Turn? _writing;                     // the turn whose events the journal writes now
@@ -65,6 +66,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             Succession = new Succession(this, this, _requests, versions, () => _snapshots.Latest);
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
         _output = new TurnOutput(this, effects, _requests, _server, _snapshots, _observer);
+        _disk = new SlowDisk(this, effects);
         _bypass = new WriteBypass(this, _server, _snapshots, _output, _observer);
     }
 
@@ -126,6 +128,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             _requests.Answer(caller, PendingCall.Busy(call.Request, reason));
         else if (call.Request is ClientCommand && _server.Admission.Delay(_inputs.ClientBytes) is { } later)
             _requests.Answer(caller, later);
+        else if (call.Request is ClientCommand or OpenSession && ForwardsDuringWrite)
+            Serve(call, caller);
         else
             Take(NodeInput.Of(call, caller));
     }
@@ -211,6 +215,10 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             _bypass.CommitDuringWrite(reply);
         Work();
     }
+
+    // Forwarding needs no turn. On a fast disk commands wait all the same, so that more of them share a message.
+    private bool ForwardsDuringWrite => _writing is { ChangesRole: false } && !_isWorking && !_isSuspended
+        && !_isStopped && Role is Follower { Replica.Leader: not null } && SlowDisk.IsSlow(_effects.WriteDelay);
 
     // Whether reads may overtake the journal write in progress. They may not during the first replay after a start,
     // because the turn that commits the old entries applies them only after its write.
@@ -305,7 +313,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
                 _inputs.Add(NodeInput.Of(call, caller));
         }
 
-        if ((_pool.HandOver() ?? _clocks.HandOver()) is { } transfer)
+        if ((_pool.HandOver() ?? _clocks.HandOver() ?? _disk.HandOver()) is { } transfer)
             _inputs.Add(NodeInput.Of(transfer));
         if (Succession?.TurnEnded() is { } resumed)
             _inputs.Add(NodeInput.Of(resumed));

@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -35,6 +36,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
 
     private Replica Replica => node.Role.Replica;
 
+    private bool IsReluctant => Replica.IsLeaving || SlowDisk.IsSlow(effects.WriteDelay);
+
     /// <summary>
     /// How long a silent stranger keeps the alarm on: long enough for it to reconnect after a broken connection.
     /// </summary>
@@ -53,7 +56,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             StoredVersion = node.Succession?.StoredVersion ?? 0,
             Classes = Replica.Levels.Classes,
             Shards = node.Settings.Shard?.Count ?? 0,
-            Shortage = node.Memory.Shortage | pool.Shortage,
+            Shortage = node.Memory.Shortage | pool.Shortage | (IsReluctant ? Shortage.Reluctant : 0),
         };
 
     /// <summary>Whether an envelope has the right address. Only then is it opened.</summary>

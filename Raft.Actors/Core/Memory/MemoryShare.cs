@@ -34,8 +34,8 @@ internal enum Shortage
     Leases = 2,
     History = 4,
 
-    /// <summary>Not memory: its thread pool is blocked, so it should not lead.</summary>
-    Threads = 8,
+    /// <summary>Not memory: it would rather not lead, because it is stopping or slow.</summary>
+    Reluctant = 8,
 }
 
 /// <summary>The sizes of the shares. The last sixteenth of the memory is left for the runtime.</summary>

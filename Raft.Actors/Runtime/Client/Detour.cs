@@ -99,6 +99,8 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         var fitness = _search.Judge(status, status.Node, [.. status.Configuration.Members.Keys], Own!.IsGuest);
         if (fitness != Fitness.Foreign)
             _peers.UpdateMembers(status.Configuration);
+        if (!IsUnproven && !Own.IsOut && IsNoFaster(status))
+            fitness = Fitness.Stalled;
         if (isChosen && fitness is Fitness.Foreign or Fitness.Stalled)
         {
             Chosen = null;
@@ -137,6 +139,10 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         Own!.Actor.Tell(call, gateway);
         return null;
     }
+
+    /// <summary>Whether a request through this member would wait for a slow disk too.</summary>
+    private bool IsNoFaster(NodeStatus member) =>
+        member.Leader == Own!.Id || member.Symptoms.Any(one => one.Code == ProblemCode.DiskSlow);
 
     private CommandAnswer.Refused? SendAway(ClientCall call, NodeId member)
     {

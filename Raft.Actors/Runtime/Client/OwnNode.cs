@@ -18,7 +18,10 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     public IEnumerable<ClusterConfiguration> Neighbours { get; init; } = [];
 
     /// <summary>Whether requests should go to other members, if there are any that serve.</summary>
-    public bool CannotServe => Link.CannotServe || Link.Members?.IsMember(Id) == false;
+    public bool CannotServe => IsOut || Link.Health.Disk.DelaysRequests;
+
+    /// <summary>Whether it would not serve however long a request waited.</summary>
+    public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false;
 
     /// <summary>Whether it is no member: it is not added yet, or it is removed or deleted.</summary>
     public bool IsElsewhere => Link.IsDeleted || (!Stopped.IsFaulted && Link.Members?.IsMember(Id) == false);

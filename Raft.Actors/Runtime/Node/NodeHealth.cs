@@ -54,6 +54,9 @@ internal sealed class NodeHealth(TimeProvider time)
         set => _hasCaughtUp = value;
     }
 
+    /// <summary>The speed of the node's disk.</summary>
+    public DiskWatch Disk { get; } = new(time);
+
     /// <summary>The time since the node started.</summary>
     public TimeSpan Age => time.GetElapsedTime(_startedAt);
 
@@ -87,6 +90,8 @@ internal sealed class NodeHealth(TimeProvider time)
             };
         if (Effects is { } effects)
             yield return effects;
+        if (Driver.SlowDisk.SymptomOf(node, Disk.WriteDelay) is { } slow)
+            yield return slow;
         if (cannotServe && ServedBy is { } other)
             yield return new(ProblemCode.FailedOver, node, $"The requests of this process go through {other}.");
         var now = time.GetUtcNow();

@@ -93,7 +93,7 @@ internal sealed partial class RaftNode
             case PeerLost lost: _driver.Receive(lost); break;
             case Due: _driver.Wake(); break;
             case CampaignNow or StepDownNow or BootstrapGroup or PrepareStop: _driver.Receive((Signal)message); break;
-            case PeerActive or StrangersSeen: _driver.Receive((Signal)message); break;
+            case StopAnnounced or PeerActive or StrangersSeen: _driver.Receive((Signal)message); break;
             case FetchPart fetch: _answers.Fetch(Sender, fetch); break;
             case ReleaseAnswer release: _answers.Release(Sender, release); break;
             case CallBatch batch: Receive(batch); break;

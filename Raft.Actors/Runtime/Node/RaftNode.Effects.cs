@@ -38,6 +38,8 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     public IEnumerable<Symptom> Symptoms => _setup.Link.Health.Symptoms(_setup.Settings.Node, _setup.Link.CannotServe);
 
+    public TimeSpan WriteDelay => _setup.Link.Health.Disk.WriteDelay;
+
     private string? SnapshotFile =>
         SqliteSnapshotStore.FileOf(Context.System.Settings.Config.Section(SnapshotPluginId)!);
 
@@ -87,6 +89,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     {
         var left = events.Count;
         _waits.Writes();
+        _setup.Link.Health.Disk.Writes();
         _pendingEffects++;
         PersistAllAsync(events, _ =>
         {
@@ -94,6 +97,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
                 return;
             _pendingEffects--;
             _waits.Wrote();
+            _setup.Link.Health.Disk.Wrote();
             _driver.Written();
         });
     }

@@ -45,6 +45,7 @@ internal static class Faults
         ProblemCode.MemberSilent => Crash(ward, isGone: true),
         ProblemCode.NoSpareVoter => Crash(ward, isGone: false),
         ProblemCode.Starting => FallBehind(ward, isNew: true),
+        ProblemCode.DiskSlow => SlowDown(ward),
         ProblemCode.MemberLagging => FallBehind(ward, isNew: false),
         ProblemCode.FailedOver => FailOver(ward),
         ProblemCode.StateFull => FillState(ward),
@@ -201,6 +202,21 @@ internal static class Faults
             ward.Restart(ward.Follower);
         ward.Cluster.Heal();
         return new(ward.Follower, ward.Follower, _ => ward.Pass(10));
+    }
+
+    private static Fault SlowDown(Ward ward)
+    {
+        ward.Start();
+        var delay = TimeSpan.FromSeconds(0.6);
+        ward.Cluster.World.Disk.Faults.Rule = (id, _) =>
+            Testing.VirtualTime.Fault.Slow(id == $"raft-{ward.Group}-{ward.Follower}" ? delay : TimeSpan.Zero);
+        for (var writes = 0; writes < 3; writes++)
+        {
+            ward.Count();
+            ward.Pass(1);
+        }
+
+        return new(ward.Follower, ward.Follower, _ => delay = TimeSpan.Zero);
     }
 
     private static Fault FailOver(Ward ward)

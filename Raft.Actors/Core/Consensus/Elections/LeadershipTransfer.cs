@@ -68,7 +68,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
             if (!MayLead(peer, peers) || (Configuration.Members[peer].Priority <= me.Priority && !differs)
                 || progress.State != ProgressState.Replicate || !pace.IsAnswered(progress, turn.Now))
                 continue;
-            if (replica.Starved.Contains(peer) || (!differs && replica.HasWrongClock(peer)))
+            if (replica.Reluctant.Contains(peer) || (!differs && replica.HasWrongClock(peer)))
                 continue;
             if (differs && progress.Match < replica.Ledger.Log.LastIndex)
                 continue;                       // it may wait for a snapshot, which this node does not send
@@ -135,8 +135,8 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
     }
 
     /// <summary>
-    /// Chooses the next leader. In order of importance, it prefers a voter that has answered recently, that has neither
-    /// a blocked thread pool nor a wrong clock, that lacks at most one batch, and that has been up the longest.
+    /// Chooses the next leader. In order of importance, it prefers a voter that has answered recently, that is neither
+    /// reluctant nor has a wrong clock, that lacks at most one batch, and that has been up the longest.
     /// <para>
     /// Log length alone would mislead: without writes, a dead node's log is as long as the others'. Uptime counts
     /// because a node that has just started is slow at first.
@@ -155,7 +155,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
         return best;
 
         (bool, bool, bool, TimeSpan, long) Rank(NodeId peer, Progress progress) => (
-            pace.IsAnswered(progress, now), !replica.Starved.Contains(peer) && !replica.HasWrongClock(peer),
+            pace.IsAnswered(progress, now), !replica.Reluctant.Contains(peer) && !replica.HasWrongClock(peer),
             progress.Match + Settings.MaxBatchEntries >= replica.CommitIndex,
             -progress.AnsweredSince, progress.Match);
     }

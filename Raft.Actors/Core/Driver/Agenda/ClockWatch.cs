@@ -50,7 +50,8 @@ internal sealed class ClockWatch(INodeState node, TurnObserver observer)
         return members.Voters.Select(voter => members.Members[voter])
             .Where(voter => voter.Priority > 0 && !replica.Diverged.Contains(voter.Node)
                 && node.WallClock.IsConfirmedSince(voter.Node, since))
-            .OrderByDescending(voter => (KeepsUp(voter.Node), !replica.Starved.Contains(voter.Node), voter.Priority))
+            .OrderByDescending(
+                voter => (KeepsUp(voter.Node), !replica.Reluctant.Contains(voter.Node), voter.Priority))
             .FirstOrDefault()?.Node;
     }
 

@@ -31,18 +31,18 @@ internal sealed class StarvedLeader(INodeState node, INodeEffects effects, TurnO
             // for a while.
             if (node.Now < _blockedUntil && effects.PoolDelay() >= Patience)
                 _blockedUntil = node.Now + FirstPause;
-            return node.Now < _blockedUntil ? Shortage.Threads : 0;
+            return node.Now < _blockedUntil ? Shortage.Reluctant : 0;
         }
     }
 
     /// <summary>Records the <see cref="Shortage"/> of a peer.</summary>
     public void Heard(Received received)
     {
-        var starved = node.Role.Replica.Starved;
-        if ((received.Shortage & Shortage.Threads) != 0 && node.Ledger.Configuration.IsMember(received.From))
-            starved.Add(received.From);
-        else if (starved.Count > 0)
-            starved.Remove(received.From);
+        var reluctant = node.Role.Replica.Reluctant;
+        if ((received.Shortage & Shortage.Reluctant) != 0 && node.Ledger.Configuration.IsMember(received.From))
+            reluctant.Add(received.From);
+        else if (reluctant.Count > 0)
+            reluctant.Remove(received.From);
     }
 
     /// <summary>Called after each turn. Returns a leadership transfer if one is due, or null.</summary>

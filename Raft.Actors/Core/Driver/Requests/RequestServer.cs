@@ -140,6 +140,8 @@ internal sealed class RequestServer(
                     node.Applier.IndexOf(read.MinIndex ?? 0));
             case ChangeMembership change:
                 return new ChangeMembers(Admit(call, caller), change);
+            case TransferLeadership { To: null } when Replica.IsLeaving:
+                return new StartTransfer(Admit(call, caller), null, "it stops");
             case TransferLeadership order: return new StartTransfer(Admit(call, caller), order.To);
             case TakeSnapshot: snapshots.TakeFor(caller, wantsImage: false); break;
             case FreeSpace: snapshots.FreeFor(caller); break;

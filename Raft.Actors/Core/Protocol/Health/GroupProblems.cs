@@ -73,6 +73,10 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     {
         if (Hindering(node, problems).FirstOrDefault() is not { } first)
             return null;
+        // A slow disk alone leaves a node ready, because all members may have one. But it explains these.
+        if (first.Code is ProblemCode.CutOff or ProblemCode.MemberLagging or ProblemCode.MemberSilent
+            && problems.FirstOrDefault(one => one.Member == node && one.Code == ProblemCode.DiskSlow) is { } disk)
+            return $"{first.Message(withDetail)} {disk.Text(withDetail)}";
         // Another history is the usual reason for these.
         List<NodeId> others =
             [.. problems.Where(one => one.Code == ProblemCode.OtherHistory).Select(one => one.Member!.Value)];

@@ -25,6 +25,7 @@ internal enum ProblemCode
     MemberSilent,
     NoSpareVoter,
     Starting,
+    DiskSlow,
     MemberLagging,
     FailedOver,
     StateFull,

@@ -63,6 +63,7 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "Start it, or check its log, its machine and the network. Only if it is gone for good:", $"remove {node}"),
         ProblemCode.NoSpareVoter => ("Restart no other voter until those are back or replaced.", null),
         ProblemCode.Starting => ("Wait until it has caught up with a leader.", null),
+        ProblemCode.DiskSlow => ("Stop what else uses that disk, or move the node to a faster one.", null),
         ProblemCode.MemberLagging => (
             "Wait if it has just started. Otherwise check its processor, its disk and its network.", null),
         ProblemCode.FailedOver => ("They return by themselves when this node's other problems are cured.", null),

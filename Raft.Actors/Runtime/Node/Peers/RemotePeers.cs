@@ -87,6 +87,8 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
             other!.Tell(message, sender);
         if (!isMember || (isElsewhere && message is not PeerEnvelope))
             return;
+        if (peer.Member.Address == Offline.NewMembers.NoAddress)
+            return;                             // nothing listens there
         if (!_unreachable.Has(peer.Ref.Path.Address))
             _bundles.Send(group, peer.Ref, message, sender);
         else if (message is PeerEnvelope lost)
