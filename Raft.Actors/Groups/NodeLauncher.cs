@@ -19,6 +19,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     private static readonly Lazy<long?> DefaultMaxStateBytes =
         new(() => SettingsReader.Defaults().GetByteSize("raft.max-state-size"));
 
+    private readonly FoundingWarning _foundingWarning = new();
     private readonly ConcurrentDictionary<string, (RaftClient Client, StrongBox<OwnNode> Latest)> _clients =
         new(StringComparer.Ordinal);
 
@@ -61,6 +62,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     public void StartAutopilot(RaftGroup group, AutopilotSettings settings)
     {
         _ = group.Leadership;                   // starts to observe the node
+        group.AutopilotSettings = settings;
         var actor = AutopilotActor.Props(
             group.Name, group.Settings.Node, group.Node, group.Local,
             MemberHealth.LimitOf(group.Settings.Consensus), settings with { Shard = group.Link.Shard?.Index },
@@ -99,6 +101,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Shard = setup.Settings.Shard,
             Release = recipe.Release,
             Health = new(time) { Certificates = recipe.Certificates ?? certificates },
+            ListData = ListData,
         };
         link.Health.HasCaughtUp = _clients.ContainsKey(setup.Group);     // its process is not starting
         setup = setup with { Link = link, Machine = link.Create, Background = link.Work.Counting(setup.Background) };
@@ -108,8 +111,11 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         var group = new RaftGroup(system, recipe, own, client, client.OnlyOf(own, plan));
         guardian.Tell(ServicesOf(group, settings), ActorRefs.NoSender);
         latest.Value = own;                     // from now on the client prefers this node
+        _ = _foundingWarning.Watch(group);
         return group;
     }
+
+    private HostData ListData() => LocalGroups.ListData(RaftGroups.Get(system).All);
 
     private static NodeServices ServicesOf(RaftGroup group, RaftSettings settings) => new(
         Runner: (handlers, attempts) =>

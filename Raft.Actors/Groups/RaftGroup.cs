@@ -92,6 +92,9 @@ public sealed class RaftGroup : IClientSource
     /// <summary>The recipe of a shard, or null. No other group keeps it, because it can hold a state machine.</summary>
     internal NodeRecipe? Recipe { get; }
 
+    /// <summary>The settings of autopilot; null if it is off.</summary>
+    internal Actors.Autopilot.AutopilotSettings? AutopilotSettings { get; set; }
+
     /// <summary>What the node shows to this process.</summary>
     internal Actors.Node.NodeLink Link => Own.Link;
 

@@ -29,6 +29,8 @@ internal static class NodeChecks
         if (GroupProblems.WhyNotReady(node, problems, withDetail: true) is not { } why)
             return HealthCheckResult.Degraded(
                 string.Join("; ", problems.Take(MostDescribed).Select(Describe)), data: codes);
+        if (group.IsNewBesideHistory())
+            return HealthCheckResult.Degraded(why, data: codes);
         var waits = group is { Stopped.IsCompleted: false, Autopilot: not null }
             && group.Link.Serving.Has(Hindrances.NoLeader);
         return HealthCheckResult.Unhealthy(waits ? $"{why} Autopilot: {group.Autopilot}" : why, data: codes);

@@ -28,6 +28,8 @@ internal static class ServingHealth
     public static async Task<HealthCheckResult> Of(RaftGroup group)
     {
         var own = NodeChecks.Ready(group);
+        if (group.IsNewBesideHistory())
+            return own;
         if (own.Status != HealthStatus.Unhealthy)
             return HealthCheckResult.Healthy(own.Description);
         return group.Own.CannotServe && await ReachesMajority(group).ConfigureAwait(false)

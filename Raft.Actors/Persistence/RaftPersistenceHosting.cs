@@ -72,6 +72,8 @@ public static class RaftPersistenceHosting
         var node = journal.Node?.Ready();
         if (node is { Status: HealthStatus.Unhealthy } unhealthy)
             return unhealthy;
+        if (node is { } waiting && journal.Group?.IsNewBesideHistory() == true)
+            return waiting;
         var group = await journal.CheckHealth(cancel).ConfigureAwait(false);
         return group.Status switch
         {

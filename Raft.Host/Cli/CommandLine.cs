@@ -97,7 +97,7 @@ public static class CommandLine
         ("Look at the cluster", [new StatusVerb(), new TopVerb(), new MembersVerb(), new LogVerb(), new HashVerb()]),
         ("Change the cluster",
             [new AddVerb(), new PromoteVerb(), new RemoveVerb(), new TransferVerb(), new ActivateVerb()]),
-        ("Run nodes", [new InitVerb(), new NodeVerb(), new SnapshotVerb()]),
+        ("Run nodes", [new InitVerb(), new NodeVerb(), new BootstrapVerb(), new SnapshotVerb()]),
         ("Operate a RaftMachine", [new FailuresVerb(), new ClockVerb()]),
         ("Manage users", [new UserVerb(), new QuotaVerb()]),
         ("Save and repair", [

@@ -50,6 +50,7 @@ internal static class NodeRoutes
             (_, ["v1", "hash"]) => Json(ApiJson.Bodies.HashBody),
             (_, ["v1", "snapshot"]) => Json(ApiJson.Bodies.SnapshotBody),
             (_, ["v1", "version", ..]) => Json(AspNetCore.AdminJson.Bodies.VersionBody),
+            (_, ["v1", "bootstrap"]) => Json(AspNetCore.AdminJson.Bodies.BootstrapResult),
             (_, ["v1", "reset"]) => Json(ApiJson.Bodies.ResetBody),
             ("GET", ["v1", "failures"]) => Json(MachineJson.Bodies.FailuresBody),
             (_, ["v1", "failures"]) => Json(MachineJson.Bodies.DismissedBody),

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Raft.Actors.Consensus;
 using Raft.Actors.Storage;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
@@ -43,7 +44,7 @@ internal sealed class ClusterFolder
             AcceptsCertificates = plan.Config.GetString("raft.host.http.tls.client-authority", "").Length > 0;
             var (host, http) = (plan.Host.Remoting, plan.Host.Http.Port);
             _nodes.Add(new PlannedNode(plan.Host.Node, host.Host, http, host.Port));
-            if (!plan.Raft.InitialConfiguration.Members.IsEmpty)
+            if (!plan.Raft.InitialConfiguration.Members.IsEmpty && plan.Raft.Consensus.Founders != Founders.None)
                 _bootstrapping.Add(Path.GetFileName(file));
         }
     }
@@ -72,7 +73,7 @@ internal sealed class ClusterFolder
     /// <summary>
     /// Writes the files of one more node, and sets <c>raft.join</c> in those of the first nodes. In a cluster that has
     /// grown, a minority of the nodes can be a majority of <c>raft.members</c>, and would elect a leader after the loss
-    /// of their data.
+    /// of their data. Nodes with <c>raft.founders = none</c> would not, so their files stay as they are.
     /// </summary>
     /// <param name="text">Its host, with an optional name in front.</param>
     /// <returns>The node, the names of its files, and those of the files that have changed.</returns>

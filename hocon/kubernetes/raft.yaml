@@ -2,7 +2,7 @@
 #
 # 1. Write their files. After --also-named are the names that clients use; add that of an ingress if you have one.
 #      raft init --with-certificates --out cluster --also-named raft-clients,raft-clients.default.svc,localhost \
-#        --nodes raft-0=raft-0.raft,raft-1=raft-1.raft,raft-2=raft-2.raft
+#        --nodes raft-0=raft-0.raft,raft-1=raft-1.raft,raft-2=raft-2.raft --founders none
 # 2. Upload what the nodes need. certificates/ca.key and the tokens stay on your machine.
 #      cd cluster
 #      kubectl create secret generic raft-config $(printf -- '--from-file=%s ' *.conf secret tokens)
@@ -11,6 +11,10 @@
 # 3. Build the image of hocon/docker/Dockerfile, push it to your registry, and write its name below. For a cluster on
 #    this machine: kind load docker-image raft-host:0.6.0, or minikube image load raft-host:0.6.0
 # 4. kubectl apply --filename raft.yaml
+# 5. Found the cluster, once. Until then the pods run but are not ready, so the tunnel goes to a pod. Never put this
+#    step into a Job or a hook: it would found an empty cluster whenever the volumes are lost.
+#      kubectl port-forward pod/raft-0 8001
+#      raft bootstrap --nodes https://localhost:8001 --ca certificates/ca.pem --token-file admin.token
 #
 # Pods use https://raft-clients:8001, with ca.pem and a token. From your machine, through a tunnel to one node:
 #      kubectl port-forward service/raft-clients 8001
@@ -77,8 +81,8 @@ spec:
             - --config=/config/$(NODE).conf
             - --data=/data
             - --set=raft.host.peers.host=0.0.0.0
-            # Pods that return with empty volumes never found a second cluster.
-            - --set=raft.founders=all
+            # Pods that return with empty volumes wait, and do not found a new cluster.
+            - --set=raft.founders=none
             # A volume needs six times this size, and 1 GiB. Change both together.
             - --set=raft.max-state-size=1536MiB
             - --json

@@ -15,6 +15,7 @@ namespace Raft.AspNetCore;
 [JsonSerializable(typeof(TransferredBody))]
 [JsonSerializable(typeof(SnapshotBody))]
 [JsonSerializable(typeof(ResetBody))]
+[JsonSerializable(typeof(Actors.BootstrapResult))]
 [JsonSerializable(typeof(LogBody))]
 [JsonSerializable(typeof(HashBody))]
 [JsonSerializable(typeof(EffectIdsBody))]

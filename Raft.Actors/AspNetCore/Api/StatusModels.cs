@@ -63,6 +63,9 @@ public sealed record StatusBody(
     /// <summary>The problems, the most severe first. Versions before 0.5.0 have no such list.</summary>
     public IReadOnlyList<GroupProblemBody>? Problems { get; init; }
 
+    /// <summary>Advice about a setting that works, but is not safe for production. Usually absent.</summary>
+    public string? Hint { get; init; }
+
     /// <summary>The body for a node's status.</summary>
     /// <param name="status">The status.</param>
     /// <param name="autopilot">What autopilot does, or waits for; null while it is off.</param>
@@ -90,6 +93,7 @@ public sealed record StatusBody(
     {
         Diverged = status.Divergence is { StopsServing: true } ? true : null,
         Problem = status.Problem(group),
+        Hint = status.Founding?.Hint(),
         History = status.History,
         OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
         Version = OwnVersion,

@@ -1,6 +1,7 @@
 // The overview of an application: one row for each group that has a node in its process.
 
 import { askWithToken, showTokenButton } from "./access.js";
+import { offerBootstrap } from "./bootstrap.js";
 import { byId, count, el } from "./dom.js";
 import { PagedList } from "./list.js";
 import { problemLine } from "./problems.js";
@@ -15,6 +16,7 @@ const list = new PagedList(byId("groups"));
 list.open({
   url: "v1/groups",
   empty: "This process has no node. A process finds the groups of AddRaftGroup, and those of the ActorSystem among its services.",
+  shown: (part) => offerBootstrap(byId("groups"), (part.items ?? []).flatMap((group) => group.problems ?? [])),
   headings: ["Group", "Kind", "This node", "Leader", "Members", "Problems"],
   cellsOf: (group) => [
     el("a", { href: `groups/${encodeURIComponent(group.name)}/` }, group.name), KINDS[group.kind] ?? "state machine",

@@ -1,5 +1,6 @@
 // What each node says about its store: problems, size and quota, version and counts.
 
+import { offerBootstrap } from "./bootstrap.js";
 import { byId, count, el, replace, setText, set } from "./dom.js";
 import { read } from "./keys.js";
 import { problemItem } from "./problems.js";
@@ -56,6 +57,7 @@ export class Health {
     setText(byId("fact-size"), fullest ? used(fullest) : "–");
     const problems = answering.map((node) => node.status.problems).find(Array.isArray) ?? [];
     replace(byId("problems"), problems, (problem) => problemItem(problem));
+    offerBootstrap(byId("problem-area"), problems);
     setText(byId("problem-count"), `${problems.length} ${problems.length === 1 ? "problem" : "problems"}`);
     byId("problem-count").hidden = !this.isDemo || problems.length === 0;
     replace(byId("health-nodes"), nodes.map(cellsOf), (cells) => el("tr", {}, ...cells.map((text) => el("td", {}, text))));

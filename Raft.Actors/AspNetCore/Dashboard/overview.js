@@ -1,5 +1,6 @@
 // The first screen of an application's group: its problems, its work in numbers, and its members.
 
+import { offerBootstrap } from "./bootstrap.js";
 import { Graphs, milliseconds } from "./charts.js";
 import { byId, count, el, replace, set, setText } from "./dom.js";
 import { size } from "./health.js";
@@ -80,6 +81,7 @@ export class Overview {
 
   async #showStatus({ problems, detail, node, version, sizeBytes, quotaBytes, autopilot, peers }) {
     // Without an answer, the page must not keep saying that all is well.
+    offerBootstrap(byId("problem-area"), problems ?? []);
     if (!problems)
       replace(byId("problems"), [`The problems are unknown. ${detail ?? `${node} is too old to report them.`}`], notice);
     else if (problems.length === 0)

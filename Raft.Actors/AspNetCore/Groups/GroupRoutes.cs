@@ -31,6 +31,8 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         OperatorAccess.WithoutData(routes.MapGet("/dashboard/{file}", async context => await HostMiddleware.Serve(
             context, _ => DashboardFiles.Send(context, (string)context.Request.RouteValues["file"]!, []))));
         Add(routes, "GET", "/v1/groups", onlyLooks: true, Overview);
+        Add(routes, "POST", BootstrapApi.Route, onlyLooks: false, (context, _) =>
+            _groups.All().FirstOrDefault() is { } any ? BootstrapApi.Serve(any, context) : NoNode(context));
         // The first request of each command for the store.
         Add(routes, "GET", "/v1/status", onlyLooks: true, (context, _) => Problems.Write(context, new(
             "Not the store", StatusCodes.Status421MisdirectedRequest,

@@ -26,6 +26,8 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
 
     Serving IRunningNode.Serving => Serving;
 
+    RaftGroup? IRunningNode.Group => group;
+
     NodeStatus? IRunningNode.SilentStatus => client.Link is null ? null
         : group.KnownStatus() is var known && known.Symptoms.Any(one => one.Code == ProblemCode.NodeStopped) ? known
         : known with { Symptoms = [.. known.Symptoms, ServingSymptoms.Hanging(known.Node)] };

@@ -27,6 +27,9 @@ public interface IRunningNode
     /// <summary>The members whose states differ, or null. Reading it sends no message.</summary>
     Divergence? Divergence => null;
 
+    /// <summary>The node's group in this process, or null.</summary>
+    internal Actors.RaftGroup? Group => null;
+
     /// <summary>Changes the members.</summary>
     GroupMembers Members { get; }
 

@@ -15,7 +15,11 @@ internal sealed record ShardMemberBody(string Node, string Address, string Role,
 /// <summary>The status of a shard. It has no members if the process neither has nor reaches it.</summary>
 internal sealed record ShardBody(
     string Name, string? Leader, long Term, long CommitIndex, IReadOnlyList<ShardMemberBody> Members,
-    IReadOnlyList<GroupProblemBody> Problems);
+    IReadOnlyList<GroupProblemBody> Problems)
+{
+    /// <inheritdoc cref="StatusBody.Hint"/>
+    public string? Hint { get; init; }
+}
 
 /// <summary>A host, with the numbers of the shards in which it has each role.</summary>
 /// <param name="Node">The name of its nodes.</param>

@@ -39,7 +39,10 @@ internal static class ShardStatus
                     member.Node, member.Address, member.Role!, member.Priority,
                     running.Find(one => one.Node.Value == member.Node)?.AppliedIndex)),
             ],
-            GroupProblemBody.Of(group.Judge.Of(answers), isAdmin));
+            GroupProblemBody.Of(group.Judge.Of(answers), isAdmin))
+        {
+            Hint = answers.Select(one => one.Founding?.Hint()).OfType<string>().FirstOrDefault(),
+        };
     }
 
     private static ShardBody Unreached(string name) => new(name, null, 0, 0, [],

@@ -74,6 +74,7 @@ internal sealed class Candidate : Role
         {
             case ElectionTimeout when turn.Now >= _deadline: OnElectionTimeout(turn); break;
             case CampaignNow: CampaignOnRequest(turn); break;
+            case FoundingAllowed: Replica.Founding.Allow(turn.Now); break;
             case StepDownNow: StepDown(Ledger.Term, null, "an operator requested it", turn); break;
             case Propose propose: turn.Answer(propose.Ticket, NoLeader()); break;
             case ChangeMembers change: turn.Answer(change.Ticket, NoLeader()); break;

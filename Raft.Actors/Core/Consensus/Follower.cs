@@ -51,6 +51,8 @@ internal sealed class Follower : Role
             case CampaignNow: CampaignOnRequest(turn); break;
             case StepDownNow: RestartElectionTimer(turn.Now); break;
             case BootstrapGroup bootstrap: OnBootstrapGroup(bootstrap, turn); break;
+            case FoundingAllowed: Replica.Founding.Allow(turn.Now); break;
+            case GroupSeen seen: Replica.Founding.IsGroupSeen = seen.Exists; break;
             case ResumeCommit when !Replica.Installing: OnResumeCommit(turn); break;
             case Read read: _reads.Add(read, turn); break;
             case Propose propose: turn.Answer(propose.Ticket, NotLeading()); break;
@@ -176,7 +178,7 @@ internal sealed class Follower : Role
 
     private void OnBootstrapGroup(BootstrapGroup bootstrap, Turn turn)
     {
-        if (!Ledger.Configuration.Members.IsEmpty || !Ledger.IsEmpty || Replica.Founding.Doubt is not null)
+        if (!Ledger.Configuration.Members.IsEmpty || !Ledger.IsEmpty || !Replica.Founding.MayBootstrap)
             return;
         var epoch = ClusterConfiguration.FirstEpoch(Ledger.Bootstrap!.Incarnation);
         var first = GroupBootstrap.Entry(Ledger, Replica.Self, bootstrap.Members, epoch);

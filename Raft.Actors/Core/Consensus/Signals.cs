@@ -146,6 +146,17 @@ internal sealed record StatesCompared(IReadOnlyList<NodeId> Diverged) : Signal;
 /// <param name="Members">The future voters. This node is one of them.</param>
 internal sealed record BootstrapGroup(IReadOnlyList<Member> Members) : Signal;
 
+/// <summary>An operator's order lets this node take part in a founding: see <see cref="AllowFounding"/>.</summary>
+internal sealed record FoundingAllowed : Signal
+{
+    /// <summary>The single instance.</summary>
+    public static readonly FoundingAllowed Instance = new();
+}
+
+/// <summary>Autopilot tells a node that waits for the order whether it should wait to be added instead.</summary>
+/// <param name="Exists">Whether another member of Akka.Cluster has the group.</param>
+internal sealed record GroupSeen(bool Exists) : Signal;
+
 /// <summary>
 /// Autopilot has found nodes that belong to another history ("strangers"). This node would not notice them otherwise,
 /// because they send it no Raft messages.

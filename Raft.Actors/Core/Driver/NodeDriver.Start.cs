@@ -112,6 +112,7 @@ internal sealed partial class NodeDriver
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
         replica.Founding.Doubt = _doubt;
+        replica.Founding.HasAutopilot = Settings.HasAutopilot;
         _scrubber.Rest();
         Role = new Follower(replica, now);
         _output.UpdateMembers();

@@ -98,6 +98,9 @@ public sealed record NodeStatus : ClientAnswer
     /// <inheritdoc cref="Serving.Doubt"/>
     internal string? Doubt { get; init; }
 
+    /// <summary>What the order to found its group has to know. Null from versions before 0.6.0.</summary>
+    internal FoundingFacts? Founding { get; init; }
+
     /// <summary>What the node may serve. The public facts count too, because a status may have only those.</summary>
     internal Serving Serving => new(Hindrances
         | (Divergence is { StopsServing: true } ? Hindrances.Diverged : 0) | (AwaitsRepair ? Hindrances.Repairing : 0)

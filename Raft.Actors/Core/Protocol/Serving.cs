@@ -53,6 +53,12 @@ internal enum Hindrances
 
     /// <summary>It has known no leader for long, and its log has another address for it than its settings.</summary>
     OtherAddress = 1 << 15,
+
+    /// <summary>It is empty, and founds nothing without an operator's order.</summary>
+    AwaitsOrder = 1 << 16,
+
+    /// <summary>It has that order, and is still empty.</summary>
+    BeingFounded = 1 << 17,
 }
 
 /// <summary>

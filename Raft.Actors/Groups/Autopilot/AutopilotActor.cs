@@ -97,7 +97,8 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
         }
     }
 
-    private static string PlaceOf(Address address) => HostNames.PlaceOf($"{address.Host}:{address.Port}");
+    /// <summary>The address of a member of Akka.Cluster, as <c>host:port</c>.</summary>
+    public static string PlaceOf(Address address) => HostNames.PlaceOf($"{address.Host}:{address.Port}");
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -154,6 +155,8 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
             return;
         if (_driver.Strangers(status) is [_, ..] strangers)
             _node.Tell(new StrangersSeen(strangers));
+        if (status.Serving.Has(Hindrances.AwaitsOrder))
+            _node.Tell(new GroupSeen(_driver.SeesGroup));
         var decision = _driver.Decide(status, Now);
         _report(decision.Reason);
         _metrics.Show(decision);

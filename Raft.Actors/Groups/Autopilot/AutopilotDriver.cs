@@ -25,6 +25,9 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     /// <summary>The members of Akka.Cluster with the group's role.</summary>
     public ClusterMembers ClusterMembers { get; } = new();
 
+    /// <summary>Whether one of them has said that it is in the group.</summary>
+    public bool SeesGroup => ClusterMembers.Nodes.Any(node => node.HasGroup);
+
     /// <summary>A member with any role has joined Akka.Cluster.</summary>
     public void Joined(string member)
     {
@@ -123,6 +126,9 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         var nodes = ClusterMembers.Nodes;
         if (nodes.FirstOrDefault(n => n.HasGroup) is { Answer: { } member })
             return new($"Waits until the group of {member.Node} adds this node");
+        // A node that joins an existing group must not ask for the order just because its own answer came first.
+        if (own.Serving.Has(Hindrances.AwaitsOrder) && nodes.FirstOrDefault(n => n.Answer is null) is { } unheard)
+            return Unanswered(unheard);
         if (nodes.FirstOrDefault(n => n.Answer?.Doubt is not null) is { Answer: { } objector })
             return AutopilotDecision.ForOperator($"{objector.Node} objects to a new group: {objector.Doubt}");
         if (address != settings.Founder)
@@ -141,7 +147,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
             return new($"{up.Count} of {settings.BootstrapExpect} nodes are up to bootstrap the group "
                 + "(raft.autopilot.bootstrap-expect)");
         if (nodes.FirstOrDefault(n => n.Name is null) is { } silent)
-            return new($"{silent.Address} has not said yet whether it is in a group");
+            return Unanswered(silent);
         if (nodes.GroupBy(n => n.Name).FirstOrDefault(n => n.Count() > 1) is { } same)
             return SameName(string.Join(" and ", same.Select(n => n.Address)), same.Key!.Value);
         var members = up.Select(n => new Member(n.Name!.Value, n.Address)).ToList();
@@ -232,6 +238,9 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
                     $"Adds {name} at {node.Address} as a learner");
         }
     }
+
+    private static AutopilotDecision Unanswered(ClusterNode node) =>
+        new($"{node.Address} has not said yet whether it is in a group");
 
     private static AutopilotDecision SameName(string addresses, NodeId name) =>
         AutopilotDecision.ForOperator($"{addresses} have the same name, {name}: set another raft.node for each");

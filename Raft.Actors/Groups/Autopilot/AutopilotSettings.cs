@@ -31,6 +31,12 @@ internal sealed record AutopilotSettings
     /// </summary>
     public int AwaitedContacts { get; init; }
 
+    /// <summary>All seed nodes. An operator's order needs them, also if autopilot itself would not wait.</summary>
+    public IReadOnlyList<string> Seeds { get; init; } = [];
+
+    /// <summary>The number of members that discovery requires, which stands in for <see cref="Seeds"/>.</summary>
+    public int Contacts { get; init; }
+
     /// <summary>The fewest voters after a removal.</summary>
     public int MinQuorum { get; init; } = 3;
 
@@ -70,14 +76,18 @@ internal sealed record AutopilotSettings
             throw read.Bad("autopilot.role", "it is not in akka.cluster.roles, so this node would not be in the group");
         var most = TimeSpan.FromDays(30);
         var waits = read.Text(WaitForSeeds) != "auto" && read.Switch(WaitForSeeds);
+        var seeds = SeedsIn(config);
+        var contacts = seeds is [] ? ContactsIn(config) : 0;
         var settings = new AutopilotSettings
         {
             Role = read.Text("autopilot.role"),
             BootstrapExpect = read.Count("autopilot.bootstrap-expect", 1, 99),
             Founder = FounderIn(config) ?? throw read.Bad("autopilot.founder", "akka.cluster.seed-nodes is empty, so "
                 + "set the node here, as host:port, that may bootstrap the group"),
-            AwaitedSeeds = waits ? SeedsIn(config) : [],
-            AwaitedContacts = waits && SeedsIn(config) is [] ? ContactsIn(config) : 0,
+            AwaitedSeeds = waits ? seeds : [],
+            AwaitedContacts = waits ? contacts : 0,
+            Seeds = seeds,
+            Contacts = contacts,
             MinQuorum = read.Count("autopilot.min-quorum", 1, 99),
             MaxVoters = read.Count("autopilot.max-voters", 1, 99),
             Stabilisation = read.Span("autopilot.stabilisation", TimeSpan.Zero, most),

@@ -119,6 +119,9 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>The states of a <see cref="RaftMachine{TState}"/>, for readers.</summary>
     public StateFeed States { get; } = new(time);
 
+    /// <summary>Lists the data of all groups in the node's process. It blocks.</summary>
+    public Func<Protocol.HostData> ListData { get; init; } = () => new([], []);
+
     /// <summary>Called when the node has stopped, or null.</summary>
     public Action? Release { get; init; }
 

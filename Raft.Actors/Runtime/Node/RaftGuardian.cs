@@ -71,7 +71,7 @@ internal sealed class RaftGuardian : UntypedActor
             case NodeServices services: StartNode(_setup with { Services = _services = services }); break;
             case NodeFailed failed: _failure ??= failed; break;
             case Terminated ended when ended.ActorRef.Equals(_node): Report(); break;
-            case StopAnnounced or PrepareStop:
+            case StopAnnounced or PrepareStop or GroupSeen:
             case CampaignNow or StepDownNow or BootstrapGroup or Suspend or Resume or DiscardState:
                 _node.Tell(message);
                 break;

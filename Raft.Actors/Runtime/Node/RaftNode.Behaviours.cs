@@ -93,10 +93,11 @@ internal sealed partial class RaftNode
             case PeerLost lost: _driver.Receive(lost); break;
             case Due: _driver.Wake(); break;
             case CampaignNow or StepDownNow or BootstrapGroup or PrepareStop: _driver.Receive((Signal)message); break;
-            case StopAnnounced or PeerActive or StrangersSeen: _driver.Receive((Signal)message); break;
+            case StopAnnounced or PeerActive or StrangersSeen or GroupSeen: _driver.Receive((Signal)message); break;
             case FetchPart fetch: _answers.Fetch(Sender, fetch); break;
             case ReleaseAnswer release: _answers.Release(Sender, release); break;
             case CallBatch batch: Receive(batch); break;
+            case ListData: _setup.Background(_setup.Link.ListData, Sender); break;
             case IClientRequest plain and not ClientCall: Receive(new ClientCall(0, plain, 0)); break;
             case SendShared: _forwarded.Send(); break;
             case AnswersDue: ExpireAnswers(); break;

@@ -45,6 +45,7 @@ internal sealed class StatusVerb : ClientVerb
 
         if (view.Nodes.Any(node => node.Status is not null))
         {
+            WriteHints(line, view.Nodes.Select(node => node.Status?.Hint));
             if (view.Autopilot is { } autopilot)
                 WriteError(line, $"autopilot: {autopilot}");
             if (IsEmbedded && await ActivateVerb.Summary(cluster, view, cancel) is { } versions)
@@ -72,9 +73,16 @@ internal sealed class StatusVerb : ClientVerb
                 JsonSerializer.Serialize(status, SetJson.Bodies.SetStatusBody));
         else
             SetLines.Print(line, status, [], _ => []);
+        WriteHints(line, status.Items.Select(shard => shard.Hint));
         foreach (var text in SetLines.Problems(status, GivenNodes(line)))
             WriteError(line, text);
         return SetLines.CodeOf(status);
+    }
+
+    private static void WriteHints(ParseResult line, IEnumerable<string?> hints)
+    {
+        foreach (var hint in hints.OfType<string>().Distinct())
+            WriteError(line, $"hint: {hint}");
     }
 
     /// <summary>The nodes that the user has asked may be those that cannot serve, so this adds some that can.</summary>

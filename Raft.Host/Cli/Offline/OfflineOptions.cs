@@ -157,7 +157,7 @@ internal sealed class OfflineOptions
     public static string? NextStep(StoppedNode plan, NewMembers next) => next is { Members.Count: 1, AwaitedVoters: 0 }
         ? null
         : $"start {plan.Name}, and then the others with empty data folders"
-            + (plan.Raft.HasAutopilot || plan.Raft.Consensus.Founders == Founders.All ? ""
+            + (plan.Raft.HasAutopilot || plan.Raft.Consensus.Founders != Founders.Majority ? ""
                 : plan.Store is null ? " and join = true" : " and --join");
 
     /// <summary>Prints what the operator does after a recovery.</summary>

@@ -32,6 +32,7 @@ internal sealed class StoreSite(
     {
         foreach (var route in AdminRoute.OfAnyNode.Append(AdminRoute.Backup))
             Add(route);
+        Add(new("POST", BootstrapApi.Route, (site, context) => BootstrapApi.Serve(site.Node.Group, context)));
         if (monitor is not null)
             Add(AdminRoute.Events);
 
@@ -42,6 +43,8 @@ internal sealed class StoreSite(
     public StatusBody StatusOf(NodeStatus status, bool withCounts)
     {
         var body = StatusBody.Of(status, Node.Autopilot);
+        if (monitor?.Network is not null)
+            body = body with { Hint = null };   // the demo is meant to found itself
         return withCounts && monitor?.Watches.Counts is var (keys, leases, watchers)
             ? body with { Keys = keys, Leases = leases, Watchers = watchers }
             : body;

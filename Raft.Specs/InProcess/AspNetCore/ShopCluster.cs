@@ -50,6 +50,9 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     public bool HasNodes { get; init; } = true;
 
+    /// <summary>The value of <c>raft.founders</c>, or null for that of the file.</summary>
+    public string? Founders { get; init; }
+
     public LogLines Log { get; } = new();
 
     public Action<IServiceCollection> Services { get; init; } = _ => { };
@@ -88,6 +91,8 @@ internal sealed class ShopCluster : IAsyncDisposable
         builder.WebHost.UseKestrelCore().ConfigureKestrel(web => web.Listen(IPAddress.Loopback, _ports[node]));
         builder.Configuration.AddJsonFile(Settings)
             .AddCommandLine([$"--raft:node=n{node}", $"--raft:dataFolder={Data(node)}"]);
+        if (Founders is not null)
+            builder.Configuration["raft:founders"] = Founders;
         var (services, section) = (builder.Services.AddRouting(), builder.Configuration.GetSection("raft"));
         services.AddAuthenticationCore(schemes => schemes.AddScheme<RoleToken>("token", null)).AddWebEncoders()
             .AddSingleton(TimeProvider.System).AddSingleton(Carrier);

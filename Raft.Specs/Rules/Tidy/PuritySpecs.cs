@@ -61,6 +61,8 @@ public sealed class PuritySpecs
 
     [Theory]
     [InlineData("Groups/Autopilot/AutopilotDriver.cs")]
+    [InlineData("Groups/Bootstrap/FoundingCheck.cs")]
+    [InlineData("Groups/Bootstrap/FoundingOrder.cs")]
     [InlineData("Groups/Shards/ShardDoubt.cs")]
     [InlineData("Groups/Shards/ShardRestorePlan.cs")]
     public void The_decisions_of_a_feature_in_a_later_wing_are_pure(string path) =>

@@ -14,6 +14,9 @@ internal enum Founders
 
     /// <summary>Every member that is listed in <c>raft.members</c>.</summary>
     All,
+
+    /// <summary>Nothing is founded without an operator's order. Then the rule is <see cref="All"/>.</summary>
+    None,
 }
 
 /// <summary>
@@ -23,15 +26,22 @@ internal enum Founders
 /// <para>
 /// A member can also object without having a log. It does so if it has a <em>doubt</em>: its folder holds data of this
 /// group under another name, which suggests a renamed node and not a new cluster.
+/// With <see cref="Founders.None"/>, every empty node objects until an operator's order allows a founding.
 /// </para>
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
 internal sealed class Founding(Replica replica)
 {
+    private const string NoOrder = "it is empty, and raft.founders is none. If this cluster has ever had data, check "
+        + "the data folder, or restore a backup. Only if it is new, run raft bootstrap";
+
+    private static readonly TimeSpan LeastPermission = TimeSpan.FromMinutes(1);
+
     private readonly HashSet<NodeId> _empty = [];
     private readonly SortedSet<NodeId> _withHistory = [];
     private readonly SortedSet<NodeId> _objectors = [];
     private TimeSpan? _quietSince;
+    private TimeSpan? _allowedUntil;
     private string? _reported;
 
     /// <summary>
@@ -50,12 +60,27 @@ internal sealed class Founding(Replica replica)
         set;
     }
 
+    /// <summary>Whether autopilot founds the group, so that an empty node lists no members.</summary>
+    public bool HasAutopilot { get; set; }
+
+    /// <summary>Whether autopilot has found the group on another member of Akka.Cluster.</summary>
+    public bool IsGroupSeen { get; set; }
+
+    /// <summary>Whether only the lack of an operator's order makes this node object to a founding.</summary>
+    public bool AwaitsOrder => NeedsOrder && _allowedUntil is null && Doubt is null && (IsOpen || HasAutopilot);
+
+    /// <summary>Whether the node has the order, and no entry yet.</summary>
+    public bool HasOrder => NeedsOrder && _allowedUntil is not null;
+
+    /// <summary>Whether the node may become the only voter of a new group, if autopilot tells it to.</summary>
+    public bool MayBootstrap => Doubt is null && (HasOrder || !NeedsOrder);
+
     /// <summary>
     /// Why this node or a listed member objects to founding a cluster, for the log and the status; or null.
     /// </summary>
-    public string? Objection => Doubt ?? (_objectors.Count > 0 && IsOpen
-        ? $"{string.Join(", ", _objectors)} objects, because it has found other data in its folder. Its log and its "
-            + "status say what to do"
+    public string? Objection => OwnObjection ?? (_objectors.Count > 0 && IsOpen
+        ? $"{string.Join(", ", _objectors)} objects, because it has found other data in its folder, or waits for "
+            + "raft bootstrap. Its log and its status say what to do"
         : null);
 
     /// <summary>
@@ -72,7 +97,12 @@ internal sealed class Founding(Replica replica)
     public long HeardHistory { get; private set; }
 
     /// <summary>Whether the node must not found a cluster now, even at an operator's request.</summary>
-    public bool Forbids => MayHideData || (replica.Settings.Founders == Founders.All && IsOpen && Unheard.Any());
+    public bool Forbids =>
+        MayHideData || (replica.Settings.Founders != Founders.Majority && IsOpen && Unheard.Any());
+
+    private bool NeedsOrder => replica.Settings.Founders == Founders.None && replica.Ledger.IsEmpty;
+
+    private string? OwnObjection => AwaitsOrder ? NoOrder : Doubt;
 
     /// <summary>
     /// How long silent members get to report their data: enough to connect and to complete a round trip.
@@ -85,10 +115,25 @@ internal sealed class Founding(Replica replica)
     /// <summary>Whether the silent members should have more time to object.</summary>
     public bool Waits(TimeSpan now) => IsOpen && Unheard.Any() && now - (_quietSince ?? now) < Patience;
 
+    /// <summary>Takes an operator's order. It lasts long enough for several elections, and is never stored.</summary>
+    public void Allow(TimeSpan now)
+    {
+        _allowedUntil = now + TimeSpan.FromTicks(Math.Max(LeastPermission.Ticks, 5 * Patience.Ticks));
+        _quietSince = null;
+        _objectors.Clear();
+    }
+
+    /// <summary>Ends an order whose time is over. Called at the beginning of each turn.</summary>
+    public void Expire(TimeSpan now)
+    {
+        if (now >= _allowedUntil)
+            _allowedUntil = null;
+    }
+
     /// <summary>Asks all listed members for the end of their logs. Earlier answers may be outdated.</summary>
     public void Ask(Turn turn)
     {
-        if ((Objection ?? Obstacle(turn.Now)) is { } reason && reason != _reported)
+        if (Obstacle(turn.Now) is { } reason && reason != _reported)
             turn.Note(new Decision.FoundingWaits(_reported = reason));
         if (!IsOpen)
             return;
@@ -104,15 +149,17 @@ internal sealed class Founding(Replica replica)
     public void Forget() => _empty.Clear();
 
     /// <summary>
-    /// If this node has a <see cref="Doubt"/>, keeps it out of a founding: it answers vote requests with an objection,
+    /// If this node has a doubt or no order, keeps it out of a founding: it answers vote requests with an objection,
     /// and drops a founder's entries. Messages from a cluster that already exists pass. Returns true if the message is
     /// dealt with, so that the role must not see it.
     /// </summary>
     public bool Objects(Received received, Turn turn)
     {
-        if (Doubt is null || received.Message is AppendEntries { LeaderCommit: > 0 } or InstallSnapshot
+        if (OwnObjection is null || received.Message is AppendEntries { LeaderCommit: > 0 } or InstallSnapshot
             || (HasHistory(received) && received.Message is not RequestVote { AsksLogEnd: true }))
             return false;
+        if (received.Message is VoteReply)
+            _withHistory.Remove(received.From);     // it has lost the data that it once reported
         if (received.Message is RequestVote request)
         {
             var reply = new VoteReply(replica.Ledger.Term, request.Term, false, request.PreVote, received.Incarnation);
@@ -150,12 +197,19 @@ internal sealed class Founding(Replica replica)
     private static bool HasHistory(Received received) =>
         received.History?.Committed > 0 || ClusterConfiguration.RestartsIn(received.Epoch ?? 0) > 0;
 
-    private string? Obstacle(TimeSpan now) =>
-        KnowsHistory
-            ? $"{string.Join(", ", _withHistory)} has the data of one. This node waits for its leader. If no majority "
-                + "has that data any more, continue from it with raft recover"
-        : Forbids && now - _quietSince >= Patience
-            ? $"it waits until {string.Join(", ", Unheard)} confirms that it is empty too. Start all first members, or "
-                + "set raft.founders = majority if you are sure that this cluster is new"
-        : null;
+    private string? Obstacle(TimeSpan now)
+    {
+        if (!AwaitsOrder && Objection is { } objection)
+            return objection;
+        if (KnowsHistory)
+            return $"{string.Join(", ", _withHistory)} has the data of one. This node waits for its leader. If no "
+                + "majority has that data any more, continue from it with raft recover";
+        // The members first get the time to report their data. Autopilot, which lists none, has its own log line.
+        if (!Forbids || _quietSince is not { } since || now - since < Patience)
+            return null;
+        if (AwaitsOrder)
+            return NoOrder;
+        return $"it waits until {string.Join(", ", Unheard)} confirms that it is empty too. Start all first members"
+            + (HasOrder ? "" : ", or set raft.founders = majority if you are sure that this cluster is new");
+    }
 }

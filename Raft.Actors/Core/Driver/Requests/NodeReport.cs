@@ -34,6 +34,7 @@ internal static class NodeReport
             IsCutOff = node.Serving.Has(Hindrances.CutOff),
             Hindrances = node.Serving.Hindrances & ~Hindrances.CutOff,
             Doubt = node.Serving.Doubt,
+            Founding = FoundingReport.Of(node),
             Symptoms = [.. NodeSymptoms.Of(node), .. outside ?? []],
             ListedAddress = node.Settings.ListedMembers.Members.GetValueOrDefault(node.Settings.Node)?.Address,
             Divergence = node.Comparison.Divergence,

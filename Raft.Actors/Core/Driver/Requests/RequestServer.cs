@@ -19,7 +19,8 @@ internal sealed class RequestServer(
 
     /// <summary>Whether a request concerns the node that gets it, and not the group.</summary>
     public static bool IsAboutOneNode(IClientRequest request) =>
-        request is GetStatus or TakeSnapshot or FreeSpace or GetBackup or ReadLog or GetStateHash or ResetState;
+        request is GetStatus or TakeSnapshot or FreeSpace or GetBackup or ReadLog or GetStateHash or ResetState
+            or AllowFounding;
 
     /// <summary>Handles a request, forwards it to the leader, or keeps it until there is a leader.</summary>
     /// <returns>The signal for the role if the request needs a turn, or null.</returns>
@@ -148,6 +149,7 @@ internal sealed class RequestServer(
             case GetBackup: snapshots.TakeFor(caller, wantsImage: true); break;
             case ResetState reset: StateReset.Serve(reset, caller, node, thread); break;
             case GetStatus: caller.Answer(NodeReport.Status(node, effects.Symptoms)); break;
+            case AllowFounding order: return Allow(order, caller);
             case ReadLog read: caller.Answer(NodeReport.Page(node, read)); break;
             case GetStateHash get: caller.Answer(NodeReport.Hash(node, get, restorer.IsBusy)); break;
             default:
@@ -156,6 +158,12 @@ internal sealed class RequestServer(
         }
 
         return null;
+    }
+
+    private FoundingAllowed? Allow(AllowFounding order, ICaller caller)
+    {
+        caller.Answer(NodeReport.Status(node));
+        return order.Disk == node.Ledger.Bootstrap!.Incarnation ? FoundingAllowed.Instance : null;
     }
 
     private Propose? Propose(ClientCommand command, ClientCall call, ICaller caller)

@@ -19,6 +19,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
     public const string AwaitRepair = "Do not remove the node: its journal can have acknowledged writes. If there is "
         + "no leader, start the voters that are down.";
 
+    // This command covers all groups of a process, so it takes no --group.
+    private const string Bootstrap = "bootstrap";
+
     /// <summary>The node whose own address <see cref="Members"/> may lack, and that address; or null.</summary>
     public Member? Own { get; init; }
 
@@ -31,7 +34,7 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         return new GroupProblem(
             symptom, symptom.Advice ?? remedy,
             command is null || symptom.Advice is [.., not ':'] ? null
-            : Group is null ? $"raft {command}"
+            : Group is null || command == Bootstrap ? $"raft {command}"
             : $"raft {command} --group {Group}");
     }
 
@@ -44,7 +47,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.Repairing => (AwaitRepair, null),
         ProblemCode.MemberRemoved => ("Use another node, and stop this one. Or add it again:", Add(node)),
         ProblemCode.DiskLost => ($"Add it again while it runs, through another node{InCode}:", Add(node)),
-        ProblemCode.NotFounded => ("Start all of raft.members.", null),
+        ProblemCode.NotFounded => (
+            "If it has ever had data, check its data folder and its volume, or restore a backup. Only if it is new, "
+            + "start all members, and give the order:", Bootstrap),
         ProblemCode.MemberNotAdded => (
             $"Check its name and address. {NoMajority} Otherwise add it through another node{InCode}:", Add(node)),
         ProblemCode.NoLeader => (

@@ -49,15 +49,18 @@ internal static class ServingSymptoms
                 serving.Has(Hindrances.NoLeader)
                     ? $"First start the other voters. {Remedies.NoMajority} When they have a leader, add it again:"
                     : null),
-            { Doubt: { } doubt, IsReady: false } => (
+            { Doubt: { } doubt, IsReady: false } when !serving.Has(Hindrances.AwaitsOrder) => (
                 ProblemCode.NotFounded, $"{empty} founds no cluster: {doubt}.",
                 "Correct that on the node that has found it, and start that node again."),
             _ when serving.Has(Hindrances.AwaitsHistory) => (
                 ProblemCode.NotFounded, $"{empty} founds no cluster because another member has the data of one.",
                 $"Start the members that have data. {Remedies.NoMajority}"),
+            _ when serving.Has(Hindrances.AwaitsOrder) => (
+                ProblemCode.NotFounded, $"{empty} founds no cluster by itself (raft.founders = none).", null),
             _ when serving.Has(Hindrances.AwaitsFounders) => (
                 ProblemCode.NotFounded,
-                $"{empty} founds a cluster when all of raft.members run and are empty too (raft.founders).", null),
+                $"{empty} founds a cluster when all of raft.members run and are empty too (raft.founders).",
+                "Start all of raft.members."),
             _ when serving.Has(Hindrances.AwaitsAdding) => (
                 ProblemCode.MemberNotAdded, $"{empty} waits until a cluster adds it.", null),
             _ when serving.Has(Hindrances.OtherAddress) => (

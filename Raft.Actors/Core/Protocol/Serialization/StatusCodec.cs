@@ -40,6 +40,7 @@ internal static class StatusCodec
         foreach (var symptom in status.Symptoms)
             SymptomCodec.Write(to, 42, symptom);
         to.Text(43, status.ListedAddress ?? "");
+        FoundingCodec.WriteFacts(to, status.Founding);
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -50,6 +51,7 @@ internal static class StatusCodec
         long commands = 0, commandMicroseconds = 0;
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
+        FoundingFacts? founding = null;
         var hindrances = Hindrances.None;
         bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
         var areLeasesFull = false;
@@ -83,6 +85,7 @@ internal static class StatusCodec
                 case 30: isCutOff = from.Flag(); break;
                 case 40: hindrances = (Hindrances)from.SmallNumber(); break;
                 case 41: doubt = from.Text(); break;
+                case FoundingCodec.StatusField: founding = FoundingCodec.ReadFacts(from.Message()); break;
                 case 42: SymptomCodec.ReadInto(symptoms, from.Message()); break;
                 case 43: listedAddress = from.Text(); break;
                 case 18: areMembersCommitted = from.Flag(); break;
@@ -115,6 +118,7 @@ internal static class StatusCodec
             IsCutOff = isCutOff,
             Hindrances = hindrances,
             Doubt = doubt,
+            Founding = founding,
             Symptoms = symptoms,
             ListedAddress = listedAddress,
             AreMembersCommitted = areMembersCommitted,

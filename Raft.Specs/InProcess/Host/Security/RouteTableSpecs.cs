@@ -60,6 +60,7 @@ public sealed class RouteTableSpecs : IDisposable
         ["POST /v1/members"] = Right.Admin,
         ["PUT /v1/members"] = Right.Admin,
         ["DELETE /v1/members/{node}"] = Right.Admin,
+        ["POST /v1/bootstrap"] = Right.Admin,
         ["POST /v1/reset"] = Right.Admin,
         ["POST /v1/snapshot"] = Right.Admin,
         ["GET /v1/quotas"] = Right.Read,

@@ -69,6 +69,9 @@ internal sealed class Samples(int seed)
             FirstPosition = s.Number(),
         },
         [typeof(ReplicaDeleted)] = s => new ReplicaDeleted(s.Configuration()),
+        [typeof(AllowFounding)] = s => new AllowFounding(s.Number()),
+        [typeof(ListData)] = _ => ListData.Instance,
+        [typeof(HostData)] = s => new HostData([$"/{s.Text()}"], [s.Node().Value, s.Node().Value]),
         [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
         [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number())
         {
@@ -334,6 +337,7 @@ internal sealed class Samples(int seed)
         IsCutOff = Coin(),
         Hindrances = (Hindrances)_random.Next(1 << 14),
         Doubt = _random.Next(8) == 0 ? null : "other data",
+        Founding = _random.Next(8) == 0 ? null : new(OneOf<FoundingStage>(), Number(), "shop", Coin()),
         Symptoms = Coin() ? [] : [new(OneOf<ProblemCode>(), NodeOrNull(), "Bad.") { Detail = "why", Advice = "Go." }],
         ListedAddress = Coin() ? null : "host:1",
         AreMembersCommitted = Coin() || Coin(),

@@ -38,7 +38,7 @@ internal static class Structure
         nameof(NodeStatus.Hindrances), nameof(NodeBootstrapped.FirstPosition), nameof(ClusterConfiguration.Base),
         nameof(ClusterConfiguration.AwaitedVoters), nameof(PositionBase.Jump), nameof(VoteReply.Objects),
         nameof(NodeStatus.Doubt), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
-        nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress),
+        nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress), nameof(NodeStatus.Founding),
     ];
 
     /// <summary>The newer parts of a type.</summary>

@@ -60,7 +60,7 @@ internal static class LifeMutants
             "{ HasOtherDisk: true }", "{ Match: < 0 }"),
         new("a late answer starts a second founding election", nameof(Follower), " && reply.Asked > Ledger.Term", "")
         { Spec = nameof(FirstElectionSpecs) },
-        new("a majority founds although all must", nameof(Founding), "== Founders.All", "== null"),
+        new("a majority founds although all must", nameof(Founding), "!= Founders.Majority", "== null"),
         new("a stale read misses the node's own log", nameof(RequestServer), "!Replica.HasReplayed", "rights < 0"),
         new("a stale read passes the write that ends the replay", nameof(NodeDriver),
             "!_serving.Latest.Has(Hindrances.NotReplayed) && ", ""),
