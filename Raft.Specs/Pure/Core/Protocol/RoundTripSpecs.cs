@@ -10,6 +10,7 @@ public class RoundTripSpecs
     // Types that are only sent as a part of another message.
     private static readonly Type[] Parts =
     [
+        typeof(FoundingFacts),
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
         typeof(Divergence), typeof(HashReport), typeof(LostState), typeof(BundleItem),
         typeof(HistoryClaim), typeof(JoinedHistory), typeof(Symptom),
