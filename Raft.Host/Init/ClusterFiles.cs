@@ -143,8 +143,9 @@ internal sealed class ClusterFiles(
 
     private string Common() =>
         $$"""
-        # The settings that all nodes of {{cluster}} share. Each node's file includes this one. reference.conf in Raft.Actors
-        # and in Raft.Host lists every setting with its default. Set them here, in a node's file, or with --set KEY=VALUE.
+        # The settings that all nodes of {{cluster}} share. Each node's file includes this one. reference.conf in
+        # Raft.Actors and in Raft.Host lists every setting with its default. Set them here, in a node's file, or with
+        # --set KEY=VALUE.
 
         raft {
           # A node ignores messages from other clusters. Never change the id of a cluster that has data.

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Raft.Actors;
 using Raft.AspNetCore;
-using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Configuration;
 

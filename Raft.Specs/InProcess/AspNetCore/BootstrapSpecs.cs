@@ -13,7 +13,7 @@ namespace Raft.Specs.Embedding.Admin;
 
 /// <summary>Applications with <c>raft.founders = none</c>.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
-public sealed class BootstrapSpecs : IAsyncLifetime
+public sealed class BootstrapSpecs : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly int[] Hosts = [0, 1, 2];
 
@@ -29,7 +29,9 @@ public sealed class BootstrapSpecs : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _shop.DisposeAsync();
+    public ValueTask DisposeAsync() => _shop.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
     public async Task A_release_adds_a_set_and_a_journal_in_a_rolling_deployment()
