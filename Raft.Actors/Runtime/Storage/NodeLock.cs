@@ -82,6 +82,25 @@ internal sealed class NodeLock : IDisposable
         }
     }
 
+    /// <summary>Whether another process uses a journal, or a node of this process runs from it.</summary>
+    public static bool IsHeld(string journal, string node)
+    {
+        // A look takes the file's lock for a moment, so two at once would take each other for a running node.
+        lock (Journals)
+        {
+            try
+            {
+                return Journals.TryGetValue(journal, out var held)
+                    ? held.Users.Exists(one => one._node == node)
+                    : FileLock.IsHeld(journal + ".lock");
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return false;                   // nothing shows that a node runs there
+            }
+        }
+    }
+
     /// <summary>
     /// Returns work for another thread that keeps other processes out, even if the holder stops. It fails if the folder
     /// has been replaced, because the lock does not cover the files that it would find.

@@ -19,7 +19,7 @@ internal static class ReplicaCopy
     /// <returns>The full path of the copy.</returns>
     public static string Make(StoredNodes source, string owner, Config plugin, string name)
     {
-        var place = Path.Combine(source.Folder, "set-aside");
+        var place = Path.Combine(source.Folder, NearbyFolders.SetAside);
         var (part, whole) = (Path.Combine(place, owner + DurableFile.Unfinished), Path.Combine(place, name));
         DurableFile.MakeFolder(place);
         DurableFile.DeleteFolder(part);

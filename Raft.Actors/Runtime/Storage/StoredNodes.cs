@@ -68,23 +68,19 @@ internal sealed class StoredNodes
         List(name, findsRecoveries: true).FindAll(one => one.IsShardOf(name));
 
     /// <summary>
-    /// What an empty node has to know: its group's nodes in this folder, and its own data one level off. That happens
-    /// because <c>--data</c> is the parent of a store's folder, and the folder itself for an application.
+    /// What an empty node has to know: its group's nodes in this folder, and its own data one level off, unless a
+    /// running node holds that.
     /// </summary>
     public List<StoredNode> ListAround(string group, NodeId node)
     {
-        var folder = new DirectoryInfo(Folder);
-        var above = folder.Name == node.Value ? folder.Parent?.FullName : null;
-        return
-        [
-            .. List(group),
-            .. OwnIn(Path.Combine(Folder, node.Value), $"the folder {node} inside its data folder"),
-            .. OwnIn(above, "the parent of its data folder"),
-        ];
-
-        IEnumerable<StoredNode> OwnIn(string? path, string place) =>
-            (path is null ? [] : In(path).List(group))
-            .Where(one => one.Id == StoredNode.IdOf(group, node)).Select(one => one with { Misplaced = place });
+        var id = StoredNode.IdOf(group, node);
+        var misplaced =
+            from near in NearbyFolders.Of(Folder, node)
+            let other = At(near.Path)
+            from one in other.List(@group)
+            where one.Id == id && !NodeLock.IsHeld(other._tables[^1].File, id)
+            select one with { Misplaced = near.Description };
+        return [.. List(group), .. misplaced];
     }
 
     /// <summary>
@@ -147,6 +143,9 @@ internal sealed class StoredNodes
             return new StoredNode(id, null);    // a damaged record, or one of a newer version
         }
     }
+
+    private StoredNodes At(string folder) =>
+        new([.. _tables.Select(table => table with { File = Path.Combine(folder, Path.GetFileName(table.File)) })]);
 
     private List<StoredNode> List(string? prefix, bool findsRecoveries)
     {

@@ -112,18 +112,30 @@ public sealed class FolderSpecs : IAsyncLifetime
         Assert.Equal(StoredKind.Unreadable, Assert.Single(DataFolder.Beside(own, "n2", "disk")).Kind);
     }
 
-    [Fact]
-    public async Task A_node_finds_its_data_one_level_above_or_below_its_folder()
+    [Theory]
+    [InlineData("new/raft", "new", "the folder raft inside its data folder has the data of the node n1")]
+    [InlineData("data", "data/raft", "the parent of its data folder has")]
+    [InlineData("new/raft/n1", "new/n1", "the folder raft/n1 beside its own has")]
+    [InlineData("data/n1", "data/raft/n1", "the folder n1 one level above its own has")]
+    [InlineData("data/set-aside", "data", null)]
+    [InlineData("data/set-aside/n1", "data/n1", null)]
+    [InlineData("data.old", "data", null)]
+    [InlineData("data/n1.old", "data/n1", null)]
+    public async Task A_node_finds_its_data_one_level_off_unless_it_is_put_aside_or_in_use(
+        string stored, string used, string? finding)
     {
         await Fill(hasSnapshot: false);
-        var folder = CopyTo("n1");
+        var folder = CopyTo(stored);
 
-        Assert.Contains("the folder n1 inside its data folder has the data of the node n1", DoubtIn(_folder));
-        Assert.Contains("the parent of its data folder", DoubtIn(Path.Combine(folder, "n1")));
-        Assert.Null(DoubtIn(Path.Combine(folder, "fresh")));
+        // The shards of a set all look at once.
+        var doubts = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(Doubt)));
+        using var running = FileLock.Take(Path.Combine(folder, "journal.db.lock"));
 
-        static string? DoubtIn(string path) =>
-            FolderDoubt.Of("disk", new("n1"), StoredNodes.In(path).ListAround("disk", new("n1")));
+        Assert.All(doubts, doubt => Assert.Equal(finding, doubt?[..(finding?.Length ?? 0)]));
+        Assert.Null(Doubt());
+
+        string? Doubt() => FolderDoubt.Of(
+            "disk", new("n1"), StoredNodes.In(Path.Combine(_folder, used)).ListAround("disk", new("n1")));
     }
 
     [UnixFact]
