@@ -128,7 +128,7 @@ public sealed record RaftSettings : NodeSettings
             MaxCommandBytes = (int)read.Size("max-command-size", 1, 16 << 20),
             MaxBatchEntries = read.Count("batch.max-entries", 1, 100_000),
             MaxBatchBytes = (int)read.Size("batch.max-size", 1, 64 << 20),
-            FixedUncommittedBatches = read.Text("batch.max-uncommitted") == "auto"
+            FixedUncommittedBatches = read.IsAuto("batch.max-uncommitted")
                 ? null
                 : read.Count("batch.max-uncommitted", 1, 1024),
             MaxPendingProposals = read.Count("pending.max-commands", 1, 1_000_000),

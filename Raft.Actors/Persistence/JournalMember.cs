@@ -96,7 +96,7 @@ internal sealed class JournalMember
             return null;
         var name = new NodeName(_options.DataFolder, _group);
         _options.Node = named = name.Choose(named) ?? (Members.Count == 0 ? FirstName() : "");
-        if (Raft.Text(AutopilotSettings.WaitForSeeds) == "auto")
+        if (Raft.IsAuto(AutopilotSettings.WaitForSeeds))
             Set(_options, AutopilotSettings.WaitForSeeds, "on");
         if (IsAlone && IsInCluster)
             BeginWithTheFounder(_options, All);

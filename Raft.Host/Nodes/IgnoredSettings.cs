@@ -24,6 +24,6 @@ internal static class IgnoredSettings
         foreach (var key in otherTransport.Where(IsSet))
             yield return $"{key} has no effect, because raft.host.peers.tls needs the node's own transport. Remove it.";
 
-        bool IsSet(string key) => user.GetString(key, "off") is not ("off" or "false" or "no");
+        bool IsSet(string key) => user.GetString(key, "off")?.ToLowerInvariant() is not ("off" or "false" or "no");
     }
 }

@@ -75,7 +75,7 @@ internal sealed record AutopilotSettings
         if (!config.GetStringList("akka.cluster.roles").Contains(read.Text("autopilot.role")))
             throw read.Bad("autopilot.role", "it is not in akka.cluster.roles, so this node would not be in the group");
         var most = TimeSpan.FromDays(30);
-        var waits = read.Text(WaitForSeeds) != "auto" && read.Switch(WaitForSeeds);
+        var waits = !read.IsAuto(WaitForSeeds) && read.Switch(WaitForSeeds);
         var seeds = SeedsIn(config);
         var contacts = seeds is [] ? ContactsIn(config) : 0;
         var settings = new AutopilotSettings

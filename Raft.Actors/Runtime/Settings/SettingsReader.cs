@@ -54,9 +54,13 @@ internal sealed class SettingsReader(Config config, string prefix = "")
         key, text => double.Parse(text, CultureInfo.InvariantCulture), value => value >= least && value <= most,
         $"must be a number from {Show(least)} to {Show(most)}");
 
+    /// <summary>Whether a setting is <c>auto</c> or missing. Like all words, it can be in any letter case.</summary>
+    public bool IsAuto(string key) =>
+        string.Equals(config.GetString(key, "auto"), "auto", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>A size in bytes within bounds, or null for <c>auto</c>.</summary>
     public long? SizeOrAuto(string key, long least, long most) =>
-        config.GetString(key, "auto") == "auto" ? null : Size(key, least, most);
+        IsAuto(key) ? null : Size(key, least, most);
 
     /// <summary>A size in bytes within bounds.</summary>
     public long Size(string key, long least, long most) => Read(
@@ -66,16 +70,22 @@ internal sealed class SettingsReader(Config config, string prefix = "")
 
     /// <summary>On or off.</summary>
     public bool Switch(string key) => Read(
-        key, text => text is "yes" || (text is not "no" && config.GetBoolean(key)), _ => true,
-        "must be on or off");
+        key,
+        text => text.ToLowerInvariant() switch
+        {
+            "on" or "yes" or "true" => true,
+            "off" or "no" or "false" => false,
+            _ => throw new FormatException(),
+        },
+        _ => true, "must be on or off");
 
-    /// <summary>One of the values of an enumeration, in small letters.</summary>
+    /// <summary>One of the values of an enumeration, in any letter case.</summary>
     public T OneOf<T>(string key)
         where T : struct, Enum
     {
         var names = Enum.GetNames<T>().Select(name => name.ToLowerInvariant()).ToList();
         return Read(
-            key, text => names.Contains(text) ? Enum.Parse<T>(text, ignoreCase: true) : throw new FormatException(),
+            key, text => Enum.Parse<T>(names.Single(text.ToLowerInvariant().Equals), ignoreCase: true),
             _ => true, $"must be one of {string.Join(", ", names)}");
     }
 

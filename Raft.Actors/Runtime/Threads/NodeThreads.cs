@@ -17,7 +17,8 @@ internal static class NodeThreads
     public static string DispatcherOf(ActorSystem system)
     {
         var config = system.Settings.Config;
-        if (config.Section("raft")?.GetString("use-dispatcher", null) is not (null or "auto") and var chosen)
+        if (config.Section("raft")?.GetString("use-dispatcher", null) is { } chosen
+            && !chosen.Equals("auto", StringComparison.OrdinalIgnoreCase))
             return chosen;
         var shared = config.Section(Dispatchers.DefaultDispatcherId)!;
         return system.Scheduler is HashedWheelTimerScheduler && shared.GetString("type") == "Dispatcher"

@@ -32,7 +32,7 @@ internal sealed record ControllerSettings(
             read.Switch("raft.host.controller.enabled"),
             read.Address("raft.host.controller.host"),
             read.Count("raft.host.controller.port", 1, 65535),
-            config.GetString(keyCase) switch
+            config.GetString(keyCase)?.ToLowerInvariant() switch
             {
                 "lower" => EntryKeyCase.Lower,
                 "capitalised" or "capitalized" => EntryKeyCase.Capitalised,
