@@ -279,7 +279,7 @@ internal sealed class InitVerb : Verb
         if (changed.Count == 0)
             return;
         output.WriteLine("The first nodes now have raft.join = on, so that they never start a second cluster.");
-        output.WriteLine("If the cluster has never run, start them once with --set raft.join=off.");
+        output.WriteLine("If the cluster has never run, give their very first start --set raft.join=off.");
         var copies = changed.Where(file => file.Contains('/', StringComparison.Ordinal)).ToList();
         if (copies.Count > 0)
             output.WriteLine("Copy each of these files to its machine. The node needs no restart:");

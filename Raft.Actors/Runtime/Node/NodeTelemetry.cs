@@ -42,8 +42,9 @@ internal sealed class NodeTelemetry : TurnObserver
         _driver = driver;
         if (driver.Ledger.Configuration.Members.Count == 0 && !_setup.Settings.HasAutopilot)
             _log.Warning(
-                "{0} has no members and waits until a cluster adds it. To start a "
-                + "new cluster, set raft.members to its nodes and raft.join = off", _setup.Settings.Node);
+                "{0} has no members and waits until a cluster adds it. If the cluster has never run, set raft.members "
+                + "to its nodes and raft.join = off, and use new data folders: a folder keeps its first members",
+                _setup.Settings.Node);
         _outlet.Started(driver);
     }
 
