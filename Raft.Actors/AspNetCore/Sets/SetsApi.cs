@@ -75,10 +75,14 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
     {
         if (await Range(context) is not var (shards, timeout))
             return;
+        var id = new NodeId(node);
+        var spreads = wanted is null or { Priority: null, Replaces: null }
+            && ShardPlace.All(set.Name, set.Shards).All(shard =>
+                groups.Find(shard.Group)?.Link.Members is not { } now || LeaderTurns.Explain(now, shard.Index, id));
         // Each shard may overrun its limit by a try, and the answer must still reach the client.
         var all = await SetChanges.InSteps(
             shards, some => Task.WhenAll(some.Select(async one => groups.Find(one.Group) is { } shard
-                ? await new ShardChange(new NodeId(node), wanted).Run(shard, timeout * 0.9, context.RequestAborted)
+                ? await new ShardChange(id, wanted, spreads).Run(shard, timeout * 0.9, context.RequestAborted)
                 : new ShardChangeBody(one.Group, ShardChangeBody.Failed, "This process does not have the shard."))),
             mayGiveUp: some => some.Any(one => groups.Find(one.Group) is not null));
         var outcome = SetSummary.Of(set.Name, node, wanted, all);

@@ -10,7 +10,8 @@ namespace Raft.AspNetCore;
 /// </summary>
 /// <param name="node">The member to add or to remove.</param>
 /// <param name="wanted">How to add it; null to remove it.</param>
-internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
+/// <param name="spreadsLeaders">Whether the priorities then follow the <see cref="LeaderTurns"/>.</param>
+internal sealed class ShardChange(NodeId node, SetMemberBody? wanted, bool spreadsLeaders = false)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
@@ -59,6 +60,8 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
                     || (answer is CommandAnswer.Committed && _removalFollows))
                 && shard.Time.GetElapsedTime(begun) + (2 * Pause) < timeout)
                 continue;
+            if (spreadsLeaders && answer is CommandAnswer.Committed)
+                await Spread(shard, () => timeout - shard.Time.GetElapsedTime(begun) - (2 * Pause), cancel);
             return answer switch
             {
                 CommandAnswer.Committed when _removalFollows => new(
@@ -69,5 +72,19 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted)
                 _ => new(shard.Name, ShardChangeBody.Failed, Problems.BodyOf(answer).Detail),
             };
         }
+    }
+
+    /// <summary>The change has succeeded, so a priority that cannot be set now only costs balance.</summary>
+    private async Task Spread(RaftGroup shard, Func<TimeSpan> left, CancellationToken cancel)
+    {
+        if (shard.Settings.HasAutopilot || shard.Link.Shard is not { Index: var index })
+            return;
+        // One member loses the higher priority, and another one gets it.
+        for (var step = 0; step < 2 && left() is var timeout && timeout > TimeSpan.Zero; step++)
+            await shard.Client.AnyMember.Members.Change(
+                now => now.Target is null && LeaderTurns.Explain(now, index, node)
+                    ? LeaderTurns.Next(now, index)
+                    : null,
+                timeout, cancel: cancel);
     }
 }

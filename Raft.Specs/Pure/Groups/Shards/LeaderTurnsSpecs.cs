@@ -1,0 +1,40 @@
+using Raft.Actors;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Pure.Operations;
+
+public sealed class LeaderTurnsSpecs
+{
+    [Theory]
+    [InlineData("a", "ab", 'b')]
+    [InlineData("abd", "abcd", 'c')]
+    [InlineData("abcde", "abde", 'c')]
+    public void After_a_change_each_shard_prefers_the_leader_that_a_founding_would(string from, string to, char host)
+    {
+        for (var shard = 0; shard < 20; shard++)
+        {
+            var before = Of(from).PreferLeader(shard).Members;
+            var now = ClusterConfiguration.Of(
+                Of(to).Members.Select(one => before.GetValueOrDefault(one.Key, one.Value)));
+
+            for (var step = 0; step < 2 && LeaderTurns.Next(now, shard) is { } order; step++)
+            {
+                Assert.True(LeaderTurns.Explain(now, shard, new NodeId($"{host}")));
+                now = ClusterConfiguration.Of(order.Members);
+            }
+
+            Assert.Equal(Of(to).PreferLeader(shard), now);
+        }
+    }
+
+    [Theory]
+    [InlineData(1, 2, 1)]
+    [InlineData(5, 1, 1)]
+    [InlineData(2, 1, 0)]
+    public void Other_priorities_are_those_of_a_user(params int[] priorities) => Assert.False(LeaderTurns.Explain(
+        ClusterConfiguration.Of(Of("abc").Members.Values.Select((one, i) => one with { Priority = priorities[i] })),
+        shard: 0, new NodeId("d")));
+
+    private static ClusterConfiguration Of(string names) =>
+        ClusterConfiguration.Of(names.Select(name => new Member(new NodeId($"{name}"), $"{name}:1")));
+}
