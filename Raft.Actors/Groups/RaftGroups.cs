@@ -42,6 +42,7 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly NodeLauncher _launcher;
     private readonly ShardCounts _counts;
+    private readonly SetDoubts _doubts;
     private readonly Lazy<ShardKeeper> _keeper;
     private readonly DestroyedGroups _destroyed = new();
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
@@ -53,6 +54,7 @@ public sealed class RaftGroupsExtension : IExtension
     {
         (_system, _launcher, _counts) = (system, new(system), new(system));
         _keeper = new(() => new(system, Latest));
+        _doubts = new SetDoubts(system, _groups.ContainsKey);
         SystemDefaults.AddTo(system);
         Remoting.ConnectionCheck.Start(system);
         LostMessages.Watch(system);
@@ -250,9 +252,9 @@ public sealed class RaftGroupsExtension : IExtension
             Shard = recipe.Shard ?? Latest(name)?.Link.Shard,
             TransferLimit = recipe.TransferLimit ?? (autopilot is null ? TimeSpan.Zero : StopLimit),
         };
-        var setup = _launcher.SetupOf(recipe, autopilot);
+        var setup = _doubts.AddTo(_launcher.SetupOf(recipe, autopilot));
         if (recipe.Shard is { } shard)
-            setup = setup with { Permit = PermitOf(shard, settings), SetDoubt = _counts.Doubt(shard, settings) };
+            setup = setup with { Permit = PermitOf(shard, settings) };
         lock (_starts)
         {
             CheckIsFree(name);

@@ -8,6 +8,7 @@ internal sealed partial class NodeDriver
 {
     private StartingPoint _start = new(null, null);
     private string? _doubt;
+    private Func<string?>? _hostDoubt;
 
     /// <summary>Recovery: applies the snapshot that replaces the events up to <paramref name="position"/>.</summary>
     public void Recover(LedgerSnapshot snapshot, long position)
@@ -33,8 +34,11 @@ internal sealed partial class NodeDriver
     /// <param name="incarnation">A random number, for a new disk.</param>
     /// <param name="repairs">The repairs that this node has begun since its process started, or null.</param>
     /// <param name="findDoubt">Looks for other data in the folder: see <see cref="FolderDoubt"/>. It may block.</param>
-    public void Start(long incarnation, Repairs? repairs = null, Func<string?>? findDoubt = null)
+    /// <param name="hostDoubt">See <see cref="Founding.HostDoubt"/>.</param>
+    public void Start(
+        long incarnation, Repairs? repairs = null, Func<string?>? findDoubt = null, Func<string?>? hostDoubt = null)
     {
+        _hostDoubt = Settings.IgnoresOtherData ? null : hostDoubt;
         _doubt = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findDoubt?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
         if (Ledger.Bootstrap is not { } bootstrap)
@@ -111,6 +115,7 @@ internal sealed partial class NodeDriver
         };
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
+        replica.Founding.HostDoubt = _hostDoubt;
         replica.Founding.Doubt = _doubt;
         replica.Founding.HasAutopilot = Settings.HasAutopilot;
         _scrubber.Rest();

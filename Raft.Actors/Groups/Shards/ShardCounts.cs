@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
@@ -10,30 +9,16 @@ using Raft.Actors.Timing;
 namespace Raft.Actors;
 
 /// <summary>
-/// Checks a disk once for all shards of a set. It stores their number before the first of them writes anything, refuses
-/// another number, and finds the shards that a restore has missed.
+/// Checks a disk once for all shards of a set. It stores their number before the first of them writes anything, and
+/// refuses another number.
 /// </summary>
 internal sealed class ShardCounts(ActorSystem system)
 {
     private readonly Dictionary<(string Journal, string Owner), (int Count, Task Done)> _checks = [];
-    private readonly ConcurrentDictionary<(string Journal, string Owner, int Count), Lazy<string?>> _doubts = [];
 
     /// <summary>The refusal of a wrong number.</summary>
     public static RaftConfigException Refusal(ShardPlace shard, int right, bool isGuess = false) =>
         new("count", $"{shard.Count}", shard.Mismatch(right, isGuess));
-
-    /// <summary>
-    /// Returns the <see cref="NodeSetup.SetDoubt"/> of a shard. The first empty shard lists the folder for all of them.
-    /// </summary>
-    public Func<string?> Doubt(ShardPlace shard, NodeSettings settings)
-    {
-        var doubt = _doubts.GetOrAdd(
-            (settings.JournalPluginId, RaftNode.NameOnDisk(shard.Name, settings.Node), shard.Count),
-            _ => new(() => ShardDoubt.Of(
-                shard.Name, shard.Count, settings.Node,
-                StoredNodes.Of(system.Settings.Config, settings)?.ListShards(shard.Name) ?? [])));
-        return () => doubt.Value;
-    }
 
     /// <summary>
     /// Returns the <see cref="NodeSetup.Permit"/> of a shard. The first call for a name waits for the disk, except in

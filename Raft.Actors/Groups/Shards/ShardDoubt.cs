@@ -22,6 +22,18 @@ internal static class ShardDoubt
                 + "raft.ignore-other-data = on"
             : null;
 
+    /// <summary>The doubt of an empty shard on a host that an operator has added to its set.</summary>
+    public static string OfAddedHost(string name) =>
+        $"this host was added to the set {name}, so the set is not new, and other hosts may have this shard. List them "
+        + "in raft.members, or restore the shard (raft restore). If you do want new, empty shards, set "
+        + "raft.ignore-other-data = on";
+
+    /// <summary>The doubt of empty shards beside the data of one group with their name, or the reverse.</summary>
+    public static string OfOtherShape(string name, bool wasSet) =>
+        $"its data folder has the data of the {(wasSet ? "shards of" : "single group")} {name}, which this program "
+        + $"does not run. {(wasSet ? "A group does" : "Shards do")} not take over that data: go back to the earlier "
+        + "release, or run both and copy the keys. If you do want to begin empty, set raft.ignore-other-data = on";
+
     /// <summary>The shards of which a folder has no data under a node's name.</summary>
     /// <inheritdoc cref="Of"/>
     public static List<string> Missing(string name, int count, NodeId node, IReadOnlyList<StoredNode> found)

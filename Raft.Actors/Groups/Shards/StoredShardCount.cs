@@ -13,7 +13,10 @@ namespace Raft.Actors.Storage;
 /// <param name="name">The name of the set.</param>
 internal sealed class StoredShardCount(ActorSystem system, NodeSettings settings, string name)
 {
-    private readonly PluginRecords _records = new(system, settings, $"{StoredNode.IdOf(name, settings.Node)}/shards");
+    private readonly PluginRecords _records = new(system, settings, IdOf(name, settings.Node));
+
+    /// <summary>The persistence id of the number.</summary>
+    public static string IdOf(string name, NodeId node) => $"{StoredNode.IdOf(name, node)}/shards";
 
     /// <summary>Returns the number, or null if none is stored.</summary>
     public async Task<int?> Read() => ((await _records.Last().ConfigureAwait(false)).Event as ShardsCounted)?.Count;

@@ -61,6 +61,8 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
     {
         if (turn.ChangesRole)
             enter(turn.Role);
+        if (setup.WasAdded is { } added && turn.Role.Replica.Founding.IsBeingAdded)
+            added();
         Publish();
         _machine?.Update();
     }

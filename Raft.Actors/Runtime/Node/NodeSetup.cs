@@ -55,6 +55,12 @@ internal sealed record NodeSetup
     /// <summary>For an empty shard: returns its <see cref="ShardDoubt"/>, or null. It may block.</summary>
     public Func<string?> SetDoubt { get; init; } = () => null;
 
+    /// <inheritdoc cref="Consensus.Founding.HostDoubt"/>
+    public Func<string?>? HostDoubt { get; init; }
+
+    /// <summary>For a shard: called after each turn while <see cref="Consensus.Founding.IsBeingAdded"/>.</summary>
+    public Action? WasAdded { get; init; }
+
     /// <summary>The repairs of the node. They outlive its actor.</summary>
     public Repairs Repairs { get; } = new();
 

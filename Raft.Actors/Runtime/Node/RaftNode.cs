@@ -187,7 +187,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             _setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs,
             () => FolderDoubt.Of(
                 _setup.Group, Me, [.. stored?.ListAround(_setup.Group, Me) ?? [], .. _setup.DataBeside()])
-                ?? _setup.SetDoubt());
+                ?? _setup.SetDoubt(),
+            _setup.HostDoubt);
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)

@@ -127,6 +127,12 @@ internal sealed class StoredNodes
     /// <summary>Records that the restored snapshot is durable.</summary>
     public void EndRestore(string id) => DurableFile.Delete(MarkerOf(id));
 
+    /// <summary>Records that an operator has added the folder's node to a set that existed before.</summary>
+    public void MarkJoined(string setId) => DurableFile.Write(JoinMarkerOf(setId), []);
+
+    /// <summary>Whether <see cref="MarkJoined"/> has been called in this folder.</summary>
+    public bool HasJoined(string setId) => File.Exists(JoinMarkerOf(setId));
+
     private static StoredNode? Read(string id, List<RecordTable.Reader> readers, bool findsRecoveries)
     {
         try
@@ -171,6 +177,8 @@ internal sealed class StoredNodes
         from file in Directory.Exists(Folder) ? Directory.GetFiles(Folder, $"{StoredNode.Prefix}*{MarkerEnding}") : []
         select new StoredNode(
             Path.GetFileNameWithoutExtension(file), File.ReadAllText(file), StoredKind.UnfinishedRestore);
+
+    private string JoinMarkerOf(string setId) => Path.Combine(Folder, setId + ".joined");
 
     private string MarkerOf(string id) => Path.Combine(Folder, id + MarkerEnding);
 }

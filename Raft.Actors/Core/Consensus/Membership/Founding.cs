@@ -51,12 +51,31 @@ internal sealed class Founding(Replica replica)
         && replica.Ledger is { IsEmpty: true } ledger && ledger.Configuration.IsVoter(replica.Self);
 
     /// <summary>
+    /// Returns a <see cref="Doubt"/> that comes and goes with the other groups of the process, or null. Only its first
+    /// call may block.
+    /// </summary>
+    public Func<string?>? HostDoubt { get; set; }
+
+    /// <summary>
+    /// Whether the node's settings made it a founder, and a leader treats it as a newcomer: as another disk of a
+    /// member, or as a learner. A founder that merely starts late is a voter from the beginning.
+    /// </summary>
+    public bool IsBeingAdded => (replica.History.IsOnOtherDisk || JoinsAsLearner)
+        && replica.Ledger.Bootstrap!.Configuration.IsVoter(replica.Self);
+
+    private bool JoinsAsLearner => replica.Ledger is { History.Awaited: > 0, Configuration: var members }
+        && members.IsMember(replica.Self) && !members.IsVoter(replica.Self);
+
+    private bool CouldFoundByItself => replica.Settings.Founders is Founders.Majority or Founders.All
+        && !KnowsHistory && !replica.History.IsOnOtherDisk;
+
+    /// <summary>
     /// What this empty node has found in its folder and what the operator should do, or null. The doubt ends when the
     /// node joins a history.
     /// </summary>
     public string? Doubt
     {
-        get => replica.Ledger.IsEmpty ? field : null;
+        get => replica.Ledger.IsEmpty ? field ?? (CouldFoundByItself ? HostDoubt?.Invoke() : null) : null;
         set;
     }
 
