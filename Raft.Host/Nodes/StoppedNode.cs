@@ -51,6 +51,9 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
     public List<StoredNode> StoredShards(string set) =>
         (Embedded is null ? null : StoredNodes.Of(Embedded, Raft))?.ListShards(set) ?? [];
 
+    /// <summary>Whether its group's name means a set in its folder. A group with exactly that name wins.</summary>
+    public bool NamesSet() => !HasData() && StoredShards(Group).Exists(one => one.Group is not null);
+
     /// <summary>The other groups and sets with data in an application's folder. This changes nothing.</summary>
     public List<string> OtherGroups() =>
     [

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
@@ -36,36 +38,67 @@ internal sealed class MoveVerb : Verb
     {
         var plan = _offline.Plan(line);
         await using var offline = OfflineSystem.Open(plan);
-        // The file may also have members that were removed since.
-        var known = (await offline.Read(_ => { })).Ledger.Configuration;
-        var members = line.GetValue(_members) is { } named
-            ? OfflineOptions.Members(named)
-            : [.. plan.Raft.ListedMembers.Members.Values.Where(member => known.IsMember(member.Node))];
+        var named = line.GetValue(_members) is { } text ? OfflineOptions.Members(text) : null;
+        var replicas = await ReplicasOf(offline);
+        var known = replicas.SelectMany(one => one.Members.Members.Keys).Distinct().ToList();
+        if (known.Count > 0 && named?.FirstOrDefault(member => !known.Contains(member.Node)) is { } unknown)
+            throw new UsageException($"{unknown.Node} is not a member. The members are {string.Join(", ", known)}");
+        IReadOnlyList<Member> wanted = named ?? [.. plan.Raft.ListedMembers.Members.Values];
+        var moved = await Move(replicas, wanted);
+        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
+            ? new JsonObject
+            {
+                ["node"] = plan.Name,
+                ["members"] = new JsonObject(moved.Select(member =>
+                    KeyValuePair.Create<string, JsonNode?>(member.Node.Value, member.Address))),
+            }.ToJsonString()
+            : $"{plan.Name} finds the members at "
+                + string.Join(", ", moved.Select(member => $"{member.Node}={member.Address}")));
+        if (named is null && known.Except(wanted.Select(one => one.Node)).ToList() is [_, ..] unlisted)
+            WriteError(
+                line,
+                $"the addresses of {string.Join(", ", unlisted)} have not changed, because raft.members does not "
+                + "list them. If they have moved too, repeat the command with --members");
+        if (moved.Count > 1)
+            WriteError(line, "do the same on every other node before you start one");
+        return ExitCode.Done;
+    }
+
+    /// <summary>The node of a group, or those of all shards with data if the name is that of a set.</summary>
+    private static async Task<List<StoredMembers>> ReplicasOf(OfflineSystem offline)
+    {
+        if (!offline.Plan.NamesSet())
+            return [new(offline.Node, (await offline.Read(_ => { })).Ledger.Configuration)];
+        List<StoredMembers> replicas = [];
+        foreach (var shard in offline.Plan.StoredShards(offline.Plan.Group).Select(one => one.Group).Distinct())
+        {
+            if (shard is not null && offline.NodeOf(shard) is var node)
+                replicas.Add(new(node, (await node.Read(_ => { })).Ledger.Configuration));
+        }
+
+        return replicas;
+    }
+
+    /// <summary>Returns all members afterwards. The list may have nodes that a replica does not know.</summary>
+    private static async Task<List<Member>> Move(List<StoredMembers> replicas, IReadOnlyList<Member> wanted)
+    {
+        List<Member> moved = [];
         try
         {
-            var moved = (await offline.Node.Move(members, OfflineOptions.Note("move", null))).Ledger.Configuration;
-            line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-                ? new JsonObject
-                {
-                    ["node"] = plan.Name,
-                    ["members"] = new JsonObject(moved.Members.Values.Select(member =>
-                        KeyValuePair.Create<string, JsonNode?>(member.Node.Value, member.Address))),
-                }.ToJsonString()
-                : $"{plan.Name} finds the members at "
-                    + string.Join(", ", moved.Members.Values.Select(member => $"{member.Node}={member.Address}")));
-            if (line.GetValue(_members) is null
-                && known.Members.Keys.Except(members.Select(one => one.Node)).ToList() is [_, ..] unlisted)
-                WriteError(
-                    line,
-                    $"the addresses of {string.Join(", ", unlisted)} have not changed, because raft.members does not "
-                    + "list them. If they have moved too, repeat the command with --members");
-            if (moved.Members.Count > 1)
-                WriteError(line, "do the same on every other node before you start one");
-            return ExitCode.Done;
+            foreach (var (node, known) in replicas)
+            {
+                var report = await node.Move(
+                    [.. wanted.Where(member => known.IsMember(member.Node))], OfflineOptions.Note("move", null));
+                moved.AddRange(report.Ledger.Configuration.Members.Values);
+            }
         }
         catch (InvalidDataException refused)
         {
             throw new UsageException(refused.Message);
         }
+
+        return [.. moved.DistinctBy(member => member.Node)];
     }
+
+    private sealed record StoredMembers(OfflineNode Node, ClusterConfiguration Members);
 }

@@ -78,8 +78,7 @@ internal sealed class RecoverVerb : Verb
     {
         var alone = line.GetValue(_alone);
         var named = OfflineOptions.Named(line.GetValue(_members), alone, plan);
-        // The exact name of a group wins over that of a set.
-        if (!plan.HasData() && plan.StoredShards(plan.Group).Exists(one => one.Group is not null))
+        if (plan.NamesSet())
             return await RecoverSet(line, plan, named);
         if (line.GetValue(_shards) is not null)
             throw new UsageException($"--shards is for a set, and {plan.Folder} has none with the name {plan.Group}");
