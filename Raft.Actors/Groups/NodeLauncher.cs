@@ -90,7 +90,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         // The name of a stopped node becomes free a moment after the node has stopped.
         SpinWait.SpinUntil(
             () => system.Provider.Guardian.GetSingleChild(name).IsNobody(), RaftGroupsExtension.StopLimit);
-        var plan = MemoryPlans.Of(system).For(settings.MemoryBytes);
+        var plan = MemoryPlans.Of(system).For(settings.Memory);
         setup = setup with { Settings = setup.Settings with { Plan = plan } };
         var time = SystemTime.Of(system);
         var certificates = Remoting.PeerSecurity.Of(system).Watch(settings.Node);

@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Actors.Memory;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
@@ -21,8 +22,8 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>Whether the node leaves all effects pending while it leads.</summary>
     internal bool HoldsEffects { get; init; }
 
-    /// <summary>The memory that all groups of the process share, in bytes.</summary>
-    internal long MemoryBytes { get; init; } = MemoryPlans.HeapBytes;
+    /// <summary>The memory that all groups of the process share.</summary>
+    internal MemoryAmount Memory { get; init; } = new(MemoryPlans.HeapBytes);
 
     /// <summary>Settings in an old form, a sentence each. The node logs them when it starts.</summary>
     internal IReadOnlyList<string> Warnings { get; init; } = [];
@@ -68,7 +69,7 @@ public sealed record RaftSettings : NodeSettings
             ScrubInterval = read.Span("scrub-interval", TimeSpan.Zero, TimeSpan.FromDays(30)),
             MaxStateBytes = read.Size("max-state-size", 1, 64L << 40),
             FixedStateMemoryBytes = read.SizeOrAuto("state-memory", 1, 64L << 40),
-            MemoryBytes = MemoryPlans.AmountOf(read),
+            Memory = MemoryPlans.AmountOf(read),
             CompareInterval = read.Span("compare-interval", TimeSpan.Zero, TimeSpan.FromSeconds(3)),
             OnDivergence = read.OneOf<DivergenceAction>("on-divergence"),
             SnapshotEveryEntries = read.Count("snapshot.every-entries", 1, int.MaxValue),

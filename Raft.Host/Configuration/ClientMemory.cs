@@ -36,7 +36,7 @@ internal readonly record struct ClientMemory(long Bytes)
     /// <summary>The share by <c>raft.memory</c>.</summary>
     /// <exception cref="RaftConfigException">That setting cannot be used.</exception>
     public static ClientMemory Of(Config config) =>
-        new(MemoryShare.Clients.Of(MemoryPlans.AmountOf(new SettingsReader(config.GetConfig("raft"), "raft"))));
+        new(MemoryPlans.AmountOf(new SettingsReader(config.GetConfig("raft"), "raft")).LimitOf(MemoryShare.Clients));
 
     /// <summary>The defaults that replace larger ones of reference.conf.</summary>
     public Config Defaults(Config reference) => ConfigurationFactory.ParseString(string.Join('\n',

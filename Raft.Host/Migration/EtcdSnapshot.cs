@@ -72,7 +72,7 @@ internal sealed class EtcdSnapshot : IDisposable
 
     /// <summary>What a node with these settings will refuse after the restore, or null.</summary>
     public string? WarningFor(RaftSettings settings) =>
-        MemoryShare.Leases.Of(settings.MemoryBytes) / LeaseTable.BytesOfLease is var most && Keys.Leases.Count > most
+        settings.Memory.LimitOf(MemoryShare.Leases) / LeaseTable.BytesOfLease is var most && Keys.Leases.Count > most
             ? $"the snapshot has {Keys.Leases.Count} leases, and raft.memory has room for {most}: give the nodes more "
                 + "memory, or they refuse new leases and may not start"
             : null;

@@ -26,6 +26,7 @@ internal static class Program
         [ContainerNode.Verb, var file] => await ContainerNode.Run(file),
         [GroupsMember.Verb, .. var rest] => GroupsMember.Run(rest),
         [JournalProcess.Verb, var file] => await JournalProcess.Run(file),
+        [MachineMemoryNode.Verb, var file, var release] => await MachineMemoryNode.Run(file, release),
         [NotesProgram.Verb, var file, var group] => await NotesProgram.Run(file, group),
         [PowerRun.Verb, .. var rest] => await PowerRun.Work(rest),
         [SplitMember.Verb, .. var rest] => SplitMember.Run(rest),

@@ -78,11 +78,15 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
 
     public bool HasTooMuchHistory => Account[MemoryShare.History] > Account.Allowance(MemoryShare.History);
 
+    /// <summary>Whether the state's share is exceeded if the tolerated timers and effects count too.</summary>
+    public bool HasTooLargeAgenda =>
+        Account.Tolerated > 0 && Account.Plan.Held(MemoryShare.State) > Account.Plan.LimitOf(MemoryShare.State);
+
     private long Lasting => _machine.Fixed + node.Applier.SessionBytes;
 
     /// <summary>Describes a share that is used up, for clients and for the log output.</summary>
     public string Describe(string what, MemoryShare share) =>
-        $"{what} on {node.Settings.Node}: {Account.Plan.Used(share)} bytes, of a share of "
+        $"{what} on {node.Settings.Node}: {Account.Plan.Held(share)} bytes, of a share of "
         + $"{Account.Plan.LimitOf(share)} in raft.memory";
 
     /// <summary>Records the <see cref="Shortage"/> of a peer.</summary>
@@ -119,6 +123,12 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
         if (applier.IsRestoring)
             return;
         _machine = MeasureMachine();
+        // Timers and effects cause refusals only with raft.state-share, so that an upgrade stops no working group.
+        var agenda = (node.Abilities.Agenda?.MemoryBytes ?? 0) * node.Abilities.Copies;
+        if (Account.Plan.HasFixedState)
+            _machine = _machine with { Fixed = _machine.Fixed + agenda };
+        else
+            Account.Tolerated = agenda;
         Account[MemoryShare.Log] = node.Ledger.Log.MemoryUpTo(applier.AppliedIndex) + _machine.Changes;
         Account[MemoryShare.Movable] = _machine.Movable;
         Account[MemoryShare.History] = _machine.History;

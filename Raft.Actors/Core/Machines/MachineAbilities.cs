@@ -113,6 +113,9 @@ internal interface IAgenda
     /// <summary>The command that fires the first due timer. It does nothing if none is due.</summary>
     ReadOnlyMemory<byte> Tick { get; }
 
+    /// <summary>The approximate size of the timers and effects on the heap.</summary>
+    long MemoryBytes { get; }
+
     bool HasTimers { get; }
 
     bool HasUtcTimers { get; }

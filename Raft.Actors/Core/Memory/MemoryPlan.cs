@@ -6,16 +6,26 @@ namespace Raft.Actors.Memory;
 /// Divides one amount of memory among its uses, and adds up what the nodes of a process hold. It only counts: each
 /// node reads its <see cref="Account"/> and decides what to do. It is thread-safe.
 /// </summary>
-/// <param name="amount">The bytes of <c>raft.memory</c>.</param>
+/// <param name="amount">The memory, and how it is divided.</param>
 /// <param name="heapBytes">The limit of the heap.</param>
-internal sealed class MemoryPlan(long amount, long heapBytes = long.MaxValue)
+internal sealed class MemoryPlan(MemoryAmount amount, long heapBytes = long.MaxValue)
 {
     private readonly long[] _used = new long[MemoryShares.All.Count];
+    private readonly long[] _limits = [.. MemoryShares.All.Select(amount.LimitOf)];
     private ImmutableList<Func<long>> _budgets = [];
+    private long _tolerated;
     private int _nodes;
     private int _disks;
 
-    public long Amount => amount;
+    public MemoryPlan(long bytes, long heapBytes = long.MaxValue)
+        : this(new MemoryAmount(bytes), heapBytes)
+    {
+    }
+
+    public long Amount => amount.Bytes;
+
+    /// <summary>Whether the operator has sized the state's share, which then has no slack for anything.</summary>
+    public bool HasFixedState => amount.StateBytes is not null;
 
     /// <summary>
     /// The most memory of the items that one command may load, which it holds all at once. It follows the real heap,
@@ -23,10 +33,14 @@ internal sealed class MemoryPlan(long amount, long heapBytes = long.MaxValue)
     /// </summary>
     public long CommandBytes { get; } = heapBytes / 4;
 
-    public long LimitOf(MemoryShare share) => share.Of(amount);
+    public long LimitOf(MemoryShare share) => _limits[(int)share];
 
     public long Used(MemoryShare share) =>
         share == MemoryShare.Clients ? _budgets.Sum(used => used()) : Volatile.Read(ref _used[(int)share]);
+
+    /// <summary>All that a share holds, with what is only <see cref="Account.Tolerated"/>.</summary>
+    public long Held(MemoryShare share) =>
+        Used(share) + (share == MemoryShare.State ? Volatile.Read(ref _tolerated) : 0);
 
     /// <summary>Counts a budget within <see cref="MemoryShare.Clients"/>, until the result is disposed.</summary>
     /// <param name="used">Returns the bytes in use. Any thread calls it.</param>
@@ -53,6 +67,8 @@ internal sealed class MemoryPlan(long amount, long heapBytes = long.MaxValue)
     /// <summary>What one node holds. Only that node changes it.</summary>
     internal sealed class Account(MemoryPlan plan, bool hasDisk)
     {
+        private const long LeastStepBytes = 64 << 20;
+
         private readonly long[] _held = new long[MemoryShares.All.Count];
         private bool _hasLeft;
 
@@ -60,6 +76,22 @@ internal sealed class MemoryPlan(long amount, long heapBytes = long.MaxValue)
 
         /// <summary>The number of nodes whose state can move to the disk, at least 1.</summary>
         public int Disks => Math.Max(1, Volatile.Read(ref plan._disks));
+
+        /// <summary>The limit for the states of a machine that wait for their commit, or for a reader.</summary>
+        public long StepBytes => Math.Max(LeastStepBytes, EqualPart(MemoryShare.Clients) / 2);
+
+        /// <summary>State that the node reports and warns of, but for which no command is refused.</summary>
+        public long Tolerated
+        {
+            get;
+            set
+            {
+                if (_hasLeft || value == field)
+                    return;
+                Interlocked.Add(ref plan._tolerated, value - field);
+                field = value;
+            }
+        }
 
         public long this[MemoryShare share]
         {
@@ -98,6 +130,7 @@ internal sealed class MemoryPlan(long amount, long heapBytes = long.MaxValue)
                 return;
             foreach (var share in MemoryShares.All)
                 this[share] = 0;
+            Tolerated = 0;
             _hasLeft = true;
             plan.Count(-1, hasDisk);
         }

@@ -44,7 +44,10 @@ internal static class MemoryShares
     public static IReadOnlyList<MemoryShare> All { get; } = Enum.GetValues<MemoryShare>();
 
     /// <summary>The bytes of a share, out of an amount.</summary>
-    public static long Of(this MemoryShare share, long amount) => amount / 16 * share switch
+    public static long Of(this MemoryShare share, long amount) => amount / 16 * share.Sixteenths();
+
+    /// <summary>The usual fraction of a share.</summary>
+    public static int Sixteenths(this MemoryShare share) => share switch
     {
         MemoryShare.Log => 3,
         MemoryShare.Pending => 1,

@@ -76,7 +76,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             if (applier.Disk.IsPossible && _images.StateFolder is { } state)
                 applier.Disk.Open(
                     CopyOf(state, snapshot.ChangesSince > 0, machine),
-                    Math.Min(settings.StateMemoryBytes, MemoryShare.Movable.Of(settings.MemoryBytes)));
+                    Math.Min(settings.StateMemoryBytes, settings.Memory.LimitOf(MemoryShare.Movable)));
             using var image = _images.Open(snapshot);
             applier.Restore(image, snapshot.Snapshot.Configuration, snapshot.ChangesSince);
         }

@@ -69,6 +69,8 @@ internal sealed class MachineOutlet(
     /// <summary>A turn has ended.</summary>
     public void Update()
     {
+        if (link.States.HasExceededBudget)
+            WarnOfSkippedChanges();
         var hasState = node.HasState;
         if (hasState)
             FollowVersion();
@@ -104,6 +106,7 @@ internal sealed class MachineOutlet(
         }
 
         (_class, _restores, active.Core.Group) = (active, null, setup.Group);
+        LimitSteps(active.Core);
         _viewFor = versions.All.Count > 1 ? reader => versions.ViewOf(active, reader) : null;
     }
 
@@ -118,5 +121,25 @@ internal sealed class MachineOutlet(
             return;
         _runner ??= (actor.ActorOf(setup.Services!.Runner(Machine.Handlers, Machine.Attempts = new())), leader);
         _runner.Value.Actor.Tell(new AgendaChanged(_told = Machine.Last.Agenda));
+    }
+
+    private void LimitSteps(MachineCore core)
+    {
+        if (SystemTime.Of(actor.System) is ManualTime)
+            return;
+        // The feed outlives the node, so this function must not refer to the node or its state machine.
+        var account = node.Memory.Account;
+        core.Budget = new(GC.GetAllocatedBytesForCurrentThread, () => account.StepBytes);
+        link.States.Budget = core.Budget;
+    }
+
+    private void WarnOfSkippedChanges()
+    {
+        link.States.HasExceededBudget = false;
+        if (_throttle.Allows(nameof(StepBudget)))
+            _log.Warning(
+                "A change feed of group {0} skips to the present state, because the commands that its reader has not "
+                + "seen have allocated over {1} MiB. Read faster, let the handlers allocate less, or raise raft.memory",
+                setup.Group, Machine.Budget.MostBytes() >> 20);
     }
 }

@@ -16,17 +16,29 @@ internal sealed class MemoryPlans(bool isSimulated) : IExtension
 
     public static readonly MemoryPlan OfProcess = new(HeapBytes, HeapBytes);
 
-    private readonly ConcurrentDictionary<long, MemoryPlan> _own = new();
+    private readonly ConcurrentDictionary<MemoryAmount, MemoryPlan> _own = new();
 
     public static MemoryPlans Of(ActorSystem system) => Provider.Instance.Apply(system);
 
-    /// <summary>Reads <c>raft.memory</c>.</summary>
+    /// <summary>Reads <c>raft.memory</c> and <c>raft.state-share</c>.</summary>
     /// <param name="raft">The settings below <c>raft</c>.</param>
-    public static long AmountOf(SettingsReader raft) => raft.SizeOrAuto("memory", 1 << 20, 64L << 40) ?? HeapBytes;
+    public static MemoryAmount AmountOf(SettingsReader raft)
+    {
+        var amount = new MemoryAmount(
+            raft.SizeOrAuto("memory", 1 << 20, 64L << 40) ?? HeapBytes,
+            raft.SizeOrAuto("state-share", 1 << 20, 64L << 40));
+        if (amount.StateBytes is not { } wanted || wanted <= amount.MostStateBytes)
+            return amount;
+        // This is no error, because an offline tool on a smaller machine reads the same settings.
+        raft.Warn(
+            "state-share", $"is reduced to {amount.MostStateBytes >> 20} MiB, because raft.memory has only "
+            + $"{amount.Bytes >> 20} MiB. Give the process 512 MiB plus 1.25 times the share.");
+        return amount with { StateBytes = amount.MostStateBytes };
+    }
 
-    public MemoryPlan For(long amount) => amount == HeapBytes && !isSimulated
+    public MemoryPlan For(MemoryAmount amount) => amount == new MemoryAmount(HeapBytes) && !isSimulated
         ? OfProcess
-        : _own.GetOrAdd(amount, static bytes => new MemoryPlan(bytes, HeapBytes));
+        : _own.GetOrAdd(amount, static one => new MemoryPlan(one, HeapBytes));
 
     private sealed class Provider : ExtensionIdProvider<MemoryPlans>
     {

@@ -23,6 +23,12 @@ internal sealed class StateFeed(TimeProvider time)
     private Func<Type, Func<object, object>?>? _viewFor;
     private bool _hasEnded;
 
+    /// <summary>Limits the states that wait for a reader. All readers share the same ones.</summary>
+    public StepBudget Budget { get; set; } = StepBudget.Unlimited;
+
+    /// <summary>Whether a reader has skipped changes because of the budget. Only the node's thread uses it.</summary>
+    public bool HasExceededBudget { get; set; }
+
     /// <summary>Is cancelled when the feed ends.</summary>
     public CancellationToken Ending => _ending.Token;
 
@@ -94,6 +100,7 @@ internal sealed class StateFeed(TimeProvider time)
     {
         private readonly Queue<(long Index, MachineStep Step)> _waiting = new();
         private TaskCompletionSource<bool>? _more;
+        private long _allocatedBytes;
         private long _bytes;
         private bool _needsState = true;
         private (long Since, TimeSpan Length) _rest;
@@ -143,15 +150,20 @@ internal sealed class StateFeed(TimeProvider time)
 
         public void Add(long index, MachineStep? step)
         {
-            if (step is null || _needsState || _waiting.Count >= MaxChanges || _bytes >= MaxBytes)
+            var isOverBudget = step is not null && _allocatedBytes >= feed.Budget.MostBytes();
+            if (isOverBudget)
+                feed.HasExceededBudget = true;
+            if (step is null || _needsState || isOverBudget || _waiting.Count >= MaxChanges || _bytes >= MaxBytes)
             {
                 _waiting.Clear();
                 (_needsState, _bytes) = (true, 0);
+                _allocatedBytes = 0;
                 return;
             }
 
             _waiting.Enqueue((index, step));
             _bytes += SizeOf(step);
+            _allocatedBytes += step.AllocatedBytes;
         }
 
         private static long SizeOf(MachineStep step) => step.CommandBytes.Length + step.ReplyBytes.Length;
@@ -179,6 +191,7 @@ internal sealed class StateFeed(TimeProvider time)
             if (!_waiting.TryDequeue(out var next))
                 return null;
             _bytes -= SizeOf(next.Step);
+            _allocatedBytes -= next.Step.AllocatedBytes;
             return new(next.Index, next.Step.State, next.Step.Command, next.Step.Reply);
         }
     }

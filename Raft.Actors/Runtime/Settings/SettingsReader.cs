@@ -68,6 +68,9 @@ internal sealed class SettingsReader(Config config, string prefix = "")
         $"must be a size from {Show(least)} to {Show(most)}: a whole number with B, KiB, MiB or GiB",
         $"must be a size from {Show(least)} to {Show(most)}");
 
+    /// <summary>Adds a warning about a setting. The text follows its name.</summary>
+    public void Warn(string key, string text) => _warnings.Add($"{NameOf(key)} {text}");
+
     /// <summary>On or off.</summary>
     public bool Switch(string key) => Read(
         key,

@@ -98,7 +98,7 @@ public sealed class NodeMetrics
         }
 
         Meter.CreateObservableGauge(
-            "raft.memory.used", () => MeasureShares((plan, share) => plan.Used(share)), "By",
+            "raft.memory.used", () => MeasureShares((plan, share) => plan.Held(share)), "By",
             "Memory that the groups of this process hold, by share");
         Meter.CreateObservableGauge(
             "raft.memory.limit", () => MeasureShares((plan, share) => plan.LimitOf(share)), "By",

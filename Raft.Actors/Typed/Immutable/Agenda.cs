@@ -38,6 +38,9 @@ internal sealed record Agenda
 
     public static readonly Agenda Empty = new();
 
+    /// <summary>The objects around a timer or an effect: its record, its nodes in the trees, and its buffer.</summary>
+    private const long OverheadBytes = 320;
+
     private const int MaxNameLength = 256;
     private const byte ImageVersion = 1;
 
@@ -71,6 +74,9 @@ internal sealed record Agenda
 
     /// <summary>The size of the timers and effects.</summary>
     public long Bytes { get; private init; }
+
+    /// <summary>Their approximate size on the heap.</summary>
+    public long MemoryBytes => Bytes + (OverheadBytes * (TimerCount + Effects.Count));
 
     public int TimerCount => ByName.Count;
 

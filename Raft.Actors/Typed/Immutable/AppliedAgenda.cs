@@ -5,6 +5,8 @@ internal sealed class AppliedAgenda(MachineVersions machine) : IAgenda
 {
     public ReadOnlyMemory<byte> Tick { get; } = new MachineEntry(EntryCause.Tick).Write();
 
+    public long MemoryBytes => Now.MemoryBytes;
+
     public bool HasTimers => Now.TimerCount > 0;
 
     public bool HasUtcTimers => !Now.UtcTimers.IsEmpty;

@@ -12,6 +12,9 @@ internal sealed record MachineStep(object State, Agenda Agenda)
 
     public ReadOnlyMemory<byte> ReplyBytes { get; init; }
 
+    /// <summary>What its command has allocated on this node: see <see cref="StepBudget"/>.</summary>
+    public long AllocatedBytes { get; init; }
+
     /// <summary>The reason if the command has failed, or null.</summary>
     public string? Failure { get; init; }
 
@@ -40,11 +43,12 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     private const int MaxReasonLength = 1000;
     private const long PostponeMs = 10_000;
 
-    private readonly Queue<(CommandContext Context, MachineStep Step)> _rehearsed = new();
+    private readonly RehearsedSteps _rehearsed = new();
     private readonly MachineStep _empty = new(initial, Agenda.Empty);
-    private MachineStep? _ahead;                // the last rehearsed step
 
     public Handlers Handlers => handlers;
+
+    public StepBudget Budget { get; set; } = StepBudget.Unlimited;
 
     /// <summary>Logs the first exception of <see cref="Look"/>.</summary>
     public Action<string>? Warn { get; set; }
@@ -72,7 +76,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     public MachineStep Initial => _empty;
 
     /// <summary>The step that the next rehearsed entry follows.</summary>
-    public MachineStep Ahead => _ahead ?? Last;
+    public MachineStep Ahead => _rehearsed.Latest ?? Last;
 
     /// <summary>Continues from a step that none of its entries has made, such as a converted one.</summary>
     public void Adopt(MachineStep step)
@@ -81,11 +85,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         Last = step;
     }
 
-    public void Begin()
-    {
-        _rehearsed.Clear();
-        _ahead = null;
-    }
+    public void Begin() => _rehearsed.Clear();
 
     public Rehearsed Rehearse(
         CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader = null)
@@ -93,22 +93,14 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         var (entry, step, thrown) = isInLog
             ? new Drafted(default, Replay(Ahead, context, command, leader?.Records ?? Records))
             : new EntryDraft(this, Ahead, context, leader).Of(MachineEntry.Read(command));
-        _rehearsed.Enqueue((context, _ahead = step));
+        _rehearsed.Add(context, step, Budget.MostBytes());
         var bug = thrown is CommandFailedException ? null : thrown;
         return new Rehearsed(isInLog ? command : entry.Write(), step.ReplyBytes, step.Failure, bug, step.IsDeferred);
     }
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        // The same index and term mean the same log up to here (§5.3).
-        if (_rehearsed.TryDequeue(out var known) && known.Context == context)
-            Last = known.Step;
-        else
-        {
-            Begin();
-            Last = Replay(Last, context, command, Records);
-        }
-
+        Last = _rehearsed.Take(context) ?? Replay(Last, context, command, Records);
         return Last.Failure is { } reason
             ? throw new CommandFailedException(reason) { IsTemporary = Last.IsDeferred }
             : Last.ReplyBytes;
@@ -230,6 +222,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         object state, Agenda agenda, CommandContext context, MachineEntry entry, bool isInLog, ILeaderInputs? leader)
     {
         using var scope = new HandlerScope(this, state, agenda, context) { Stamp = entry.Stamp, Leader = leader };
+        var allocatedBefore = Budget.Allocated();
         var command = entry.Command;
         var (handler, read) = handlers.ReadCommand(command);
         if (read.Value is not IAnyRaftCommand known)
@@ -241,6 +234,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             throw caught;
         return new MachineStep(scope.State, scope.Agenda.At(scope.Stamp?.UtcMs ?? 0))
         {
+            AllocatedBytes = Budget.Allocated() - allocatedBefore,
             Stamp = scope.Stamp,
             HasEmitted = scope.Agenda.Effects != agenda.Effects,
             Ordered = entry.Operator is null ? null : entry.Effect,

@@ -41,6 +41,15 @@ internal static class Measurements
             var (kinds, memory) = (verb.Words("KIND", "Which ones to write", Fill.Names), Memory(verb, 512));
             return line => Judge(new Fill(memory(line) << 20, kinds(line)).Run);
         }),
+        With("machine-memory", "Write, snapshot, catch up and convert a RaftMachine under a heap limit.", verb =>
+        {
+            var size = verb.Number("--size", "MIB", "The size of the state on the heap", 1, 16_384, usual: 512);
+            var item = verb.Number("--item-bytes", "B", "The size of each item on the heap", 160, 65_536, usual: 1024);
+            var heap = verb.Number("--memory", "MIB", "The heap limit; 0 follows the manual", 0, 65_536, usual: 0);
+            return line => Judge(new MachineMemoryRun(size(line), item(line), heap(line)).Run);
+        }),
+        Plain("seek", "Read pages from a RaftMap with a thousand and with a million items.",
+            () => Task.FromResult(SeekTimes.Run())),
         With("store", "Run the key-value store without a cluster.", verb =>
         {
             var (entries, bytes, memory) = (Entries(verb, 100_000), ValueBytes(verb, 128), Memory(verb, 256));

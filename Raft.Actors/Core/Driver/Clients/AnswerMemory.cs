@@ -21,7 +21,7 @@ internal sealed class AnswerMemory(long budget)
     public long Used => Interlocked.Read(ref _used);
 
     /// <summary>The budget of a process: a quarter of the share of clients, and at most 256 MiB.</summary>
-    public static long BudgetOf(long processBytes) => Math.Min(256L << 20, MemoryShare.Clients.Of(processBytes) / 4);
+    public static long BudgetOf(MemoryAmount process) => Math.Min(256L << 20, process.LimitOf(MemoryShare.Clients) / 4);
 
     /// <summary>
     /// Reserves memory if the total stays within a limit. If nothing is reserved, any size succeeds, because a state

@@ -70,6 +70,7 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     public Propose? FreeMemory()
     {
         WarnOfSize();
+        WarnOfAgenda();
         var isTooLong = Memory.HasTooMuchHistory
             || (Memory.MemberShortOf(Shortage.History) is not null && node.Now - RetryDelay >= _freeAt);
         if (node.Role is not Leader leader || node.Now < _freeAt || (!isTooLong && WhyFull(0) is null))
@@ -130,6 +131,15 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     {
         requests.Limits.Delayed(reason);
         return new CommandAnswer.NotCommitted(reason);
+    }
+
+    private void WarnOfAgenda()
+    {
+        if (Memory.HasTooLargeAgenda && Memory.Room > 0 && _warnings.Allows(nameof(WarnOfAgenda)))
+            thread.Warn(
+                $"{Memory.Describe("With its timers and effects, the state is too large", MemoryShare.State)}. No "
+                + "command is refused for them, so all nodes can run out of memory. Give them more, or set "
+                + "raft.state-share, which enforces the share", null);
     }
 
     private void WarnOfSize()

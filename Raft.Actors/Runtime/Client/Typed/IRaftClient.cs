@@ -59,8 +59,9 @@ public static class RaftChanges
     /// Streams the state as it changes: first the current state, and then each successful command with the state after
     /// it. The first state includes every command that was acknowledged before the call, so it needs a leader.
     /// <para>
-    /// If the reader falls behind by 8,192 changes or 64 MiB of commands, the feed skips to the current state. It ends
-    /// when this process's node stops, or when the host begins to shut down.
+    /// If the reader falls behind by 8,192 changes or 64 MiB of commands, or if the waiting states may need too much
+    /// memory, the feed skips to the current state. It ends when this process's node stops, or when the host
+    /// begins to shut down.
     /// </para>
     /// </summary>
     /// <exception cref="InvalidOperationException">This process has no node of the group.</exception>

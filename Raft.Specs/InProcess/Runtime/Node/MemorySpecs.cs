@@ -155,7 +155,7 @@ public sealed class MemorySpecs : IDisposable
         Assert.Equal((0, before), (first.Used(MemoryShare.State), PlanOf(node).Used(MemoryShare.State)));
     }
 
-    private static MemoryPlan PlanOf(TestNode node) => MemoryPlans.Of(node.System).For(Amount);
+    private static MemoryPlan PlanOf(TestNode node) => MemoryPlans.Of(node.System).For(new(Amount));
 
     private static Operation.Put Put(int key, int bytes) => new(Encoding.UTF8.GetBytes($"key-{key}"), new byte[bytes]);
 
