@@ -102,6 +102,7 @@ public sealed class DataFolder : IDisposable
     /// <exception cref="UsageException">Another process uses it, or it cannot be created.</exception>
     public static DataFolder Open(string path)
     {
+        UnlockedJournal.RefuseIfOpen(path);
         try
         {
             PrivateFile.MakeFolder(path);

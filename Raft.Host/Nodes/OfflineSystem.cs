@@ -52,6 +52,7 @@ internal sealed class OfflineSystem : IAsyncDisposable
     {
         if (plan.Store is not null)
             return new OfflineSystem(plan);
+        UnlockedJournal.RefuseIfOpen(plan.Folder);
         try
         {
             DurableFile.MakeFolder(plan.Folder, isPrivate: false);

@@ -50,6 +50,22 @@ public sealed class OfflineSpecs
         Assert.False(Directory.Exists(Path.Combine(cluster.Data, "node-2")));
     }
 
+    [LinuxFact]
+    public async Task Recover_refuses_a_running_node_whose_lock_files_were_deleted()
+    {
+        await using var cluster = await ProcessCluster.Start(1);
+        using (await cluster.Put(1, "ana", "4"))
+            Array.ForEach(Directory.GetFiles(cluster.Data, "*.lock", SearchOption.AllDirectories), File.Delete);
+
+        var first = await Run(cluster, 1, "recover", "--yes");
+        var second = await Run(cluster, 1, "recover", "--yes");
+        await cluster[1].Kill();
+        var stopped = await Run(cluster, 1, "recover", "--yes");
+
+        Assert.Equal((2, 2, 0), (first.Code, second.Code, stopped.Code));
+        Assert.Contains("although its lock file is missing", second.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_entry_skipped_with_recover_has_no_effect_after_the_restart_of_the_node()
     {

@@ -37,6 +37,7 @@ public sealed class FileWritingSpecs
         ("/RecordTable.cs", Sqlite),            // only reads
         // These only read.
         ("/WriteAheadLog.cs", Opens), ("/BackupOptions.cs", Opens), ("/OpenedFile.cs", ["NativeFiles::IdentityOf"]),
+        ("/UnlockedJournal.cs", Opens),
         // An image counts only after DurableFile.Complete, and a start deletes those that no snapshot has.
         ("/ImageFolder.cs", [.. Opens, .. Deletes]),
         // The archive backs no promise, and the audit log may lose its last lines.
