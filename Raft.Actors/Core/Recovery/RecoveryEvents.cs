@@ -52,6 +52,22 @@ internal static class RecoveryEvents
         && ClusterConfiguration.RestartsIn(ledger.Configuration.Epoch)
             > ClusterConfiguration.RestartsIn(ledger.ConfigurationAt(ledger.Log.LastIndex - 1).Epoch);
 
+    /// <summary>
+    /// The warning for a survivor that has data and is no member, or null. Its group may serve on other hosts, and a
+    /// recovery would begin a second history beside that. A node that leaves may never get the entry that ends the
+    /// joint configuration, so that one counts too.
+    /// </summary>
+    /// <param name="last">The last configuration in its own log.</param>
+    /// <param name="self">The survivor.</param>
+    public static string? RemovalOf(ClusterConfiguration last, NodeId self)
+    {
+        var leaving = last.Outgoing.Except(last.Voters).Except(last.Demoted ?? []);
+        var staying = last.Members.Keys.Except(leaving).ToList();
+        return staying.Count == 0 || staying.Contains(self) ? null
+            : $"by its own log, {self} was removed or had not joined yet, and the members are "
+                + $"{string.Join(", ", staying)}. It lacks their later writes, and they may still serve";
+    }
+
     /// <summary>Creates the event that gives the members new addresses.</summary>
     /// <exception cref="InvalidDataException">The node knows no members, or not one of these.</exception>
     public static RecoveryForced Move(Ledger ledger, IReadOnlyList<Member> members, string note)

@@ -289,6 +289,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             var (now, next) = (DateTimeOffset.UtcNow, members(ledger).Spread(shard, ledger.Configuration));
             if (numbering.ClockProblem(ledger.Configuration, now) is { } problem)
                 WarnOfClock(problem);
+            if (RecoveryEvents.RemovalOf(ledger.Configuration, settings.Node) is { } removal)
+                system.Log.Warning(
+                    "Group {0} is recovered, but {1}. Start this node only if they are all lost", group, removal);
             return RecoveryEvents.Of(ledger, settings.Node, next, note, now, Random.Shared.NextInt64(), numbering);
         }).ConfigureAwait(false);
     }

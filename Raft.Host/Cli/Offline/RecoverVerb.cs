@@ -37,7 +37,7 @@ internal sealed class RecoverVerb : Verb
 
     private readonly Option<string?> _shards = new("--shards")
     {
-        Description = "If --group is a set: only these of its shards, such as 1-4,7",
+        Description = "If --group is a set: only these of its shards, such as 1-4,7; also removed replicas",
         HelpName = "NUMBERS",
     };
 
@@ -100,6 +100,9 @@ internal sealed class RecoverVerb : Verb
         var (members, numbering) = Next(line, plan, named, report.Ledger);
         var (before, now) = (report.Ledger.Configuration, DateTimeOffset.UtcNow);
         Warn(line, plan, report.Ledger, members);
+        if (RecoveryEvents.RemovalOf(before, plan.Raft.Node) is { } removal)
+            WriteError(line, Terminal.Alarm(
+                line.InvocationConfiguration.Error, $"{removal}. Go on only if they are all lost"));
         if (offline.Node.LostEntries(report.Ledger) is { } lost)
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error, lost));
         if (offline.Node.OutvotedAt(report.Ledger) is > 0 and var outvoted)

@@ -23,7 +23,7 @@ internal sealed class SetRecovery(
     ParseResult line, OfflineSystem offline, Func<Ledger, (NewMembers Members, Numbering Numbering)> prepare,
     bool hasMembers)
 {
-    private const string Recovered = "recovered", Recoverable = "can be recovered";
+    private const string Recovered = "recovered", Recoverable = "can be recovered", Removed = "was removed";
 
     private StoppedNode Plan => offline.Plan;
 
@@ -61,38 +61,59 @@ internal sealed class SetRecovery(
             ?? throw new UsageException($"--shards {only}: must be numbers from 1 to {count}, such as 1-4,7");
         List<Survivor> all = [];
         foreach (var place in ShardPlace.All(Plan.Group, count))
-            all.Add(await Read(place, chosen.Contains(place.Index)));
+            all.Add(await Read(place, chosen.Contains(place.Index), isNamed: only is not null));
+        HashSet<int>? typed = null;
         if (all.Find(shard => shard.Next is not null) is { Next.Members: var members })
         {
             Warn(all.FindAll(shard => shard.Next is not null), members);
-            chosen.IntersectWith(isSure ? chosen : Confirm(count) ?? chosen);
+            typed = isSure ? null : Confirm(count);
+            chosen.IntersectWith(typed ?? chosen);
             await Recover(all.FindAll(shard => shard.Next is not null && chosen.Contains(shard.Place.Index)), note);
             OfflineOptions.AfterRecovery(line, Plan, members);
         }
 
         Report(all, isJson);
+        // A shard that has moved to other hosts is no failure, unless the operator has asked for it.
+        if (typed is null && all.Exists(shard => shard.State == Recovered))
+            chosen.RemoveWhere(index => all[index].State == Removed);
         return chosen.All(index => all[index].State == Recovered) ? ExitCode.Done : ExitCode.NotFound;
     }
 
-    private async Task<Survivor> Read(ShardPlace place, bool isChosen)
+    private async Task<Survivor> Read(ShardPlace place, bool isChosen, bool isNamed)
     {
         var node = offline.NodeOf(place.Group);
         var report = await node.Read(_ => { });
         var (ledger, log) = (report.Ledger, report.Ledger.Log);
-        var state = report.Damage is { } damage ? $"cannot be read: {damage}"
-            : log.LastIndex == 0 ? "has no data here"
-            : node.OutvotedAt(ledger) is > 0 and var index
-                ? $"differs from the majority at index {index}. If it is right, use --group {place.Group}"
-            : node.LostEntries(ledger) is { } lost ? $"{lost}. If there is none, use --group {place.Group}"
-            : RecoveryEvents.EndsWithRecovery(ledger) && (!isChosen || IsAsAsked(ledger)) ? Recovered
-            : Recoverable;
+        var removal = report.Damage is null && log.LastIndex > 0
+            ? RecoveryEvents.RemovalOf(ledger.Configuration, Plan.Raft.Node)
+            : null;
+        var hasLeft = removal is not null && !(isChosen && isNamed);
+        var state = hasLeft ? Removed : StateOf(place, node, report, isChosen);
         await Error.WriteLineAsync($"{place.Group}\tterm {log.LastTerm}\tindex {log.LastIndex}\t{state}");
+        if (removal is not null && isChosen)
+            Verb.WriteError(line, Terminal.Alarm(Error, $"{place.Group}: {removal}. " + (hasLeft
+                ? $"It is left alone. Only if they are all lost, recover it with --shards {place.Index + 1}"
+                : "Go on only if they are all lost")));
         var members = ledger.Configuration.Members.Keys.Select(one => one.Value);
         return new Survivor(place, log.LastTerm, log.LastIndex, [.. members])
         {
             State = state,
             Next = isChosen && state == Recoverable ? prepare(ledger) : null,
         };
+    }
+
+    private string StateOf(ShardPlace place, OfflineNode node, JournalReport report, bool isChosen)
+    {
+        var ledger = report.Ledger;
+        if (report.Damage is { } damage)
+            return $"cannot be read: {damage}";
+        if (ledger.Log.LastIndex == 0)
+            return "has no data here";
+        if (node.OutvotedAt(ledger) is > 0 and var index)
+            return $"differs from the majority at index {index}. If it is right, use --group {place.Group}";
+        if (node.LostEntries(ledger) is { } lost)
+            return $"{lost}. If there is none, use --group {place.Group}";
+        return RecoveryEvents.EndsWithRecovery(ledger) && (!isChosen || IsAsAsked(ledger)) ? Recovered : Recoverable;
     }
 
     /// <summary>Whether an earlier run has done what this one would do. Otherwise this one corrects it.</summary>

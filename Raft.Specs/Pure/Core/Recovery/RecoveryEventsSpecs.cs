@@ -33,6 +33,21 @@ public sealed class RecoveryEventsSpecs
     }
 
     [Fact]
+    public void A_survivor_that_has_left_or_is_leaving_is_told_from_a_voter_and_a_learner()
+    {
+        NodeId[] all = [.. Members.Select(one => one.Node)], others = all[1..];
+
+        Assert.Contains("the members are n2, n3.", Removal(ClusterConfiguration.Of(Members[1..])));
+        Assert.Contains("the members are n2, n3.", Removal(ClusterConfiguration.Create(Members, others, all, null)));
+        Assert.Null(Removal(ClusterConfiguration.Create(Members, others, all, null, [Me])));
+        Assert.Null(Removal(ClusterConfiguration.Create(Members, others, [], null)));
+        Assert.Null(Removal(ClusterConfiguration.Of(Members)));
+        Assert.Null(Removal(ClusterConfiguration.Empty));
+
+        static string? Removal(ClusterConfiguration last) => RecoveryEvents.RemovalOf(last, Me);
+    }
+
+    [Fact]
     public void A_survivor_alone_waits_for_nobody()
     {
         var entry = GroupBootstrap.Entry(Survivor(), Me, [Members[0]], epoch: 5);
