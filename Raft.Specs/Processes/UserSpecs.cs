@@ -104,7 +104,9 @@ public sealed class UserSpecs
             0, (await Cli.Run("backup", file, "--nodes", cluster.Nodes, "--token", Admin, "--timeout", "60s")).Code);
         await using var another = ProcessCluster.Prepare(1);
         another.Show(Admin);
-        Assert.Equal(0, (await Cli.Run("restore", file, "--config", another.ConfigOf(1), "--data", another.Data)).Code);
+        var restored = await Cli.Run("restore", file, "--config", another.ConfigOf(1), "--data", another.Data);
+        Assert.Equal(0, restored.Code);
+        Assert.Contains("revoked tokens and removed users return", restored.Error, StringComparison.Ordinal);
         another.Start(1, Tokens);
         await another.Leader();
         await EveryNode(another, token, "a/1", 403);

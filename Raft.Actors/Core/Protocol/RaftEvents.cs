@@ -150,6 +150,9 @@ internal sealed record LedgerSnapshot(
 
     /// <summary>In the backup of a shard: the number of shards. Otherwise, and before 0.5.0, it is 0.</summary>
     public int Shards { get; init; }
+
+    /// <summary>In a backup: when it was taken, in milliseconds since 1970. It is 0 if that is not known.</summary>
+    public long TakenMs { get; init; }
 }
 
 /// <summary>What a node had before it gave up its state and its log.</summary>

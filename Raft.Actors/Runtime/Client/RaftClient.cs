@@ -253,8 +253,10 @@ public sealed class RaftClient : IDisposable
     /// <summary>A backup that names a group, or with null none.</summary>
     internal async Task<Backup> Backup(string? group, TimeSpan timeout, CancellationToken cancel)
     {
+        var nowMs = Time.GetUtcNow().ToUnixTimeMilliseconds();
         var taken = await Submit(GetBackup.Instance, timeout, cancel).ConfigureAwait(false);
-        return new Backup(taken.Snapshot with { Shards = Link?.Shard?.Count ?? 0 }, taken.Image, group);
+        var record = taken.Snapshot with { Shards = Link?.Shard?.Count ?? 0, TakenMs = nowMs };
+        return new Backup(record, taken.Image, group);
     }
 
     /// <summary>

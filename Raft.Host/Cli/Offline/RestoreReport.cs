@@ -16,11 +16,14 @@ internal sealed record RestoreReport(StoppedNode Node, RestorePlan Plan)
 {
     private static readonly TimeSpan UsualAge = TimeSpan.FromDays(365), UsualSkew = TimeSpan.FromMinutes(10);
 
+    private BackupOrigin Origin => BackupOrigin.Of(Plan.Backup);
+
     private long First => Plan.Snapshot.Bootstrap.FirstPosition;
 
     /// <summary>The plan, one fact on each line.</summary>
     public IEnumerable<string> Lines() => new (string Name, object Value)[]
     {
+        ("backup", Plan.Group == Node.Group ? Origin : $"{Plan.Group} is {Origin}"),
         ("folder", Node.Folder),
         ("node", Node.Store is null ? $"{Node.Name} of the group {Node.Group}" : Node.Name),
         ("members", OfflineOptions.Describe(Plan.Members)),
@@ -36,7 +39,7 @@ internal sealed record RestoreReport(StoppedNode Node, RestorePlan Plan)
         json["folder"] = Node.Folder;
         json["time"] = Plan.Now.UtcDateTime;
         json["firstRevision"] = First;
-        return json;
+        return VerifyVerb.WithOrigin(Plan.Backup, json);
     }
 
     /// <summary>What may be a slip, and what the command cannot know.</summary>
@@ -46,6 +49,7 @@ internal sealed record RestoreReport(StoppedNode Node, RestorePlan Plan)
         var own = StoredNode.IdOf(Node.Group, Node.Raft.Node);
         if (Node.Stored().Find(one => one.Id != own && one.Kind == StoredKind.Data) is { } other)
             yield return $"the folder has the data of {other.Id}. Make sure that {Node.Name} is the node's name";
+        written = Origin.Taken ?? written;
         if (written > Plan.Now + UsualSkew || written < Plan.Now - UsualAge)
             yield return $"the file is from {Numbering.TextOf(written)}. Make sure that it is the right one, and that "
                 + "this machine's clock is right";

@@ -113,9 +113,11 @@ internal sealed class RestoreVerb : Verb
         else if (BackupContents.OfStore(backup, progress) is null)
             throw new InvalidDataException($"it is a backup of {BackupContents.GroupOf(backup)}, and not of the store. "
                 + "Restore it with the application's appsettings.json and --group");
-        var needsTokens = node.Store is not null && BackupContents.UsersOf(backup).NeedsTokens;
+        var users = node.Store is null ? null : BackupContents.UsersOf(backup);
         var report = await Write(
-            line, node, [(node.Group, backup.Snapshot)], needsTokens, (_, image) => backup.CopyImageTo(image));
+            line, node, [(node.Group, backup.Snapshot)], users is { NeedsTokens: true },
+            (_, image) => backup.CopyImageTo(image));
+        WarnOfUsers(line, users?.Count ?? 0);
         WarnOfOtherMembers(line, report, backup.Configuration.Members.Keys);
         if (report.Plan.Shard is var (set, _, count)
             && ShardDoubt.Missing(set, count, node.Raft.Node, node.StoredShards(set))
@@ -127,6 +129,14 @@ internal sealed class RestoreVerb : Verb
 
     private void RefuseMisfit(ParseResult line, StoppedNode node, Backup backup, StepProgress progress) =>
         _numbering.RefuseUnlessForced(line, BackupFit.Problem(line, node, backup, progress), "Use the group's own");
+
+    private static void WarnOfUsers(ParseResult line, int count)
+    {
+        if (count > 0)
+            WriteError(line, $"users go back too: the backup has {count}, with the tokens, passwords and rights of "
+                + "that time. So revoked tokens and removed users return. Revoke and remove them again before clients "
+                + "can connect");
+    }
 
     private void WarnOfOtherMembers(ParseResult line, RestoreReport report, IEnumerable<NodeId> before)
     {
@@ -157,6 +167,7 @@ internal sealed class RestoreVerb : Verb
             WriteError(line, "the nodes have no raft.secret, so whoever has this snapshot can act as its users until "
                 + "their passwords are set again");
         var contents = BackupContents.Of(snapshot);
+        WarnOfUsers(line, contents.Users);
         return Report(line, report, new() { ["index"] = contents.Revision }, $"etcd's {contents.InWords()}");
     }
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Raft.Actors.Client;
+using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Migration;
 
@@ -30,10 +32,10 @@ internal sealed class VerifyVerb : Verb
     protected override Task<int> Run(ParseResult line, CancellationToken cancel) => _backup.With(
         line,
         (backup, progress) => BackupContents.OfStore(backup, progress) is { } store
-            ? Print(line, "raft", "backup", store)
+            ? Print(line, "raft", "backup", store, backup.Snapshot)
             : PrintEmbedded(line, backup),
         (set, _) => PrintSet(line, set),
-        snapshot => Print(line, "etcd", "snapshot of etcd", BackupContents.Of(snapshot)));
+        snapshot => Print(line, "etcd", "snapshot of etcd", BackupContents.Of(snapshot), record: null));
 
     /// <summary>The backup of a set, with the list of its parts.</summary>
     internal static JsonObject JsonOf(string file, SetBackup set) => new()
@@ -44,15 +46,24 @@ internal sealed class VerifyVerb : Verb
         ["shards"] = set.Parts.Count,
         ["parts"] = new JsonArray(
         [
-            .. set.Parts.Select(part => new JsonObject
+            .. set.Parts.Select(part => WithOrigin(part.Record, new()
             {
                 ["group"] = part.Shard.Group,
                 ["term"] = part.Record.Snapshot.Term,
                 ["index"] = part.Record.Snapshot.Index,
                 ["bytes"] = part.Record.Snapshot.SizeBytes,
-            }),
+            })),
         ]),
     };
+
+    /// <summary>Adds the history and the time of a backup to a JSON object. What is not known is null.</summary>
+    internal static JsonObject WithOrigin(LedgerSnapshot? record, JsonObject json)
+    {
+        var origin = record is null ? null : BackupOrigin.Of(record);
+        json["history"] = origin?.History;
+        json["taken"] = origin?.Taken?.UtcDateTime;
+        return json;
+    }
 
     private Task<int> PrintSet(ParseResult line, SetBackup set)
     {
@@ -61,6 +72,8 @@ internal sealed class VerifyVerb : Verb
             ? JsonOf(_backup.FileOf(line), set).ToJsonString()
             : $"{_backup.FileOf(line)} is a valid backup of all {set.Parts.Count} shards of {set.Name}: "
                 + $"{set.Parts.Sum(part => part.Record.Snapshot.SizeBytes)} bytes");
+        foreach (var part in line.GetValue(_json) ? [] : set.Parts)
+            WriteError(line, $"{part.Shard.Group} is {BackupOrigin.Of(part.Record)}");
         WriteError(line, OnlyChecksums);
         WriteError(line, BackupFit.HoldEffects);
         return Task.FromResult(ExitCode.Done);
@@ -68,38 +81,42 @@ internal sealed class VerifyVerb : Verb
 
     private Task<int> PrintEmbedded(ParseResult line, Backup backup)
     {
-        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-            ? new JsonObject
-            {
-                ["file"] = _backup.FileOf(line),
-                ["format"] = "embedded",
-                ["group"] = backup.Group,
-                ["index"] = backup.Index,
-                ["bytes"] = backup.Image.Length,
-            }.ToJsonString()
-            : $"{_backup.FileOf(line)} is a valid backup of {BackupContents.GroupOf(backup)}: {backup.Image.Length} "
-                + $"bytes up to {backup.Index}");
+        var text = $"backup of {BackupContents.GroupOf(backup)}: {backup.Image.Length} bytes up to {backup.Index}";
+        Print(line, backup.Snapshot, text, new()
+        {
+            ["format"] = "embedded",
+            ["group"] = backup.Group,
+            ["index"] = backup.Index,
+            ["bytes"] = backup.Image.Length,
+        });
         WriteError(line, OnlyChecksums);
         if (!BackupContents.IsOfJournal(backup))
             WriteError(line, BackupFit.HoldEffects);
         return Task.FromResult(ExitCode.Done);
     }
 
-    private Task<int> Print(ParseResult line, string format, string kind, BackupContents has)
+    private Task<int> Print(ParseResult line, string format, string kind, BackupContents has, LedgerSnapshot? record)
     {
-        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-            ? new JsonObject
-            {
-                ["file"] = _backup.FileOf(line),
-                ["format"] = format,
-                ["revision"] = has.Revision,
-                ["keys"] = has.Keys,
-                ["bytes"] = has.Bytes,
-                ["leases"] = has.Leases,
-                ["users"] = has.Users,
-                ["roles"] = has.Roles,
-            }.ToJsonString()
-            : $"{_backup.FileOf(line)} is a valid {kind}: {has.InWords()}");
+        Print(line, record, $"{kind}: {has.InWords()}", new()
+        {
+            ["format"] = format,
+            ["revision"] = has.Revision,
+            ["keys"] = has.Keys,
+            ["bytes"] = has.Bytes,
+            ["leases"] = has.Leases,
+            ["users"] = has.Users,
+            ["roles"] = has.Roles,
+        });
         return Task.FromResult(ExitCode.Done);
+    }
+
+    private void Print(ParseResult line, LedgerSnapshot? record, string text, JsonObject json)
+    {
+        json.Insert(0, "file", _backup.FileOf(line));
+        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
+            ? WithOrigin(record, json).ToJsonString()
+            : $"{_backup.FileOf(line)} is a valid {text}");
+        if (record is not null && !line.GetValue(_json))
+            WriteError(line, $"the backup is {BackupOrigin.Of(record)}");
     }
 }

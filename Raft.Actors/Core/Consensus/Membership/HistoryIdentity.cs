@@ -32,7 +32,10 @@ internal sealed class HistoryIdentity(Replica replica, long random)
 
     /// <summary>The name of a stored identity as operators see it, or null.</summary>
     public static string? TextOf(Ledger ledger) =>
-        NameOf(ledger.History?.Id ?? 0, ledger) is not 0 and var name ? $"{name:x16}" : null;
+        ledger.History is { } own && ledger.DataEpoch is { } epoch ? TextOf(own.Id, epoch) : null;
+
+    /// <summary>The same for an identity and an epoch. It is null for the identity 0.</summary>
+    public static string? TextOf(long id, long epoch) => id == 0 ? null : $"{NameOf(id, epoch):x16}";
 
     /// <summary>
     /// Whether the log begins with a proposal that is not known to be committed. A leader appends no commands until

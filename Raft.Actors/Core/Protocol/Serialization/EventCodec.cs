@@ -220,6 +220,7 @@ internal static class EventCodec
         to.Number(16, ledger.IsFromLeader ? 1 : 0);
         HistoryCodec.Write(to, 20, ledger.History);
         to.Number(21, ledger.Shards);
+        to.Number(22, ledger.TakenMs);
     }
 
     private static void Write(WireWriter to, HighWaterMark mark)
@@ -303,7 +304,7 @@ internal static class EventCodec
         SnapshotHeader? snapshot = null;
         List<LogEntry> tail = [];
         var image = ReadOnlyMemory<byte>.Empty;
-        long imageNumber = 0, previousImage = 0, previousPosition = 0, leaseMs = 0;
+        long imageNumber = 0, previousImage = 0, previousPosition = 0, leaseMs = 0, takenMs = 0;
         long? changesSince = null;
         JoinedHistory? history = null;
         long lostTerm = 0, lostIndex = 0, lostCommitted = 0;
@@ -331,6 +332,7 @@ internal static class EventCodec
                 case 16: isFromLeader = from.Flag(); break;
                 case 20: history = HistoryCodec.ReadJoined(from.Message()); break;
                 case 21: shards = from.SmallNumber(); break;
+                case 22: takenMs = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
@@ -350,6 +352,7 @@ internal static class EventCodec
             ChangesSince = changesSince,
             IsFromLeader = isFromLeader,
             Shards = shards,
+            TakenMs = takenMs,
             History = history,
             Lost = lostCommitted == 0 ? null : new LostState(lostTerm, lostIndex, lostCommitted, lostMembers),
         };

@@ -69,6 +69,24 @@ public sealed class RestoreVerbSpecs : IDisposable
         Assert.Contains("ahead of the clock", forced.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1_800_000_000_000, "2027-01-15 08:00:00 UTC")]
+    [InlineData(0, "an unknown time")]
+    [InlineData(long.MaxValue, "an unknown time")]
+    public async Task Verify_and_the_plan_show_the_history_and_the_time_of_a_backup(long takenMs, string time)
+    {
+        var file = Path.Combine(_folder, "b.raft");
+        using (var old = Backup.Open(File.OpenRead(OfStore)))
+            await new Backup(old.Snapshot with { History = new(7, 0), TakenMs = takenMs }, old.Image).SaveTo(file);
+
+        var history = (string?)JsonNode.Parse((await Cli.Run("verify", file, "--json")).Output)!["history"];
+
+        Assert.Matches("^[0-9a-f]{16}$", history);
+        Assert.All(
+            [(await Cli.Run("verify", file)).Error, (await Store(file, "--dry-run")).Output],
+            text => Assert.Contains($"of history {history}, taken at {time}", text, StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_journal_refuses_the_backup_of_a_store()
     {

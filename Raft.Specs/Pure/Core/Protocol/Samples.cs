@@ -107,6 +107,7 @@ internal sealed class Samples(int seed)
             ChangesSince = s.Coin() ? s.Number() : null,
             Lost = s.Coin() ? new LostState(s.Number(), s.Number(), s.Number() | 1, s.Configuration()) : null,
             History = s.Joined(),
+            TakenMs = s.Number(),
         },
         [typeof(ImagePart)] = s => new ImagePart(
             s.Coin() ? s.Header() : null, s.Number(), (uint)s.Number(), s.Bytes()),
