@@ -99,9 +99,19 @@ class SetCard {
   async #restore({ shard, file, again }) {
     const group = `${this.name}-${Number(shard)}`;
     this.orders.querySelector("[name=again]").checked = false;
-    if (!confirm(`Restore ${group} from ${file.name}? It loses all writes after that backup.`))
+    const send = (dryRun) =>
+      read(`groups/${encodeURIComponent(group)}/v1/restore?again=${Boolean(again)}&dryRun=${dryRun}`, { method: "POST", body: file });
+    const plan = await send(true);
+    if (!plan.members)
+      return plan;
+    const question = [
+      plan.warning,
+      `Restore ${group} from ${file.name}? It loses all writes after that backup.`,
+      `History: ${plan.history ?? "unknown"}\nTaken: ${plan.taken ?? "unknown"}\nDiscarded entries: ${plan.discardedEntries ?? "unknown"}`,
+    ];
+    if (!confirm(question.filter(Boolean).join("\n\n")))
       return null;
-    const answer = await read(`groups/${encodeURIComponent(group)}/v1/restore?again=${Boolean(again)}`, { method: "POST", body: file });
+    const answer = await send(false);
     return answer.setAside ? { summary: `${group} is restored up to ${answer.index}. Its former data is in the folder set-aside of each host. ${answer.note ?? ""}` } : answer;
   }
 

@@ -1,3 +1,4 @@
+using Akka.Event;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Raft.Actors;
@@ -41,25 +42,39 @@ internal static class RestoreApi
     private static async Task Restore(RaftGroup shard, HttpContext context, ShardRestore restore, TimeSpan timeout)
     {
         var hasBegun = false;
+        var warning = "";
         try
         {
             await using var file = await Receive(shard, context);
             using var backup = Open(file, shard.Name);
             var plan = await restore.Plan(backup);
+            var origin = BackupOrigin.Of(backup.Snapshot);
+            var loss = RestoreLoss.Of(shard.Name, backup.Snapshot, plan.Latest);
+            warning = loss.Warning is null ? "" : $"{loss.Warning} ";
             hasBegun = RequestReader.Target(context)["dryRun"] != "true";
+            if (hasBegun)
+                shard.System.Log.Warning(
+                    "{0}An operator restores shard {1} from a backup {2}. Discarded entries: {3}",
+                    warning, shard.Name, origin, loss.Entries);
             // A client that leaves must not leave the shard stopped, so nothing cancels this.
             var done = hasBegun ? await restore.Run(backup, plan, timeout) : null;
             await context.Response.WriteAsJsonAsync(
                 new RestoredShardBody(
                     shard.Name, backup.Index, shard.Settings.Node.Value,
                     [.. plan.Members.Select(one => one.Node.Value)],
-                    done?.ToDictionary(one => one.Key.Value, one => one.Value), restore.NoteOn(backup)),
+                    done?.ToDictionary(one => one.Key.Value, one => one.Value), restore.NoteOn(backup))
+                {
+                    Warning = loss.Warning,
+                    History = origin.History,
+                    Taken = origin.Taken?.UtcDateTime,
+                    DiscardedEntries = loss.Entries,
+                },
                 SetJson.Bodies.RestoredShardBody);
         }
         catch (Exception failure) when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
         {
             await (hasBegun && failure is not InvalidDataException
-                ? Problems.Write(context, Problems.Unavailable("Not complete", failure.Message, "unknown"))
+                ? Problems.Write(context, Problems.Unavailable("Not complete", warning + failure.Message, "unknown"))
                 : Problems.Conflict(context, $"Nothing was changed: {failure.Message}."));
         }
     }

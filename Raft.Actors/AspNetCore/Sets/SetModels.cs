@@ -85,7 +85,21 @@ internal sealed record SetChangeBody(string Summary, IReadOnlyList<ShardChangeBo
 /// <param name="Note">What the operator must do next, if anything.</param>
 internal sealed record RestoredShardBody(
     string Name, long Index, string Node, IReadOnlyList<string> Members, IReadOnlyDictionary<string, string>? SetAside,
-    string? Note);
+    string? Note)
+{
+    /// <summary>Why this may be the wrong backup; absent if the shard's log continues it.</summary>
+    [JsonPropertyOrder(-1)]
+    public string? Warning { get; init; }
+
+    /// <summary>The name of the backup's history, if it has stored one.</summary>
+    public string? History { get; init; }
+
+    /// <summary>When the backup was taken, if it has stored that.</summary>
+    public DateTime? Taken { get; init; }
+
+    /// <summary>How many entries the shard loses, as counted before it stops. An older host does not say.</summary>
+    public long? DiscardedEntries { get; init; }
+}
 
 /// <summary>Reads and writes these bodies without reflection.</summary>
 [JsonSerializable(typeof(SetBody))]

@@ -74,6 +74,9 @@ internal sealed record ShardReport(string Problem, ClusterConfiguration Members,
     /// <summary>The term of the last entry in its log.</summary>
     public long LastTerm { get; init; }
 
+    /// <summary>The identity of its history, or 0 if that is not known.</summary>
+    public long History { get; init; }
+
     /// <summary>All hosts of the set that this one knows, from its settings and from its other shards.</summary>
     public ClusterConfiguration Hosts { get; init; } = ClusterConfiguration.Empty;
 

@@ -85,6 +85,7 @@ internal sealed class ShardKeeper
             return new ShardReport("", members, last, aside)
             {
                 LastTerm = shard.Link.LastTerm,
+                History = shard.Link.History?.Id ?? shard.Link.Recovered?.History ?? 0,
                 // An address from the log of a shard is more recent than one from the settings.
                 Hosts = Union(shard.Own.Known.Reverse()),
                 Current = Union(serving.Select(one => one.Link.Members ?? ClusterConfiguration.Empty)),

@@ -15,6 +15,9 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
     /// <summary>All members that stop, set their data aside, and start again.</summary>
     public IEnumerable<Member> Members => Voters.Concat(Learners);
 
+    /// <summary>The report with the latest log when the plan was made, or null if no host had a log.</summary>
+    public ShardReport? Latest { get; private init; }
+
     /// <summary>
     /// All hosts that these reports name. A shard without a leader cannot record a new address, so an address comes
     /// from the shards that serve on this host, or else from the latest log that has it.
@@ -74,7 +77,7 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
             .Select(member => new Member(
                 member.Node, addresses.GetValueOrDefault(member.Node, member.Address), member.Priority))
             .ToLookup(member => known.IsVoter(member.Node));
-        return new([.. byVote[true]], [.. byVote[false]]);
+        return new([.. byVote[true]], [.. byVote[false]]) { Latest = LatestWithHistory(reports.Values) };
     }
 
     /// <summary>
@@ -127,6 +130,15 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
             throw new InvalidDataException(
                 $"{node} {(isMember ? "cannot take part" : "may have the shard")}: {report.Problem}"
                 + (mayBeGone ? $". Only if it is gone for good, restore the shard without it (--without {node})" : ""));
+    }
+
+    /// <summary>In the middle of an upgrade, the host with the latest log may not report its history.</summary>
+    private static ShardReport? LatestWithHistory(IEnumerable<ShardReport> reports)
+    {
+        if (LatestFirst(reports).ToList() is not ([var latest, ..] and var logs))
+            return null;
+        var named = logs.Find(one => one.History != 0 && one.Members.Epoch == latest.Members.Epoch);
+        return latest with { History = named?.History ?? 0 };
     }
 
     /// <summary>The reports with a log. A restored log is shorter, but begins at a later position.</summary>

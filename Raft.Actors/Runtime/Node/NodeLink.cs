@@ -167,4 +167,4 @@ internal sealed class NodeLink(TimeProvider time)
 }
 
 /// <summary>The members in a node's log and its last index, as its journal had them.</summary>
-internal sealed record RecoveredLog(Protocol.ClusterConfiguration Members, long LastIndex);
+internal sealed record RecoveredLog(Protocol.ClusterConfiguration Members, long LastIndex, long History);

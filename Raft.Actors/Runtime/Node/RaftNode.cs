@@ -166,7 +166,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
                 _replay!.End(LastSequenceNr);
                 _replay = null;
                 _setup.Link.LastTerm = _driver.Ledger.Log.LastTerm;
-                _setup.Link.Recovered = new(_driver.Ledger.Configuration, _driver.Ledger.Log.LastIndex);
+                _setup.Link.Recovered = new(
+                    _driver.Ledger.Configuration, _driver.Ledger.Log.LastIndex, _driver.Ledger.History?.Id ?? 0);
                 After(_setup.Permit, StartDriver);
                 break;
             default:

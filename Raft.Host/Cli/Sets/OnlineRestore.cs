@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
+using Raft.Actors.Offline;
 using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
@@ -71,21 +72,41 @@ internal sealed class OnlineRestore
         };
         if (await EmbeddedGroup.Find(client, roots, group!, default) is (_, { } unknown))
             return Fail(line, unknown);
-        if (!isDry)
-            Confirm(line, group!, backup.Index);
-        var path = $"/groups/{group}/v1/restore?dryRun={(isDry ? "true" : "false")}"
-            + (line.GetValue(_again) ? "&again=true" : "")
-            + (line.GetValue(_without) is { } gone ? $"&without={Uri.EscapeDataString(gone)}" : "");
-        HttpAnswer answer = null!;
-        foreach (var root in roots)
+        // Only the hosts know what the restore would discard, so the confirmation needs a dry run.
+        var asks = !isDry && !line.GetValue(_yes);
+        var answer = await Send(isDry || asks);
+        if (!answer.Ok)
         {
-            // Only a host that has certainly not begun leaves the restore to the next one.
-            answer = await client.Ask(root, HttpMethod.Post, path, new Upload(backup), default);
-            if (answer.Problem.Outcome != "notCommitted" && answer.Status != HttpStatusCode.NotFound)
-                break;
+            Verb.WriteError(line, $"the backup is {BackupOrigin.Of(backup.Snapshot)}");
+            return Fail(line, answer);
+        }
+
+        Describe(line, answer.Read(SetJson.Bodies.RestoredShardBody), backup);
+        if (asks)
+        {
+            if (OfflineOptions.Ask(line, $"Type {group} to continue") != group)
+                throw new UsageException($"nothing was changed: type {group}, or use --yes");
+            answer = await Send(onlyChecks: false);
         }
 
         return answer.Ok ? Report(line, answer, isJson) : Fail(line, answer);
+
+        async Task<HttpAnswer> Send(bool onlyChecks)
+        {
+            var path = $"/groups/{group}/v1/restore?dryRun={(onlyChecks ? "true" : "false")}"
+                + (line.GetValue(_again) ? "&again=true" : "")
+                + (line.GetValue(_without) is { } gone ? $"&without={Uri.EscapeDataString(gone)}" : "");
+            HttpAnswer last = null!;
+            foreach (var root in roots)
+            {
+                // Only a host that has certainly not begun leaves the restore to the next one.
+                last = await client.Ask(root, HttpMethod.Post, path, new Upload(backup), default);
+                if (last.Problem.Outcome != "notCommitted" && last.Status != HttpStatusCode.NotFound)
+                    break;
+            }
+
+            return last;
+        }
     }
 
     /// <summary>The refusal of a <c>--group</c> that is no shard.</summary>
@@ -117,14 +138,22 @@ internal sealed class OnlineRestore
         return ExitCode.Done;
     }
 
-    private void Confirm(ParseResult line, string group, long index)
+    private static void Describe(ParseResult line, RestoredShardBody plan, Backup backup)
     {
+        var error = line.InvocationConfiguration.Error;
+        if (plan.Warning is { } warning)
+            Verb.WriteError(line, Terminal.Alarm(error, warning));
+        Verb.WriteError(line, $"the backup is {BackupOrigin.Of(backup.Snapshot)}");
+        var discarded = plan.DiscardedEntries switch
+        {
+            null => "all later entries",
+            1 => "1 entry",
+            var count => $"{count} entries",
+        };
         Verb.WriteError(line, Terminal.Alarm(
-            line.InvocationConfiguration.Error,
-            $"{group} stops on all its members, and goes back to index {index}. It loses all later writes, and the "
-            + "timers and effects that were pending then run again"));
-        if (!line.GetValue(_yes) && OfflineOptions.Ask(line, $"Type {group} to continue") != group)
-            throw new UsageException($"nothing was changed: type {group}, or use --yes");
+            error,
+            $"the restore stops {plan.Name} on all its members, takes it back to index {plan.Index}, and discards "
+            + $"{discarded}. The timers and effects that were pending in the backup run again"));
     }
 
     /// <summary>A backup as the body of a request. It can be sent again.</summary>

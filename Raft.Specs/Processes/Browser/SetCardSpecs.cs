@@ -19,6 +19,8 @@ public sealed class SetCardSpecs
             new() { ExecutablePath = BrowserFactAttribute.Path, Args = DemoPage.Switches });
         var page = await browser.NewPageAsync(
             new() { ExtraHTTPHeaders = [KeyValuePair.Create("Authorization", "Bearer admin")] });
+        var asked = "";
+        page.Dialog += (_, question) => asked = question.Message;
         page.Dialog += (_, question) => question.AcceptAsync();
         await page.GotoAsync($"{bank.Shop.Root()}/");
         var card = page.Locator(".set");
@@ -30,6 +32,7 @@ public sealed class SetCardSpecs
         await card.GetByLabel("Backup of the shard").SetInputFilesAsync(bank.File);
         await Click("Restore this shard");
         await Expect(card).ToContainTextAsync("bank-2 is restored");
+        Assert.Matches(@"^Restore bank-2 .*\s+History: [0-9a-f]{16}\nTaken: 20.*\nDiscarded entries: [1-9]", asked);
         Assert.Equal((long[])[105, 5, 105], await bank.Balances());
 
         await card.GetByLabel("Host to add").FillAsync("n1");

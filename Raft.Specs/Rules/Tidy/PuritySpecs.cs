@@ -63,6 +63,7 @@ public sealed class PuritySpecs
     [InlineData("Groups/Autopilot/AutopilotDriver.cs")]
     [InlineData("Groups/Bootstrap/FoundingCheck.cs")]
     [InlineData("Groups/Bootstrap/FoundingOrder.cs")]
+    [InlineData("Groups/Shards/RestoreLoss.cs")]
     [InlineData("Groups/Shards/ShardDoubt.cs")]
     [InlineData("Groups/Shards/ShardRestorePlan.cs")]
     public void The_decisions_of_a_feature_in_a_later_wing_are_pure(string path) =>

@@ -60,6 +60,7 @@ internal static class ShardCodec
         to.Number(6, report.LastTerm);
         to.Number(7, (int)report.Refusal);
         LogCodec.Write(to, 8, report.Current);
+        to.Number(15, report.History);
     }
 
     private static ShardReport ReadReport(WireReader from)
@@ -67,6 +68,7 @@ internal static class ShardCodec
         var (problem, members, lastIndex, folder) = ("", ClusterConfiguration.Empty, 0L, "");
         var (hosts, current) = (ClusterConfiguration.Empty, ClusterConfiguration.Empty);
         var (lastTerm, refusal) = (0L, ShardRefusal.Other);
+        var history = 0L;
         while (from.Next())
         {
             switch (from.Field)
@@ -79,6 +81,7 @@ internal static class ShardCodec
                 case 6: lastTerm = from.Number(); break;
                 case 7: refusal = (ShardRefusal)from.SmallNumber(); break;
                 case 8: current = LogCodec.ReadConfiguration(from.Message()); break;
+                case 15: history = from.Number(); break;
                 default: from.Skip(); break;
             }
         }
@@ -89,6 +92,7 @@ internal static class ShardCodec
             LastTerm = lastTerm,
             Refusal = refusal,
             Current = current,
+            History = history,
         };
     }
 }

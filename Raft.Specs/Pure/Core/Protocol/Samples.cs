@@ -84,6 +84,7 @@ internal sealed class Samples(int seed)
             LastTerm = s.Number(),
             Refusal = s.OneOf<ShardRefusal>(),
             Current = s.Configuration(),
+            History = s.Number(),
         },
         [typeof(TermStarted)] = s => new TermStarted(s.Number()),
         [typeof(VoteCast)] = s => new VoteCast(s.Number(), s.Node()),
