@@ -117,7 +117,8 @@ public sealed class DataFolder : IDisposable
         {
             // SQLite gives its other files the permissions of the database.
             // A journal that is missing beside snapshots must stay so, for the node to notice.
-            if (OpenedFile.Exists(folder.Journal) || new FileInfo(folder.Snapshots) is not { Exists: true, Length: > 0 })
+            if (OpenedFile.Exists(folder.Journal)
+                || new FileInfo(folder.Snapshots) is not { Exists: true, Length: > 0 })
                 DurableFile.Create(folder.Journal);
             DurableFile.Create(folder.Snapshots);
             return folder;

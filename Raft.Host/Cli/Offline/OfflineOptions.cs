@@ -153,18 +153,27 @@ internal sealed class OfflineOptions
     public static string Describe(NewMembers next) => string.Join(", ", next.Members.Select(member => member.Node))
         + (next.AwaitedVoters > next.Members.Count ? $" and {next.AwaitedVoters - 1} that autopilot adds" : "");
 
-    /// <summary>What the operator does after a restore or a recovery; null for a cluster of one.</summary>
-    public static string? NextStep(StoppedNode plan, NewMembers next) => next is { Members.Count: 1, AwaitedVoters: 0 }
-        ? null
-        : $"start {plan.Name}, and then the others with empty data folders"
-            + (plan.Raft.HasAutopilot || plan.Raft.Consensus.Founders != Founders.Majority ? ""
-                : plan.Store is null ? " and join = true" : " and --join");
+    /// <summary>Prints what the operator does after a restore or a recovery.</summary>
+    public static void PrintNextSteps(ParseResult line, StoppedNode plan, NewMembers next)
+    {
+        var (founders, hasAutopilot) = (plan.Raft.Consensus.Founders, plan.Raft.HasAutopilot);
+        // Nodes join an Akka.Cluster in any order, however they were started.
+        if (hasAutopilot && founders != Founders.None)
+            Verb.WriteError(line, "before you start any node with an empty data folder, give all nodes "
+                + (plan.Store is null ? "\"founders\": \"none\" in the group's section" : "raft.founders = none")
+                + ". Otherwise autopilot's founder may create an empty group beside this one, whichever node you "
+                + "start first. Before RaftAkka 0.6.0, which has that setting, only a founder with data is safe");
+        if (next is { Members.Count: 1, AwaitedVoters: 0 })
+            return;
+        var join = plan.Store is null ? " and join = true" : " and --join";
+        Verb.WriteError(line, $"start {plan.Name}, and then the others with empty data folders"
+            + (hasAutopilot || founders != Founders.Majority ? "" : join));
+    }
 
     /// <summary>Prints what the operator does after a recovery.</summary>
     public static void AfterRecovery(ParseResult line, StoppedNode plan, NewMembers next)
     {
-        if (NextStep(plan, next) is { } step)
-            Verb.WriteError(line, step);
+        PrintNextSteps(line, plan, next);
         if (plan.OtherGroups() is [_, ..] others)
             Verb.WriteError(line, $"the folder also has {string.Join(", ", others)}. Before you start {plan.Name}, "
                 + "recover each group that has lost its majority too");

@@ -238,8 +238,10 @@ internal sealed class RestoreVerb : Verb
             ? report.AddTo(json).ToJsonString()
             : $"{report.Node.Name} {(isDry ? "would hold" : "holds")} {what}, for a cluster of "
                 + OfflineOptions.Describe(members));
-        if ((isDry ? "nothing was changed (--dry-run)" : OfflineOptions.NextStep(report.Node, members)) is { } step)
-            WriteError(line, step);
+        if (isDry)
+            WriteError(line, "nothing was changed (--dry-run)");
+        else
+            OfflineOptions.PrintNextSteps(line, report.Node, members);
         return ExitCode.Done;
     }
 

@@ -87,6 +87,26 @@ public sealed class RestoreVerbSpecs : IDisposable
             text => Assert.Contains($"of history {history}, taken at {time}", text, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("on", "all", true)]
+    [InlineData("on", "none", false)]
+    [InlineData("off", "all", false)]
+    public async Task Restore_and_recover_say_how_to_keep_autopilot_from_founding(
+        string autopilot, string founders, bool isTold)
+    {
+        var settings = Write("shop.json", $$"""
+            { "raft": { "node": "a", "founders": "{{founders}}", "autopilot": { "enabled": "{{autopilot}}" } } }
+            """);
+        string[] node =
+            ["--config", settings, "--group", "shop", "--data", Data, "--set", "raft:members:a=127.0.0.1:9001"];
+
+        Cli[] runs =
+            [await Cli.Run(["restore", OfStore, "--force", .. node]), await Cli.Run(["recover", "--yes", .. node])];
+
+        Assert.All(runs, run => Assert.True(run.Code == 0, run.Error));
+        Assert.All(runs, run => Assert.Equal(isTold, run.Error.Contains("\"none\"", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_journal_refuses_the_backup_of_a_store()
     {
