@@ -14,8 +14,17 @@ internal static class GroupHealth
 {
     private static readonly ConditionalWeakTable<RaftGroupsExtension, ActorSystem> Systems = [];
 
-    static GroupHealth() => NodeMetrics.Meter.CreateObservableGauge(
-        "raft.problems", Measure, "{problem}", "1 for each problem that this node knows of, by its code and member");
+    static GroupHealth()
+    {
+        NodeMetrics.Meter.CreateObservableGauge(
+            "raft.problems", Measure, "{problem}",
+            "1 for each problem that this node knows of, by its code and member");
+        NodeMetrics.Meter.CreateObservableGauge(
+            "raft.backup.age", MeasureBackups, "s", "The time since the last good scheduled backup began");
+    }
+
+    private static IEnumerable<RaftGroup> Groups =>
+        Systems.Where(system => !system.Value.WhenTerminated.IsCompleted).SelectMany(system => system.Key.All);
 
     /// <summary>Exports the problems of an actor system's groups as a metric, until the system ends.</summary>
     public static void Export(RaftGroupsExtension groups, ActorSystem system) =>
@@ -49,10 +58,16 @@ internal static class GroupHealth
         _ => null,
     };
 
+    private static IEnumerable<Measurement<double>> MeasureBackups() =>
+        from one in Groups
+        let backups = one.Link.Health.Backups
+        where backups is { LastUnixMs: > 0 } && !one.Stopped.IsCompleted
+        select new Measurement<double>(
+            backups.AgeMs / 1000.0, new("group", one.Link.Shard?.Name ?? one.Name),
+            new("node", one.Settings.Node.Value));
+
     private static IEnumerable<Measurement<long>> Measure() =>
-        from system in Systems
-        where !system.Value.WhenTerminated.IsCompleted
-        from one in system.Key.All
+        from one in Groups
         where !(one.Link.Shard is not null && one.Own.IsElsewhere) && !one.Link.IsDeleted
         from problem in one.Problems()
         select new Measurement<long>(

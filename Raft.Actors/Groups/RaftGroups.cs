@@ -246,6 +246,7 @@ public sealed class RaftGroupsExtension : IExtension
         var (name, settings) = (recipe.Group, recipe.Settings);
         CheckIsFree(name);
         Remoting.PeerSecurity.Of(_system).Check(recipe.Config ?? Config);
+        settings.Backups.CheckDestination(settings.BackupTarget);
         var autopilot = AutopilotSettings.Create(recipe.Config ?? Config, _system.Settings.HasCluster);
         recipe = recipe with
         {
@@ -264,6 +265,7 @@ public sealed class RaftGroupsExtension : IExtension
                 _ = Keeper;                     // from now on it takes the orders of other hosts
             if (autopilot is not null)
                 _launcher.StartAutopilot(group, autopilot);
+            Backups.BackupActor.StartFor(group);
             if (_starts.Remove(name, out var awaited))
                 awaited.SetResult(group);
             return group;

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
@@ -18,6 +19,15 @@ public sealed record RaftSettings : NodeSettings
 
     /// <summary>The time limit for a command or a query that is sent to the group as an actor.</summary>
     public TimeSpan AskTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Stores the backups of <c>raft.backup.every</c> in place of a folder, or null. In a host, register it as a
+    /// service instead.
+    /// </summary>
+    public IRaftBackupTarget? BackupTarget { get; init; }
+
+    /// <summary>The schedule for backups.</summary>
+    internal BackupSettings Backups { get; init; }
 
     /// <summary>Whether the node leaves all effects pending while it leads.</summary>
     internal bool HoldsEffects { get; init; }
@@ -80,6 +90,7 @@ public sealed record RaftSettings : NodeSettings
             ArchiveShare = read.Share("snapshot.archive-share", 0, 1),
             SessionIdleLimit = read.Span("session-idle-limit", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)),
             AskTimeout = read.Span("ask-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
+            Backups = BackupSettings.Create(read, raft.GetString("backup.folder", "")),
             HoldsEffects = read.Switch("hold-effects"),
             Warnings = read.Warnings,
         };

@@ -96,6 +96,7 @@ internal sealed class HostedGroup(
         if (Shard is not null && !options.ToConfig().HasPath("raft.idle-pause")
             && settings.Consensus.IdlePause == TimeSpan.Zero)
             settings = settings with { Consensus = settings.Consensus with { IdlePause = TimeSpan.FromSeconds(2) } };
+        settings = settings with { BackupTarget = HostedBackupTarget.Of(services(system), system) };
         RemotingAdvice.Give(system);
         CheckPort(system);
         return new Prepared(settings, config);

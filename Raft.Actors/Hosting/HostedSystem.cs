@@ -24,6 +24,12 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
     private ActorSystem? _own;
     private bool _hasLifecycle;
 
+    /// <summary>The groups of a host: those of its actor system, and those of <c>AddRaftGroup</c>.</summary>
+    public static IEnumerable<RaftGroupsExtension> AllIn(IServiceProvider services) => services
+        .GetServices<HostedGroup>().Select(node => node.Group?.System).Append(services.GetService<ActorSystem>())
+        .OfType<ActorSystem>().Distinct().Where(system => system.HasExtension<RaftGroupsExtension>())
+        .Select(RaftGroups.Get);
+
     /// <summary>Starts a node unless it has been started, and returns its group.</summary>
     public RaftGroup Start(HostedGroup node)
     {

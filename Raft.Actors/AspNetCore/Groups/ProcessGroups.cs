@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors;
@@ -13,9 +12,7 @@ internal sealed class ProcessGroups(IServiceProvider services)
     public CancellationToken Stopping { get; } =
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
 
-    private IEnumerable<RaftGroupsExtension> Systems => services.GetServices<HostedGroup>()
-        .Select(node => node.Group?.System).Append(services.GetService<ActorSystem>()).OfType<ActorSystem>().Distinct()
-        .Where(system => system.HasExtension<RaftGroupsExtension>()).Select(RaftGroups.Get);
+    private IEnumerable<RaftGroupsExtension> Systems => HostedSystem.AllIn(services);
 
     /// <summary>All groups, also those whose node has stopped.</summary>
     public IEnumerable<RaftGroup> All() => Systems.SelectMany(groups => groups.All);

@@ -24,6 +24,9 @@ internal interface INodeEffects
     /// <summary>What the node's process has observed outside of its turns, for its status.</summary>
     IEnumerable<Symptom> Symptoms => [];
 
+    /// <summary>What the node's process knows of scheduled backups, for its status; or null.</summary>
+    BackupReport? Backups => null;
+
     /// <summary>The groups of the node's process, and its load.</summary>
     Crowd Crowd => default;
 

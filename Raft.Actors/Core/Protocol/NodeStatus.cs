@@ -113,6 +113,9 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>What the node has observed, apart from the facts above. Empty from versions before 0.5.0.</summary>
     internal IReadOnlyList<Symptom> Symptoms { get; init; } = [];
 
+    /// <summary>The scheduled backups as the node's process knows them, or null if it has no schedule.</summary>
+    internal BackupReport? Backups { get; init; }
+
     /// <summary>The node's own address in its settings, or null if they have none.</summary>
     internal string? ListedAddress { get; init; }
 

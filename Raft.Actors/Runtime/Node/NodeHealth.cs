@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Node;
@@ -17,6 +18,8 @@ internal sealed class NodeHealth(TimeProvider time)
     private volatile Shown? _shown;
     private volatile string? _snapshotProblem;
     private volatile Symptom? _effects;
+    private volatile ShownBackups? _backups;
+    private ImmutableDictionary<object, Symptom[]> _reported = ImmutableDictionary<object, Symptom[]>.Empty;
     private volatile string? _servedBy;
 
     /// <summary>Why the last snapshot could not replace the log, or null.</summary>
@@ -31,6 +34,15 @@ internal sealed class NodeHealth(TimeProvider time)
     {
         get => _effects;
         set => _effects = value;
+    }
+
+    /// <summary>The scheduled backups, with their age as of now; null without a schedule.</summary>
+    public BackupReport? Backups
+    {
+        get => _backups is var (report, at)
+            ? report with { AgeMs = report.AgeMs + (long)time.GetElapsedTime(at).TotalMilliseconds }
+            : null;
+        set => _backups = value is null ? null : new(value, time.GetTimestamp());
     }
 
     /// <summary>The member that has last served this process's requests in place of the node, or null.</summary>
@@ -66,6 +78,10 @@ internal sealed class NodeHealth(TimeProvider time)
     /// <summary>Called by the node after a turn.</summary>
     public void Show(NodeStatus status) => _shown = new(status, time.GetTimestamp());
 
+    /// <summary>Replaces the symptoms of some work beside the node, such as a leader's service.</summary>
+    public void Report(object source, Symptom[] symptoms) => ImmutableInterlocked.Update(
+        ref _reported, all => symptoms.Length == 0 ? all.Remove(source) : all.SetItem(source, symptoms));
+
     /// <summary>The status as of a recent turn, with all symptoms. An old one is no evidence of health.</summary>
     public NodeStatus Known(Driver.NodeSettings node, bool cannotServe)
     {
@@ -92,6 +108,8 @@ internal sealed class NodeHealth(TimeProvider time)
             yield return effects;
         if (Driver.SlowDisk.SymptomOf(node, Disk.WriteDelay) is { } slow)
             yield return slow;
+        foreach (var reported in Volatile.Read(ref _reported).Values.SelectMany(symptoms => symptoms))
+            yield return reported;
         if (cannotServe && ServedBy is { } other)
             yield return new(ProblemCode.FailedOver, node, $"The requests of this process go through {other}.");
         var now = time.GetUtcNow();
@@ -102,4 +120,6 @@ internal sealed class NodeHealth(TimeProvider time)
     }
 
     private sealed record Shown(NodeStatus Status, long At);
+
+    private sealed record ShownBackups(BackupReport Report, long At);
 }

@@ -40,6 +40,8 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     public TimeSpan WriteDelay => _setup.Link.Health.Disk.WriteDelay;
 
+    public BackupReport? Backups => _setup.Link.Health.Backups;
+
     private string? SnapshotFile =>
         SqliteSnapshotStore.FileOf(Context.System.Settings.Config.Section(SnapshotPluginId)!);
 

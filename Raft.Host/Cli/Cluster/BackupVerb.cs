@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Raft.Actors.Backups;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Storage;
@@ -82,7 +83,7 @@ internal sealed class BackupVerb : ClientVerb
         {
             try
             {
-                var file = folder.Next();
+                var file = folder.Next(DateTimeOffset.UtcNow);
                 var code = await Save(line, file, stop);
                 // The old backups stay until there is a newer one.
                 if (code == ExitCode.Done && folder.Trim(file) is > 0 and var others && !WantsJson(line))

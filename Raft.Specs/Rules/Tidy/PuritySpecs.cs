@@ -64,6 +64,8 @@ public sealed class PuritySpecs
     [InlineData("Groups/Bootstrap/FoundingCheck.cs")]
     [InlineData("Groups/Bootstrap/FoundingOrder.cs")]
     [InlineData("Groups/Shards/RestoreLoss.cs")]
+    [InlineData("Groups/Backups/BackupRotation.cs")]
+    [InlineData("Groups/Backups/BackupSchedule.cs")]
     [InlineData("Groups/Shards/ShardDoubt.cs")]
     [InlineData("Groups/Shards/ShardRestorePlan.cs")]
     public void The_decisions_of_a_feature_in_a_later_wing_are_pure(string path) =>

@@ -148,8 +148,10 @@ internal sealed class RequestServer(
             case FreeSpace: snapshots.FreeFor(caller); break;
             case GetBackup: snapshots.TakeFor(caller, wantsImage: true); break;
             case ResetState reset: StateReset.Serve(reset, caller, node, thread); break;
-            case GetStatus: caller.Answer(NodeReport.Status(node, effects.Symptoms)); break;
             case AllowFounding order: return Allow(order, caller);
+            case GetStatus:
+                caller.Answer(NodeReport.Status(node, effects.Symptoms) with { Backups = effects.Backups });
+                break;
             case ReadLog read: caller.Answer(NodeReport.Page(node, read)); break;
             case GetStateHash get: caller.Answer(NodeReport.Hash(node, get, restorer.IsBusy)); break;
             default:

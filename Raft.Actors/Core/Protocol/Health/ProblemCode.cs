@@ -37,6 +37,9 @@ internal enum ProblemCode
     EffectsHeld,
     EffectsUnrecorded,
     FailuresUnhandled,
+    ServiceFailing,
+    BackupFailing,
+    BackupOverdue,
     ClockDiffers,
     TimeAhead,
 }

@@ -90,6 +90,14 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.FailuresUnhandled => (
             "See what is left undone on the group's page, or with raft failures, and make up for it. Then:",
             "failures --dismiss"),
+        ProblemCode.ServiceFailing => (
+            "The log of that process has the exception. Remove its cause; the service starts again by itself.", null),
+        ProblemCode.BackupFailing => (
+            "Remove the cause; another try follows by itself. A folder needs room for one backup more than "
+            + "raft.backup.keep.", null),
+        ProblemCode.BackupOverdue => (
+            "Cure the other problems first. Without any, a backup hangs, or takes too long for raft.backup.every: "
+            + "check its folder or its target.", null),
         ProblemCode.ClockDiffers => ("Correct the clock of that machine, for example with NTP.", null),
         ProblemCode.TimeAhead => (
             "A clock was ahead. If all clocks are right now, bring the stored time back:", "clock --reset"),

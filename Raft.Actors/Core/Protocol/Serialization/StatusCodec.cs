@@ -41,6 +41,7 @@ internal static class StatusCodec
             SymptomCodec.Write(to, 42, symptom);
         to.Text(43, status.ListedAddress ?? "");
         FoundingCodec.WriteFacts(to, status.Founding);
+        BackupReportCodec.Write(to, status.Backups);
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -52,6 +53,7 @@ internal static class StatusCodec
         long? announcedCommit = null, stateBytes = null, maxStateBytes = null;
         Divergence? divergence = null;
         FoundingFacts? founding = null;
+        BackupReport? backups = null;
         var hindrances = Hindrances.None;
         bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
         var areLeasesFull = false;
@@ -82,6 +84,7 @@ internal static class StatusCodec
                 case 16: history = from.Text(); break;
                 case 17: (otherHistories ??= []).Add(from.Node()); break;
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
+                case BackupReportCodec.Field: backups = BackupReportCodec.Read(from.Message()); break;
                 case 30: isCutOff = from.Flag(); break;
                 case 40: hindrances = (Hindrances)from.SmallNumber(); break;
                 case 41: doubt = from.Text(); break;
@@ -114,6 +117,7 @@ internal static class StatusCodec
             Commands = commands,
             CommandMicroseconds = commandMicroseconds,
             Divergence = divergence,
+            Backups = backups,
             AwaitsRepair = awaitsRepair,
             IsCutOff = isCutOff,
             Hindrances = hindrances,

@@ -1,0 +1,125 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
+
+namespace Raft.Actors.Backups;
+
+/// <summary>
+/// Runs the <see cref="BackupSchedule"/> of a group for as long as its node runs. A set has one, with its first shard.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and its token outlives the actor")]
+internal sealed class BackupActor(RaftGroup group) : UntypedActor, IWithTimers
+{
+    private readonly BackupSchedule _schedule = new(group.Settings.Node, group.Settings.Backups.Every);
+    private readonly BackupWriter _writer = new(group, Context.GetLogger());
+    private readonly IPeers _peers = group.Own.Peers.ForClient();
+    private readonly CancellationTokenSource _stop = new();
+    private Task<DateTimeOffset?>? _search;
+    private bool _knowsFolder;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private TimeSpan Now => group.Link.Health.Age;
+
+    /// <summary>Starts the actor if the node needs one.</summary>
+    public static void StartFor(RaftGroup group)
+    {
+        if (group.Link.Shard is { Index: > 0 })
+            return;
+        if (group.Settings.Backups.IsScheduled)
+            group.System.ActorOf(Props.Create(() => new BackupActor(group)));
+        else if (group.Settings.Backups.Folder is not null || group.Settings.BackupTarget is not null)
+            group.System.Log.Warning(
+                "{0} has a destination for backups, but this process writes none. To schedule them, set "
+                + "raft.backup.every", group.Link.Shard?.Name ?? group.Name);
+    }
+
+    protected override void PreStart()
+    {
+        Context.Watch(group.Node);
+        Self.Tell(RoundEnded.Instance);
+    }
+
+    protected override void PostStop() => group.Time.CancelSoon(_stop);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case RoundEnded: NextRound(); break;
+            case NodeStatus status: Hear(status); break;
+            case Written { Failure: { } reason }: _schedule.Failed(Now, reason); break;
+            case Written: _schedule.Succeeded(); break;
+            case Terminated: Context.Stop(Self); break;
+            default: Unhandled(message); break;
+        }
+
+        // A host that is no member hears nothing of the backups.
+        var isMember = !group.Own.IsElsewhere;
+        group.Link.Health.Backups = isMember ? _schedule.Report(Now) : null;
+        group.Link.Health.Report(_schedule, isMember ? [.. _schedule.Symptoms(Now)] : []);
+    }
+
+    private void Hear(NodeStatus status)
+    {
+        if (status.History == group.KnownStatus().History)
+            _schedule.Hear(status.Node, status.Backups);
+    }
+
+    private void NextRound()
+    {
+        Timers.StartSingleTimer(nameof(RoundEnded), RoundEnded.Instance, _schedule.Round);
+        var serves = group.Link.Serving.IsReady && !group.Own.CannotServe;
+        if (serves)
+        {
+            _schedule.Serves(Now);
+            SearchFolder();
+        }
+
+        _schedule.CanWrite = serves && _knowsFolder && _writer.Missing().Count == 0;
+        var time = group.Time.GetUtcNow();
+        if (serves && _knowsFolder
+            && _schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), group.Link.Role.Now?.Leader))
+            _ = Write(time, Self);
+
+        _schedule.BeginRound(Now);
+        if (group.Link.Members is not { } members || group.Own.IsElsewhere)
+            return;
+        _peers.UpdateMembers(members);
+        foreach (var member in members.Members.Keys.Where(one => one != group.Settings.Node))
+            _peers.Send(member, GetStatus.Instance, Self);
+    }
+
+    /// <summary>
+    /// Otherwise each restart of all members would write a backup, and a crash loop would rotate the older ones away.
+    /// This takes at least one round, in which the other members answer too.
+    /// </summary>
+    private void SearchFolder()
+    {
+        if (!_knowsFolder && _search is { IsCompleted: true })
+        {
+            _knowsFolder = true;
+            if (_search is { IsCompletedSuccessfully: true, Result: { } last }
+                && group.Time.GetUtcNow() - last is { Ticks: >= 0 } age && last > DateTimeOffset.UnixEpoch)
+                _schedule.Learn(last.ToUnixTimeMilliseconds(), Now - age);
+        }
+
+        _search ??= _writer.InspectFolder();
+    }
+
+    private async Task Write(DateTimeOffset time, IActorRef self)
+    {
+        var failure = await _writer.Write(time, _stop.Token).ConfigureAwait(false);
+        self.Tell(new Written(failure), ActorRefs.NoSender);
+    }
+
+    private sealed record RoundEnded : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    {
+        public static readonly RoundEnded Instance = new();
+    }
+
+    private sealed record Written(string? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}

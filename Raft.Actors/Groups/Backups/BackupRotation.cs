@@ -1,0 +1,70 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Backups;
+
+/// <summary>A backup in a folder.</summary>
+/// <param name="Name">The name of its file.</param>
+/// <param name="Records">Its record, or one for each shard of a set.</param>
+/// <param name="WrittenAt">Its time in the file system.</param>
+internal sealed record BackupFile(string Name, IReadOnlyList<LedgerSnapshot> Records, DateTime WrittenAt);
+
+/// <summary>
+/// Chooses the backups that a new one replaces. Each is named by its time, but a clock may be wrong, and a node may be
+/// behind: the term and the index in a file say which backup is later. The backup of a set is earlier only if that
+/// holds for every shard.
+/// </summary>
+internal static class BackupRotation
+{
+    /// <summary>Orders backups of the same state. Otherwise two writers would delete each other's files.</summary>
+    private static readonly Comparer<BackupFile> ByFile = Comparer<BackupFile>.Create((one, other) =>
+        one.WrittenAt == other.WrittenAt
+            ? string.CompareOrdinal(one.Name, other.Name)
+            : one.WrittenAt.CompareTo(other.WrittenAt));
+
+    /// <summary>
+    /// The backups to delete. One that is ahead of the new one, or of another history, stays and does not count.
+    /// </summary>
+    /// <param name="newest">The backup that has just been verified and stored.</param>
+    /// <param name="all">The backups in its folder.</param>
+    /// <param name="keep">How many stay, including the new one.</param>
+    public static IEnumerable<BackupFile> Obsolete(BackupFile newest, IEnumerable<BackupFile> all, int keep) => all
+        .Where(backup => backup.Name != newest.Name && HaveOneHistory(newest, backup) && IsLater(newest, backup))
+        .OrderByDescending(backup => Sum(backup.Records, header => header.Term))
+        .ThenByDescending(backup => Sum(backup.Records, header => header.Index))
+        .ThenByDescending(backup => backup, ByFile)
+        .Skip(keep - 1);
+
+    public static bool HaveOneHistory(BackupFile next, BackupFile before) =>
+        next.Records.Count == before.Records.Count && InEachShard(next, before, HaveOneHistory);
+
+    private static bool IsLater(BackupFile one, BackupFile other) => InEachShard(one, other, IsNotBehind)
+        && (!InEachShard(other, one, IsNotBehind) || ByFile.Compare(one, other) > 0);
+
+    private static bool InEachShard(
+        BackupFile first, BackupFile second, Func<LedgerSnapshot, LedgerSnapshot, bool> holds) =>
+        first.Records.Zip(second.Records).All(pair => holds(pair.First, pair.Second));
+
+    private static bool IsNotBehind(LedgerSnapshot next, LedgerSnapshot before) =>
+        before.Snapshot.Index <= next.Snapshot.Index && before.Snapshot.Term <= next.Snapshot.Term;
+
+    // After a restore, the indexes of a thousand shards can add up to more than a long.
+    private static decimal Sum(IEnumerable<LedgerSnapshot> records, Func<SnapshotHeader, long> part) =>
+        records.Sum(record => (decimal)part(record.Snapshot));
+
+    /// <summary>
+    /// A restore and a recovery begin a new history, and the earlier backups may have the only copy of the writes that
+    /// were given up. A backup of an earlier version has no identity, but the disks of its members tell the same.
+    /// </summary>
+    private static bool HaveOneHistory(LedgerSnapshot next, LedgerSnapshot before)
+    {
+        if (next.Bootstrap.ClusterId != before.Bootstrap.ClusterId
+            || next.Snapshot.Configuration.Epoch != before.Snapshot.Configuration.Epoch)
+            return false;
+        if (next.History is not null && before.History is not null)
+            return next.History == before.History;
+        return !DisksOf(before).Any() || DisksOf(before).Intersect(DisksOf(next)).Any();
+
+        static IEnumerable<long> DisksOf(LedgerSnapshot backup) =>
+            backup.Snapshot.Configuration.Members.Values.Select(member => member.Incarnation).Where(disk => disk != 0);
+    }
+}

@@ -1,0 +1,26 @@
+using System.Collections.Concurrent;
+using Raft.Actors;
+
+namespace Raft.Specs.Embedding.Backups;
+
+/// <summary>Object storage in memory.</summary>
+internal sealed class Bucket : IRaftBackupTarget
+{
+    public ConcurrentQueue<(string Name, byte[] Bytes)> Saved { get; } = new();
+
+    public bool IsFull { get; set; }
+
+    /// <summary>Whether an upload never ends, and ignores its token.</summary>
+    public bool Hangs { get; set; }
+
+    public async Task Save(string name, Stream backup, CancellationToken cancel)
+    {
+        if (Hangs)
+            await new TaskCompletionSource().Task;
+        if (IsFull)
+            throw new IOException("the bucket is full");
+        using var upload = new MemoryStream();
+        await backup.CopyToAsync(upload, cancel);
+        Saved.Enqueue((name, upload.ToArray()));
+    }
+}

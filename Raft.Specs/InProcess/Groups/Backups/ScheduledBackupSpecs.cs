@@ -1,0 +1,129 @@
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Configuration;
+using Raft.Actors.Metrics;
+using Raft.Actors.Protocol;
+using Raft.Host.Http;
+using Raft.Specs.Embedding.Problems;
+using Raft.Specs.Host;
+using Raft.Testing;
+
+namespace Raft.Specs.Embedding.Backups;
+
+/// <summary>Backups on a schedule, with real nodes and files in virtual time.</summary>
+public sealed class ScheduledBackupSpecs : IDisposable
+{
+    private readonly TempFolder _folder = TempFolder.Create("schedule");
+
+    private string Hocon => $"raft.backup {{ every = 60s, keep = 2, folder = \"{Place.WithSlashes()}\" }}";
+
+    private string Place => Path.Combine(_folder, "backups");
+
+    private string[] Files => Directory.Exists(Place) ? [.. Directory.GetFiles(Place).Order()] : [];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void A_folder_keeps_the_latest_backups_and_the_last_has_all_writes()
+    {
+        using var ward = new Ward("rotated");
+        ward.Start(hocon: Hocon);
+        ward.Pass(100);
+        var before = Files;
+        ward.Count(7);
+
+        ward.Pass(60);
+
+        Assert.Equal([before[1], Files[1]], Files);
+        using var last = Backup.Open(File.OpenRead(Files[1]));
+        Assert.Equal(("rotated", ward.Leader.Group().KnownStatus().CommitIndex), (last.Group, last.Index));
+    }
+
+    [Fact]
+    public void The_time_of_the_last_backup_survives_an_election_and_is_a_metric_of_each_node()
+    {
+        using var metrics = new MetricsText(NodeMetrics.MeterName);
+        using var ward = new Ward("elected");
+        ward.Start(hocon: Hocon);
+        ward.Pass(20);
+        File.Delete(Assert.Single(Files));
+
+        ward.Cluster.Crash(ward.Leader);
+        ward.Pass(30);
+
+        Assert.Empty(Files);
+        Assert.All(ward.Running, node => Assert.Matches(
+            $"raft_backup_age_seconds{{group=\"elected\",node=\"{node}\"}} 4\\d", metrics.Render()));
+        ward.Pass(25);
+        Assert.Single(Files);
+    }
+
+    [Fact]
+    public void A_crash_loop_rotates_no_backup_away_but_a_new_history_gets_its_own_at_once()
+    {
+        using var ward = new Ward("looping");
+        var node = ward.Start(nodes: 1, hocon: Hocon.Replace("60s", "1h"));
+        ward.Pass(20);
+
+        ward.Restart(node);
+        ward.Pass(20);
+        Assert.Single(Files);
+
+        ward.Erase(node);
+        ward.Restart(node);
+        ward.Pass(20);
+        Assert.Equal(2, Files.Length);
+    }
+
+    [Fact]
+    public void Without_a_majority_an_old_state_does_not_pass_for_a_new_backup()
+    {
+        using var ward = new Ward("lonely");
+        ward.Start(hocon: Hocon);
+        ward.Pass(20);
+
+        ward.Cluster.Nodes.ToList().ForEach(ward.Cluster.Isolate);
+        ward.Pass(100);
+
+        Assert.Single(Files);
+        Assert.All(ward.Running, node => Assert.Contains(
+            node.Group().Problems(), problem => problem.Code == ProblemCode.BackupOverdue));
+    }
+
+    [Fact]
+    public void A_set_is_one_file_from_a_host_with_all_shards_and_without_one_the_problem_says_so()
+    {
+        using var cluster = new RaftTestCluster(
+            node => RaftGroups.Get(node.System).StartShards("bank", 4, () => new Ward.Counter()), hocon: Hocon);
+        cluster.Advance(TimeSpan.FromSeconds(25));
+        var leader = cluster.WaitForLeader("bank-1");
+
+        Stop(leader, "bank-2");
+        cluster.Advance(TimeSpan.FromSeconds(60));
+
+        Assert.Equal(2, Files.Length);
+        using var last = File.OpenRead(Files[1]);
+        Assert.Equal(4, SetBackup.Open(last).Parts.Count);
+        foreach (var (number, node) in cluster.Nodes.Except([leader]).Index())
+            Stop(node, $"bank-{number + 3}");
+        cluster.Advance(TimeSpan.FromSeconds(60));
+        Assert.Contains("this one lacks bank-2", leader.Group("bank-1").Problems()[0].Message(withDetail: true));
+
+        void Stop(TestNode node, string shard) => cluster.Wait(cluster.Start(() => node.Group(shard).Stop()));
+    }
+
+    [Fact]
+    public void A_schedule_needs_exactly_one_destination()
+    {
+        using var ward = new Ward("aimless");
+        var settings = ward.Start(nodes: 1, hocon: Hocon).Group().Settings;
+        RaftSettings[] wrong =
+        [
+            settings with { BackupTarget = new Bucket() },
+            settings with { Backups = settings.Backups with { Folder = null } },
+        ];
+
+        Assert.All(wrong, one => Assert.Equal("raft.backup.folder", Assert.Throws<RaftConfigException>(
+            () => RaftGroups.Get(ward.Leader.System).Start("other", one, () => new Ward.Counter())).Key));
+    }
+}

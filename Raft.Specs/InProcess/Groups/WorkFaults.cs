@@ -1,0 +1,28 @@
+using Raft.Actors.Hosting;
+using Raft.Specs.Embedding.Backups;
+
+namespace Raft.Specs.Embedding.Problems;
+
+/// <summary>Causes the problems of the work that runs beside a node.</summary>
+internal static class WorkFaults
+{
+    public static Fault BreakService(Ward ward)
+    {
+        var (leader, isBroken) = (ward.Start(), true);
+        var job = new LeaderJob(
+            leader.Group(), "Billing", (_, _) => isBroken ? throw new IOException("no printer") : Task.CompletedTask);
+        _ = ward.Cluster.Start(() => job.Run(default));
+        return new(leader, leader, _ => isBroken = false);
+    }
+
+    public static Fault BreakBackups(Ward ward, bool isOverdue)
+    {
+        var (node, bucket) = (ward.Start(nodes: 1), new Bucket { IsFull = true });
+        ward.Restart(node, settings => settings with
+        {
+            Backups = settings.Backups with { Every = TimeSpan.FromSeconds(4) },
+            BackupTarget = bucket,
+        });
+        return new(node, isOverdue ? null : node, _ => bucket.IsFull = false);
+    }
+}

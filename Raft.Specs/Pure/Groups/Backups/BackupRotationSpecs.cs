@@ -1,0 +1,53 @@
+using Raft.Actors.Backups;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Pure.Backups;
+
+/// <summary>Random folders, with wrong clocks, several histories, and writers that run at the same time.</summary>
+public sealed class BackupRotationSpecs
+{
+    private static readonly ClusterConfiguration Members = ClusterConfiguration.Of(new Member(new NodeId("a"), "a:1"));
+
+    [Fact]
+    public void Whatever_is_deleted_is_covered_by_a_backup_of_its_history_that_stays() => Assert.All(
+        Enumerable.Range(0, 500), seed =>
+        {
+            var random = new Random(seed);
+            var (shards, keep) = (random.Next(1, 4), random.Next(1, 4));
+            var all = Enumerable.Range(0, random.Next(1, 20)).Select(number => new BackupFile(
+                $"{random.Next(100)}-{number}",
+                [.. Enumerable.Range(0, shards).Select(_ => Record(random.Next(8) == 0 ? 2 : 1, random.Next(1, 4)))],
+                DateTime.UnixEpoch.AddDays(random.Next(3)))).ToList();
+
+            var deleted = all.Where(_ => random.Next(2) == 0)
+                .SelectMany(newest => BackupRotation.Obsolete(newest, all, keep)).ToList();
+
+            var left = all.Except(deleted).ToList();
+            Assert.All(deleted, gone => Assert.Contains(left, kept => kept.Records.Zip(gone.Records).All(pair =>
+                pair.First.History == pair.Second.History && pair.First.Snapshot.Index >= pair.Second.Snapshot.Index)));
+        });
+
+    [Fact]
+    public void A_folder_has_exactly_the_latest_backups_also_of_an_idle_group() => Assert.All(
+        Enumerable.Range(0, 50), seed =>
+        {
+            var random = new Random(seed);
+            var (keep, index) = (random.Next(1, 6), 1);
+            List<BackupFile> written = [], folder = [];
+            for (var time = 10; time < 40; time++)
+            {
+                written.Add(new BackupFile($"{time}", [Record(1, index += random.Next(2))], DateTime.UnixEpoch));
+                folder.Add(written[^1]);
+                folder = [.. folder.Except(BackupRotation.Obsolete(written[^1], folder, keep))];
+
+                Assert.Equal(written.TakeLast(keep), folder);
+            }
+        });
+
+    private static LedgerSnapshot Record(long history, long index) => new(
+        new NodeBootstrapped("raft", new NodeId("a"), 0, Members), 1, null,
+        new SnapshotHeader(index, 1, 0, Members, 0, 0), [], default)
+    {
+        History = new JoinedHistory(history, 0),
+    };
+}
