@@ -57,6 +57,9 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     public Action<IServiceCollection> Services { get; init; } = _ => { };
 
+    /// <summary>Adds more groups, with the section of the node.</summary>
+    public Action<IServiceCollection, IConfigurationSection> Groups { get; init; } = (_, _) => { };
+
     public Action<WebApplication> Map { get; init; } =
         app => app.MapGroup("/ops").MapRaft("/raft", adminPolicy: "admins").RequireAuthorization("viewers");
 
@@ -102,6 +105,7 @@ internal sealed class ShopCluster : IAsyncDisposable
             services.AddAkka("shop", akka => akka.WithRaftPersistence(section));
         else if (HasNodes)
             services.AddRaftGroup<Shipping>(Name, section);
+        Groups(services, section);
         Services(services.AddSingleton<ILoggerProvider>(Log));
         Map(_apps[node] = builder.Build());
         return _apps[node]!.StartAsync();

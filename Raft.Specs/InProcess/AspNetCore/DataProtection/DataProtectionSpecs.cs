@@ -1,0 +1,108 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.AspNetCore;
+using Raft.Specs.Host;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>The keys of ASP.NET Core's Data Protection in a group, in real hosts.</summary>
+public sealed class DataProtectionSpecs
+{
+    [Fact]
+    public async Task Keys_and_revocations_reach_each_node_and_outlast_a_restart_without_a_majority()
+    {
+        await using var shop = Shop(2);
+        await shop.Start(0);
+        using (var unfounded = await shop.Send("GET", "/v1/groups"))
+            Assert.Equal(HttpStatusCode.OK, unfounded.StatusCode);
+
+        await shop.Start();
+        await Seen(shop, elements: 1, 0, 1);
+        var revoked = Protector(shop, 0).Protect("ana");
+        Assert.Equal("ana", Protector(shop, 1).Unprotect(revoked));
+        Assert.Equal("orders", shop.Group(0).Name);
+
+        shop[0].GetRequiredService<IKeyManager>().RevokeAllKeys(DateTimeOffset.UtcNow);
+        await Seen(shop, elements: 3, 0, 1);
+        var valid = Protector(shop, 0).Protect("bob");
+        Assert.ThrowsAny<CryptographicException>(() => Protector(shop, 1).Unprotect(revoked));
+
+        await shop.Stop();
+        await shop.Start(1);
+        Assert.Equal("bob", Protector(shop, 1).Unprotect(valid));
+        Assert.Equal("eve", Protector(shop, 1).Unprotect(Protector(shop, 1).Protect("eve")));
+        Assert.ThrowsAny<CryptographicException>(() => Protector(shop, 1).Unprotect(revoked));
+    }
+
+    [Fact]
+    public async Task An_encrypted_key_works_without_its_group_although_its_successor_is_due()
+    {
+        using var key = RSA.Create(2048);
+        var now = DateTimeOffset.UtcNow;
+        using var certificate = new CertificateRequest(
+            "CN=keys", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1).CreateSelfSigned(now, now.AddDays(1));
+        await using var shop = await Shop(1, keys => keys.ProtectKeysWithCertificate(certificate)).Start();
+        await Seen(shop, elements: 1, 0);
+        var repository = shop[0].GetRequiredService<KeyRepository>();
+        shop[0].GetRequiredService<IKeyManager>().CreateNewKey(DateTimeOffset.UtcNow, now.AddHours(1));
+        await Seen(shop, elements: 2, 0);
+
+        await repository.Group!.Stop();
+
+        Assert.Equal("ana", Protector(shop, 0).Unprotect(Protector(shop, 0).Protect("ana")));
+        Assert.All(repository.Seen, element => Assert.DoesNotContain("<masterKey", element));
+    }
+
+    [Fact]
+    public void An_image_has_a_fixed_format_and_one_that_is_cut_off_is_refused()
+    {
+        byte[] image = [1, 2, 0, 0, 0, 4, .. "<a/>"u8, 5, .. "<ä/>"u8];
+        var machine = new KeysMachine();
+        machine.Apply(default, (byte[])[1, .. "<a/>"u8]);
+        machine.Apply(default, KeysMachine.Add("<ä/>"));
+        using var written = new MemoryStream();
+
+        machine.Capture().WriteTo(written);
+
+        Assert.Equal(image, written.ToArray());
+        for (var length = 0; length < image.Length; length++)
+            Assert.Throws<EndOfStreamException>(() => machine.Restore(new MemoryStream(image[..length])));
+    }
+
+    [Fact]
+    public void The_size_and_the_number_of_keys_are_limited()
+    {
+        var machine = new KeysMachine();
+
+        Assert.Throws<CommandFailedException>(() => Add(KeysMachine.MaxElementBytes + 1));
+        for (var count = 0; count < KeysMachine.MaxElements; count++)
+            Add(1);
+        Assert.Throws<CommandFailedException>(() => Add(1));
+
+        void Add(int bytes) => machine.Apply(default, KeysMachine.Add(new string('x', bytes)));
+    }
+
+    private static ShopCluster Shop(int size, Action<IDataProtectionBuilder>? more = null) => new(size)
+    {
+        HasNodes = false,
+        Groups = (services, section) =>
+        {
+            var keys = services.AddDataProtection().PersistKeysToRaft(section);
+            more?.Invoke(keys);
+            services.AddRaftGroup<Shipping>("orders", section);
+        },
+    };
+
+    private static IDataProtector Protector(ShopCluster shop, int node) => shop[node].GetDataProtector("login");
+
+    private static Task Seen(ShopCluster shop, int elements, params int[] nodes) => Wait.Until(
+        $"the nodes have {elements} keys and revocations",
+        () => nodes.All(node => shop[node].GetRequiredService<KeyRepository>().Seen.Count >= elements));
+}
