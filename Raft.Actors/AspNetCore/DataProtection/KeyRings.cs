@@ -22,12 +22,16 @@ internal sealed class KeyRings(IServiceProvider services, ServiceDescriptor stan
         Options.Create(new KeyManagementOptions { AutoGenerateKeys = false });
 
     private readonly KeyRepository _keys = services.GetRequiredService<KeyRepository>();
+    private readonly CancellationToken _started =
+        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted;
+
     private readonly Lock _catchingUp = new(), _deadline = new();
     private volatile Cached? _cached;
     private long _waitsUntilMs;
     private int _awaitedCount = -1;
 
-    public IKeyRing GetCurrentKeyRing() => new Ring(this);
+    public IKeyRing GetCurrentKeyRing() =>
+        _started.IsCancellationRequested || !_keys.Seen.IsEmpty ? new Ring(this) : new EmptyRing(_keys.Name);
 
     /// <summary>Creates a key if ASP.NET Core's policy and the application's options ask for one.</summary>
     public void Renew() => Create(services.GetRequiredService<IOptions<KeyManagementOptions>>()).GetCurrentKeyRing();
@@ -69,9 +73,6 @@ internal sealed class KeyRings(IServiceProvider services, ServiceDescriptor stan
     /// <summary>All requests share one deadline, so a group that stays without a key does not tie up threads.</summary>
     private void AwaitMoreThan(int count)
     {
-        // ASP.NET Core also asks for a key before it listens.
-        if (!services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested)
-            return;
         long leftMs;
         lock (_deadline)
         {
@@ -104,6 +105,24 @@ internal sealed class KeyRings(IServiceProvider services, ServiceDescriptor stan
     }
 
     private sealed record Cached(int Count, IKeyRingProvider Provider);
+
+    /// <summary>
+    /// ASP.NET Core reads the default key's id before it listens, and usually before the node has started. That must
+    /// neither wait, nor log an exception at each start.
+    /// </summary>
+    private sealed class EmptyRing(string group) : IKeyRing
+    {
+        public Guid DefaultKeyId => Guid.Empty;
+
+        public IAuthenticatedEncryptor DefaultAuthenticatedEncryptor => throw new InvalidOperationException(
+            $"The group {group} has no Data Protection key here yet. Protect data only after the host has started.");
+
+        public IAuthenticatedEncryptor? GetAuthenticatedEncryptorByKeyId(Guid keyId, out bool isRevoked)
+        {
+            isRevoked = false;
+            return null;
+        }
+    }
 
     /// <summary>The keys for one operation. Its first question shows whether it protects or unprotects.</summary>
     private sealed class Ring(KeyRings rings) : IKeyRing

@@ -5,7 +5,6 @@ using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 using Raft.Host.Http;
 using Raft.Specs.Embedding.Problems;
-using Raft.Specs.Host;
 using Raft.Testing;
 
 namespace Raft.Specs.Embedding.Backups;

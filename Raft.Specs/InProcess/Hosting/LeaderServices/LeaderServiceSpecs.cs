@@ -7,7 +7,6 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Specs.Embedding.Admin;
 using Raft.Specs.Embedding.Problems;
-using Raft.Specs.Host;
 
 namespace Raft.Specs.Embedding;
 
