@@ -42,7 +42,6 @@ internal abstract class Role(Replica replica)
     public Turn On(Signal message, TimeSpan now)
     {
         var turn = new Turn(this, now);
-        replica.Founding.Expire(now);
         if (message is Received received)
             Receive(received, turn);
         else if (message is SnapshotSaved saved)

@@ -60,6 +60,7 @@ public sealed class BootstrapSpecs : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task Data_of_a_group_that_no_longer_runs_refuses_the_order()
     {
         await Task.WhenAll(Hosts.Select(_shop.Start));

@@ -17,6 +17,7 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
     private NodeDriver _driver = null!;
     private Step? _step;
     private ClientAnswer? _answer;
+    private bool _wasEmpty;
 
     public SimulatedNode Node => node;
 
@@ -49,6 +50,9 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
 
     /// <summary>The last write that its disk is known to have.</summary>
     public Write Reached { get; private set; } = writes.Root;
+
+    /// <summary>Whether an order to found has been sent to it since its start.</summary>
+    public bool HasOrder { get; set; }
 
     public bool IsRunning => node.Role is not null;
 
@@ -94,6 +98,7 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
     public override void Started(NodeDriver driver)
     {
         _driver = driver;
+        HasOrder = false;
         cluster.OnLine?.Invoke(Trace.Began(cluster.Now, node));
         StateReplaced();
     }
@@ -101,12 +106,16 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
     public override void Begins(Signal signal, Role role)
     {
         _step = cluster.OnLine is null ? null : new Step(node, signal, role);
+        _wasEmpty = Ledger.IsEmpty;
         if (signal is SnapshotInstalled)
             StateReplaced();
     }
 
     public override void Ends(Turn turn)
     {
+        var hasFounded = _wasEmpty && !Ledger.IsEmpty && turn.Role.Kind != NodeRole.Follower;
+        if (hasFounded && cluster.Settings.Founders == Founders.None && !HasOrder)
+            throw new CheckFailed($"{Id} has founded a cluster without an order");
         if (_step is not { } step)
             return;
         step.Turn = turn;

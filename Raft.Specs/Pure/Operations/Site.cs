@@ -15,15 +15,16 @@ internal sealed class Site
 
     public Site(
         int seed, IReadOnlySet<Subject> features, Action<string>? trace = null, IUserMachine? user = null,
-        bool asksFounders = true)
+        bool asksFounders = true, bool needsOrder = false)
     {
         (Features, Random) = (features, new Random(seed));
+        NeedsOrder = needsOrder;
         var settings = new ConsensusSettings
         {
             HeartbeatInterval = Ms(60),
             ElectionTimeoutMin = Ms(200),
             ElectionTimeoutMax = Ms(400),
-            Founders = !asksFounders ? null : Has(Subject.AllFounders) ? Founders.All : Founders.Majority,
+            Founders = asksFounders ? FoundersSetting() : null,
             MaxBatchEntries = Pick([2, 16, 1024]),
             MaxUncommittedBatches = Pick([1, 4]),
             SnapshotChunkBytes = Pick([200, 1 << 16]),
@@ -43,6 +44,9 @@ internal sealed class Site
     }
 
     public IReadOnlySet<Subject> Features { get; }
+
+    /// <summary>Whether all nodes have <c>raft.founders = none</c>.</summary>
+    public bool NeedsOrder { get; }
 
     public Random Random { get; }
 
@@ -110,6 +114,13 @@ internal sealed class Site
         return answer;
     }
 
+    private Founders FoundersSetting()
+    {
+        if (NeedsOrder)
+            return Founders.None;
+        return Has(Subject.AllFounders) ? Founders.All : Founders.Majority;
+    }
+
     private Server NewServer(int number)
     {
         var node = Cluster.Make(new NodeId($"n{number}"));
@@ -122,6 +133,7 @@ internal sealed class Site
     private NodeSettings Adjust(NodeSettings settings) => settings with
     {
         CompareInterval = Has(Subject.Comparison) ? settings.CompareInterval : TimeSpan.Zero,
+        HasAutopilot = NeedsOrder && Has(Subject.Autopilot),
         OnDivergence = DivergenceAction.Stop,
         ArchiveShare = Has(Subject.Archive) ? 2 : 0,
         ArchivePartBytes = 600,

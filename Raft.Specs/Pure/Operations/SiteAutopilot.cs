@@ -29,6 +29,8 @@ internal sealed class SiteAutopilot(Site site)
 
             if (driver.Strangers(own) is [_, ..] strangers)
                 server.Node.Tell(new StrangersSeen(strangers));
+            if (own.Serving.Has(Hindrances.AwaitsOrder))
+                server.Node.Tell(new GroupSeen(driver.SeesGroup));
             CarryOut(server, driver.Decide(own, site.Cluster.Now));
         }
 

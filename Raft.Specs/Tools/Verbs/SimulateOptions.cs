@@ -39,6 +39,9 @@ internal sealed record SimulateOptions
     /// <summary>Whether an operator follows the runbooks of the manual, with one slip in each seed.</summary>
     public bool Slips { get; private init; }
 
+    /// <summary>Whether the nodes of those runbooks have <c>raft.founders = none</c>.</summary>
+    public bool ByOrder { get; private init; }
+
     public bool Trace { get; private init; }
 
     /// <summary>The file for a recording of one seed, or null.</summary>
@@ -64,6 +67,7 @@ internal sealed record SimulateOptions
         var journal = verb.Flag("--journal", "With the journal for Akka.Persistence instead, on real files");
         var operated = verb.Flag("--operator", "With an operator who changes and repairs nodes, and makes mistakes");
         var slips = verb.Flag("--slips", "With an operator who follows a runbook of the manual, and makes one slip");
+        var byOrder = verb.Flag("--by-order", "With --slips: all nodes have raft.founders = none");
         var trace = verb.Flag("--trace", "Print every event of one seed");
         var record = verb.Text("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it");
         var mutants = verb.Flag("--mutants", "Break the source in known ways, and show which faults are found");
@@ -82,6 +86,7 @@ internal sealed record SimulateOptions
             Journal = journal(line),
             Operator = operated(line),
             Slips = slips(line),
+            ByOrder = byOrder(line),
             Trace = trace(line),
             Record = record(line),
             Mutants = mutants(line) || mutant(line) is not null,
@@ -104,8 +109,10 @@ internal sealed record SimulateOptions
     private SimulateOptions Checked()
     {
         var others = this with { Seeds = null, Seed = null, Minutes = null, Trace = false, Operator = false };
-        if (Slips && (Operator || others != new SimulateOptions { Slips = true }))
-            throw new UsageException("--slips takes only --seeds, --seed, --minutes and --trace");
+        if (Slips && (Operator || others != new SimulateOptions { Slips = true, ByOrder = ByOrder }))
+            throw new UsageException("--slips takes only --seeds, --seed, --minutes, --by-order and --trace");
+        if (ByOrder && !Slips)
+            throw new UsageException("--by-order needs --slips");
         return Operator && others != new SimulateOptions { Journal = Journal }
             ? throw new UsageException("--operator takes only --seeds, --seed, --minutes, --journal and --trace")
             : this;

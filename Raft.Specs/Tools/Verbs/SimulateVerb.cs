@@ -35,7 +35,11 @@ internal static class SimulateVerb
     {
         using var output = new StreamWriter(Console.OpenStandardOutput(), bufferSize: 1 << 16) { NewLine = "\n" };
         if (options.Slips)
-            return SlipRun.Of(options.Seed ?? 1, output.WriteLine).Outcome == SlipOutcome.Failed ? 1 : 0;
+        {
+            var run = SlipRun.Of(options.Seed ?? 1, output.WriteLine, options.ByOrder);
+            return run.Outcome == SlipOutcome.Failed ? 1 : 0;
+        }
+
         if (options.Operator)
             return OperatorRun.Of(options.Seed ?? 1, output.WriteLine, options.Journal).Failure is null ? 0 : 1;
         var result = SimulationRun.Run(options.Narrow(SimulationPlan.Draw(options.Seed ?? 1)), output.WriteLine);
@@ -63,7 +67,7 @@ internal static class SimulateVerb
             ?? (options.Seed is not null ? 1 : options.Minutes is null ? SimulateOptions.DefaultSeeds : int.MaxValue);
         var limit = options.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : (TimeSpan?)null;
         if (options.Slips)
-            return SlipsTable.Run(options.Seed ?? 1, seeds, limit, Command);
+            return SlipsTable.Run(options.Seed ?? 1, seeds, limit, Command, options.ByOrder);
         if (options.Operator)
             return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command, options.Journal);
         var live = !Console.IsOutputRedirected;

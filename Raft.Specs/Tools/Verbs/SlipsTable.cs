@@ -8,13 +8,13 @@ namespace Raft.Specs.Verbs;
 /// </summary>
 internal static class SlipsTable
 {
-    public static int Run(int first, int seeds, TimeSpan? limit, string command)
+    public static int Run(int first, int seeds, TimeSpan? limit, string command, bool byOrder)
     {
         var clock = Stopwatch.StartNew();
-        var runs = SlipRun.Of(Enumerable.Range(first, Math.Min(seeds, int.MaxValue - first)))
+        var runs = SlipRun.Of(Enumerable.Range(first, Math.Min(seeds, int.MaxValue - first)), byOrder)
             .TakeWhile(_ => !(clock.Elapsed >= limit)).ToLookup(run => run.Case);
         Console.WriteLine($"{"",-60} harmless  noticed  unnoticeable");
-        foreach (var slip in Runbooks.Cases.Where(runs.Contains))
+        foreach (var slip in (byOrder ? Runbooks.CasesByOrder : Runbooks.Cases).Where(runs.Contains))
         {
             var counts = runs[slip].ToLookup(run => run.Outcome);
             Console.WriteLine($"{slip,-60} {counts[SlipOutcome.Harmless].Count(),8} "
@@ -25,7 +25,8 @@ internal static class SlipsTable
         foreach (var run in failed)
         {
             Console.WriteLine($"seed {run.Seed} failed: {run.Case}: {run.Message}");
-            Console.WriteLine($"  in full: {command} simulate --slips --seed {run.Seed} --trace");
+            Console.WriteLine(
+                $"  in full: {command} simulate --slips{(byOrder ? " --by-order" : "")} --seed {run.Seed} --trace");
         }
 
         Console.WriteLine($"{runs.Sum(some => some.Count())} seeds in {clock.Elapsed.TotalSeconds:0} s: "

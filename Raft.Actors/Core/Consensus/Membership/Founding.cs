@@ -142,16 +142,10 @@ internal sealed class Founding(Replica replica)
         _objectors.Clear();
     }
 
-    /// <summary>Ends an order whose time is over. Called at the beginning of each turn.</summary>
-    public void Expire(TimeSpan now)
-    {
-        if (now >= _allowedUntil)
-            _allowedUntil = null;
-    }
-
     /// <summary>Asks all listed members for the end of their logs. Earlier answers may be outdated.</summary>
     public void Ask(Turn turn)
     {
+        Expire(turn.Now);
         if (Obstacle(turn.Now) is { } reason && reason != _reported)
             turn.Note(new Decision.FoundingWaits(_reported = reason));
         if (!IsOpen)
@@ -174,6 +168,7 @@ internal sealed class Founding(Replica replica)
     /// </summary>
     public bool Objects(Received received, Turn turn)
     {
+        Expire(turn.Now);
         if (OwnObjection is null || received.Message is AppendEntries { LeaderCommit: > 0 } or InstallSnapshot
             || (HasHistory(received) && received.Message is not RequestVote { AsksLogEnd: true }))
             return false;
@@ -215,6 +210,13 @@ internal sealed class Founding(Replica replica)
     /// <summary>Whether the sender has a committed history, or data that an operator has restored.</summary>
     private static bool HasHistory(Received received) =>
         received.History?.Committed > 0 || ClusterConfiguration.RestartsIn(received.Epoch ?? 0) > 0;
+
+    /// <summary>Ends an order whose time is over, before each election and each message of a peer.</summary>
+    private void Expire(TimeSpan now)
+    {
+        if (now >= _allowedUntil)
+            _allowedUntil = null;
+    }
 
     private string? Obstacle(TimeSpan now)
     {

@@ -17,6 +17,18 @@ public sealed class InitVerbSpecs : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public async Task With_founders_none_it_prints_the_order_and_a_later_node_changes_no_other_file()
+    {
+        Assert.Equal(2, (await Init("--nodes", "3", "--founders", "some")).Code);
+        Assert.EndsWith(" bootstrap\n", (await Init("--nodes", "3", "--founders", "none")).Output);
+        Assert.Equal(0, (await Init("--add", "node-4=127.0.0.1")).Code);
+
+        var first = NodePlan.MakeOffline([Path.Combine(Out, "node-1.conf")], [], null).Raft;
+        Assert.Equal(Actors.Consensus.Founders.None, first.Consensus.Founders);
+        Assert.Equal(3, first.InitialConfiguration.Members.Count);
+    }
+
     [CertificateFact]
     public async Task Nodes_on_several_hosts_share_ports_and_have_certificates_tokens_and_a_secret()
     {

@@ -9,7 +9,7 @@ internal static class Runbooks
     private const string RestoreEach = "restore on each member", Upgrade = "upgrade", Migrate = "move in from etcd";
     private const string Differ = "nodes that differ", StopClients = "stop the clients", SaveEtcd = "save a snapshot";
     private const string StartAll = "start all nodes", TakeBackup = "raft backup", RunRestore = "raft restore";
-    private const string StartFirst = "start the first node", RunRecover = "raft recover";
+    private const string StartFirst = "start the first node", RunRecover = "raft recover", NewCluster = "a new cluster";
 
     private static readonly Slip[] OfStart = [Interrupt, OtherNode, OtherName, OtherFolder, OtherFile];
 
@@ -90,7 +90,7 @@ internal static class Runbooks
                 $"raft move on node {i + 1}", (shell, slip) => shell.Move(shell.Three[i], slip), OfStart)),
             new(StartAll, StartThree, [Interrupt, OtherName]),
         ]),
-        ("a new cluster",
+        (NewCluster,
         [
             new("three machines arrive", (shell, _) => shell.BeginAnew(), null),
             .. Enumerable.Range(0, 3).Select(i => new RunbookStep(
@@ -133,25 +133,37 @@ internal static class Runbooks
         ]),
     ];
 
-    /// <summary>Every slip of every step, and each runbook without one.</summary>
-    public static IReadOnlyList<SlipCase> Cases { get; } =
+    /// <summary>The runbooks with <c>raft.founders = none</c>, which the version before an upgrade lacks.</summary>
+    public static IReadOnlyList<(string Name, RunbookStep[] Steps)> ByOrder { get; } =
     [
-        .. All.SelectMany(book => book.Steps.Where(step => step.Slips is not null)
-            .SelectMany(step => step.Slips!.Concat([Skip, Repeat])
-                .Select(slip => new SlipCase(book.Name, step.Name, slip)))
-            .Prepend(new SlipCase(book.Name, "", None))),
+        .. All.Where(book => book.Name is not (Upgrade or NewCluster)),
+        (NewCluster,
+        [
+            .. All.Single(book => book.Name == NewCluster).Steps,
+            new("raft bootstrap", (shell, slip) => shell.Bootstrap(slip), [Interrupt]),
+        ]),
+    ];
+
+    /// <summary>Every slip of every step, and each runbook without one.</summary>
+    public static IReadOnlyList<SlipCase> Cases { get; } = CasesOf(All);
+
+    /// <summary>The same for <see cref="ByOrder"/>.</summary>
+    public static IReadOnlyList<SlipCase> CasesByOrder { get; } = CasesOf(ByOrder);
+
+    /// <summary>The slips after which all nodes see empty folders. With <c>none</c>, they then wait.</summary>
+    public static IReadOnlyList<SlipCase> AllEmpty { get; } =
+    [
+        new(Restart, StartAll, OtherFolder), new(Restore, RunRestore, Skip), new(Restore, RunRestore, OtherFolder),
+        new(Restore, StartFirst, OtherFolder), new(Recover, StartFirst, OtherFolder),
+        new(Migrate, RunRestore, Skip), new(Migrate, RunRestore, OtherFolder), new(Migrate, StartFirst, OtherFolder),
     ];
 
     /// <summary>
     /// The slips after which the nodes may have no evidence that anything is wrong. operate.md lists them, with what
     /// the operator can check instead.
     /// </summary>
-    public static IReadOnlySet<SlipCase> Unnoticeable { get; } = new HashSet<SlipCase>
+    public static IReadOnlySet<SlipCase> Unnoticeable { get; } = new HashSet<SlipCase>(AllEmpty)
     {
-        // All nodes see empty folders.
-        new(Restart, StartAll, OtherFolder), new(Restore, RunRestore, Skip), new(Restore, RunRestore, OtherFolder),
-        new(Restore, StartFirst, OtherFolder), new(Recover, StartFirst, OtherFolder),
-        new(Migrate, RunRestore, Skip), new(Migrate, RunRestore, OtherFolder), new(Migrate, StartFirst, OtherFolder),
         // An older backup is restored.
         new(Restore, TakeBackup, Skip), new(Restore, RunRestore, OtherFile),
         new(Migrate, StopClients, Skip), new(Migrate, SaveEtcd, Skip), new(Migrate, RunRestore, OtherFile),
@@ -168,6 +180,14 @@ internal static class Runbooks
 
     /// <summary>Whether the cluster may have been restored before. Neither etcd nor the old version has been.</summary>
     public static bool AllowsEarlierRestore(string runbook) => runbook is not (Upgrade or Migrate);
+
+    private static List<SlipCase> CasesOf(IEnumerable<(string Name, RunbookStep[] Steps)> books) =>
+    [
+        .. books.SelectMany(book => book.Steps.Where(step => step.Slips is not null)
+            .SelectMany(step => step.Slips!.Concat([Skip, Repeat])
+                .Select(slip => new SlipCase(book.Name, step.Name, slip)))
+            .Prepend(new SlipCase(book.Name, "", None))),
+    ];
 
     private static RunbookStep[] StartOneByOne() =>
     [

@@ -56,6 +56,8 @@ internal sealed class Shell
     public void Prepare(bool mayRestore = true)
     {
         Array.ForEach(Three, machine => Start(machine));
+        if (_site.NeedsOrder)
+            Bootstrap(Slip.None);
         Work();
         if (mayRestore && _site.Coin())
         {
@@ -119,7 +121,7 @@ internal sealed class Shell
         return _site.Writes[number];
     }
 
-    /// <summary>Starts a node. An empty one joins, unless its file has <c>raft.founders = all</c>.</summary>
+    /// <summary>Starts a node. An empty one joins, unless its file has <c>raft.founders</c>.</summary>
     /// <param name="machine">Its machine.</param>
     /// <param name="slip">The slip.</param>
     /// <param name="joins">Whether the manual says to start it empty.</param>
@@ -131,13 +133,34 @@ internal sealed class Shell
         if (slip == Slip.OtherFolder)
             machine.MoveFolderAside();
         var server = slip == Slip.OtherName ? machine.Renamed : machine.Own;
-        var mustJoin = joins && slip != Slip.OtherFile && (machine == Spare || !_site.Has(Subject.AllFounders));
+        var asksAll = _site.NeedsOrder || _site.Has(Subject.AllFounders);
+        var mustJoin = joins && slip != Slip.OtherFile && (machine == Spare || !asksAll);
         server.File = HasAutopilot || mustJoin
             ? ClusterConfiguration.Empty
             : Site.FileOf(FileWith(slip == Slip.OtherName ? renamed ?? [machine] : []));
         server.Start();
         if (slip == Slip.Interrupt)
             KillSoon(machine, _site.Cluster.Now + Site.Ms(_site.Pick([5, 500, 10_000])));
+    }
+
+    /// <summary><c>raft bootstrap</c>. An interruption crashes some nodes at any step, and perhaps the order.</summary>
+    public void Bootstrap(Slip slip)
+    {
+        _site.Cluster.Run(Site.Ms(200));        // the nodes read their disks
+        var crashesAt = slip == Slip.Interrupt ? _site.Random.Next(24) : -1;
+        new SimulatedOrder([(Machine.Group, null, _site)], [.. Three.Select(machine => machine.Folder)])
+            .Give(survives: step => step != crashesAt || Crash());
+
+        bool Crash()
+        {
+            foreach (var server in Three.Where(_ => _site.Coin()).Select(machine => machine.Own))
+            {
+                server.Node.Crash(stores: _site.Coin());
+                server.Start();
+            }
+
+            return _site.Coin();
+        }
     }
 
     /// <summary><c>raft backup</c>. An interrupted one leaves no file.</summary>

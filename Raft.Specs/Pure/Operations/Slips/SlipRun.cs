@@ -39,24 +39,28 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
         "has the data of the node", "unfinished restore", "another history", "has lost its disk", "was removed",
         "another member has the data", "all of raft.members run and are empty", "waits until a majority",
         "waits until a cluster adds it", "no recent round trip", "at another address",
+        "raft.founders = none", "waits for raft bootstrap", "is not new", "does not respond for", "has not said what",
+        "Correct raft.node",
         "has lost its last entries", "differs from the majority", "first transfer leadership",
         "is already getting another state", "is not a command", "is applied: it is in a snapshot",
     ];
 
     /// <summary>Runs many seeds on all processors, and returns them in order.</summary>
-    public static IEnumerable<SlipRun> Of(IEnumerable<int> seeds) =>
-        seeds.Chunk(100).SelectMany(some => some.AsParallel().AsOrdered().Select(seed => Of(seed)));
+    public static IEnumerable<SlipRun> Of(IEnumerable<int> seeds, bool byOrder) =>
+        seeds.Chunk(100).SelectMany(some => some.AsParallel().AsOrdered().Select(seed => Of(seed, null, byOrder)));
 
-    public static SlipRun Of(int seed, Action<string>? trace = null)
+    /// <summary>Runs one seed. By order, all nodes have <c>raft.founders = none</c>.</summary>
+    public static SlipRun Of(int seed, Action<string>? trace = null, bool byOrder = false)
     {
-        var slip = Runbooks.Cases[seed % Runbooks.Cases.Count];
+        var cases = byOrder ? Runbooks.CasesByOrder : Runbooks.Cases;
+        var slip = cases[seed % cases.Count];
         var random = new Random(unchecked((int)FieldHash.Empty.And(seed).Value));
         HashSet<Subject> features = [random.Next(2) == 0 ? Subject.Memory : Subject.Disk];
         features.UnionWith(Runbooks.FeaturesOf(slip.Runbook));
         if (random.Next(Runbooks.AllowsAutopilot(slip.Runbook) ? 3 : 2) is > 0 and var start)
             features.Add(start == 1 ? Subject.AllFounders : Subject.Autopilot);
         trace?.Invoke($"seed {seed}: {slip}; {string.Join(", ", features)}");
-        var (outcome, message) = Run(new Site(random.Next(), features, trace), slip);
+        var (outcome, message) = Run(new Site(random.Next(), features, trace, needsOrder: byOrder), slip);
         if (outcome != SlipOutcome.Harmless && slip.Slip == Slip.None)
             outcome = SlipOutcome.Failed;
         trace?.Invoke($"{outcome}: {message}");
@@ -86,7 +90,7 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
 
     private static void Follow(Site site, Shell shell, SlipCase slip)
     {
-        var steps = Runbooks.All.Single(book => book.Name == slip.Runbook).Steps
+        var steps = (site.NeedsOrder ? Runbooks.ByOrder : Runbooks.All).Single(book => book.Name == slip.Runbook).Steps
             .Select(step => (Step: step, Slip: step.Name == slip.Step ? slip.Slip : Slip.None)).ToList();
         if (steps.FindIndex(one => one.Slip == Slip.Repeat) is >= 0 and var at)
             steps.Insert(site.Coin() ? at + 1 : steps.Count, steps[at]);
@@ -106,7 +110,8 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
             Patience);
         if (!isWhole)
             shell.Put();
-        var silent = Runbooks.Unnoticeable.Contains(slip) ? SlipOutcome.Unnoticeable : SlipOutcome.Failed;
+        var isExcused = Runbooks.Unnoticeable.Contains(slip) && !(site.NeedsOrder && Runbooks.AllEmpty.Contains(slip));
+        var silent = isExcused ? SlipOutcome.Unnoticeable : SlipOutcome.Failed;
         if (shell.HasRepeatedPosition)
             return (silent, "a write has got a position that clients had seen before");
         if (isWhole)

@@ -12,6 +12,15 @@ public sealed class SlipSpecs
     }
 
     [Fact]
+    public void With_founders_none_no_slip_founds_a_cluster_even_if_all_folders_are_empty()
+    {
+        var runs = Run(SpecRun.NightlySize(1, 30), byOrder: true);
+
+        Assert.All(Runbooks.AllEmpty, slip => Assert.Equal(
+            [SlipOutcome.Noticed], runs.Where(run => run.Case == slip).Select(run => run.Outcome).Distinct()));
+    }
+
+    [Fact]
     public void A_restore_survives_its_slips_after_any_past()
     {
         // What these slips do depends on earlier restores and on timing, so they get more seeds.
@@ -34,18 +43,19 @@ public sealed class SlipSpecs
             runs.Where(run => run.Outcome == SlipOutcome.Unnoticeable).Select(run => run.Case)));
     }
 
-    private static List<SlipRun> Run(int rounds, Func<SlipCase, bool>? isWanted = null)
+    private static List<SlipRun> Run(int rounds, Func<SlipCase, bool>? isWanted = null, bool byOrder = false)
     {
-        var cases = Runbooks.Cases;
+        var cases = byOrder ? Runbooks.CasesByOrder : Runbooks.Cases;
+        var options = byOrder ? "--slips --by-order" : "--slips";
         List<SlipRun> runs = [];
         foreach (var seed in Enumerable.Range(0, rounds * cases.Count))
         {
             if (isWanted?.Invoke(cases[seed % cases.Count]) == false)
                 continue;
-            var run = SlipRun.Of(seed);
+            var run = SlipRun.Of(seed, byOrder: byOrder);
             Assert.True(
                 run.Outcome != SlipOutcome.Failed,
-                $"{run.Case}: {run.Message} (./raft simulate --slips --seed {seed} --trace)");
+                $"{run.Case}: {run.Message} (./raft simulate {options} --seed {seed} --trace)");
             runs.Add(run);
         }
 

@@ -1,3 +1,4 @@
+using Raft.Actors;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
@@ -15,6 +16,7 @@ internal static class LifeMutants
     [
         .. ForTheOperator.Select(mutant => mutant with { IsForOperator = true }),
         .. ForTheSlips.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(SlipSpecs) }),
+        .. OfTheOrder.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(FoundingOrderSpecs) }),
         .. ForSpecs.Select(mutant => mutant with
         {
             IsForSpecs = true,
@@ -40,10 +42,21 @@ internal static class LifeMutants
             "rights != 0 && !node.Abilities.HasRights(rights)", "rights < 0"),
     ];
 
+    private static IEnumerable<Mutant> OfTheOrder =>
+    [
+        new("the order never ends", nameof(Founding), "now >= _allowedUntil", "now < TimeSpan.Zero"),
+        new("the order reaches a disk that it has not checked", nameof(RequestServer),
+            "order.Disk == node.Ledger.Bootstrap!.Incarnation", "order.Disk != -node.Ledger.Bootstrap!.Incarnation"),
+        new("the plain order overlooks the data of other groups", nameof(FoundingCheck),
+            "data[host].Groups.Count > 0", "data[host].Groups.Count > 99"),
+    ];
+
     private static IEnumerable<Mutant> ForTheSlips =>
     [
         new("slip: renamed nodes found a cluster beside their data", nameof(FolderDoubt),
             "one.Id != own", "one.Id == \"\""),
+        new("slip: nodes found a cluster without an order", nameof(Founding),
+            "Founders == Founders.None", "Founders == null"),
         new("slip: an unfinished restore counts as an empty folder", nameof(FolderDoubt),
             "Kind: StoredKind.UnfinishedRestore, Sibling: null", "Kind: StoredKind.Unreadable, Sibling: null"),
         new("slip: only the restored node jumps", nameof(HistoryIdentity),
