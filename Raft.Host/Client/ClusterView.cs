@@ -104,7 +104,9 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
             return null;
         if (latest is { Peers.Count: 0, Autopilot: { } waits })
             return $"No leader yet: {waits}.";
-        if (latest is { Peers.Count: 0, LastIndex: 0 })
+        // The only member of a cluster has no peers either, while it waits to be founded.
+        var isUnfounded = latest.Problems?.Any(one => ProblemCodes.Find(one.Code) == ProblemCode.NotFounded) == true;
+        if (latest is { Peers.Count: 0, LastIndex: 0 } && !isUnfounded)
             return $"{latest.Node} is not a member of a cluster yet. "
                 + $"Send {ProgramName.Typed} add to a member of the cluster.";
         if (latest is { LastIndex: 0, Problem: { } empty } && HasReasonToWait(latest))
