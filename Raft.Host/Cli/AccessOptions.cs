@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.Host.Client;
+using Raft.Host.Output;
 
 namespace Raft.Host.Cli;
 
@@ -54,6 +55,13 @@ internal sealed class AccessOptions
             token, file, line.GetValue(_authority) ?? Variable(AuthorityVariable), line.GetValue(_certificate),
             line.GetValue(_key));
     }
+
+    /// <summary>These options as typed, each after a space, for a printed command. A token is not shown.</summary>
+    public string Given(ParseResult line) => (line.GetValue(_token) is null ? "" : " --token TOKEN") + string.Concat(
+        from option in new[] { _tokenFile, _authority, _certificate, _key }
+        let file = line.GetValue(option)
+        where file is not null
+        select $" {option.Name} {ShellHint.Word(file)}");
 
     private static Option<string?> File(string name, string description) => new(name)
     {

@@ -165,6 +165,9 @@ internal abstract class ClientVerb : Verb
     /// <summary>The value of <c>--nodes</c>, or null.</summary>
     protected string? GivenNodes(ParseResult line) => line.GetValue(_nodes);
 
+    /// <inheritdoc cref="AccessOptions.Given"/>
+    protected string GivenAccess(ParseResult line) => _access.Given(line);
+
     private bool UsesDemoNodes(ParseResult line) =>
         line.GetValue(_nodes) is null
         && string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(NodesVariable));

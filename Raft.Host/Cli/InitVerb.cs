@@ -144,10 +144,11 @@ internal sealed class InitVerb : Verb
 
     private int AddNode(ParseResult line, string folder, string added)
     {
-        var cluster = ClusterFolder.Open(folder);
+        var cluster = ClusterFolder.Open(folder, Names(line));
         try
         {
             var (node, files, changed) = cluster.Add(added);
+            TellNames(line, cluster, isOfNode: cluster.IsSecure);
             var output = line.InvocationConfiguration.Output;
             if (line.GetValue(_json))
             {
@@ -182,6 +183,7 @@ internal sealed class InitVerb : Verb
         {
             var (cluster, output) = (ClusterFolder.Open(folder), line.InvocationConfiguration.Output);
             var (files, end) = cluster.SignClient(name, renews);
+            TellNames(line, cluster, isOfNode: false);
             if (line.GetValue(_json))
             {
                 output.WriteLine(Signed("client", name, end, files));
@@ -217,10 +219,11 @@ internal sealed class InitVerb : Verb
     {
         try
         {
-            var cluster = ClusterFolder.Open(folder);
+            var cluster = ClusterFolder.Open(folder, Names(line));
             if (cluster.IsClient(name))
                 return SignClient(line, folder, name, renews: true);
             var (node, files, end) = cluster.Renew(name);
+            TellNames(line, cluster, isOfNode: node is not null);
             var output = line.InvocationConfiguration.Output;
             if (line.GetValue(_json))
             {
@@ -255,6 +258,16 @@ internal sealed class InitVerb : Verb
         output.WriteLine();
         output.WriteLine("When all nodes run, found the cluster, once:");
         output.WriteLine($"  {CommandLine.ProgramName} bootstrap");
+    }
+
+    private void TellNames(ParseResult line, ClusterFolder cluster, bool isOfNode)
+    {
+        var error = line.InvocationConfiguration.Error;
+        if (!isOfNode && line.GetValue(_names) is not null)
+            error.WriteLine("--also-named has no effect here: it is for the certificate of a node");
+        else if (cluster.NewNames.Count > 0)
+            error.WriteLine($"This certificate also names {string.Join(", ", cluster.NewNames)}. Add that to "
+                + "raft.host.http.names in common.conf, so that later certificates have it too");
     }
 
     private string[] Names(ParseResult line)

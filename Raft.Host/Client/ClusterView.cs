@@ -27,7 +27,9 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
             var others = lists.Skip(1).SelectMany(status => status.Problems!.Where(problem =>
                 problem.Member == status.Node && !Is(problem, ProblemCode.NoLeader)
                 && first.All(one => one.Member != status.Node || Is(one, ProblemCode.MemberSilent)))).ToList();
-            var explained = others.Where(one => Is(one, ProblemCode.NodeStopped)).Select(one => one.Member).ToHashSet();
+            var explained = others
+                .Where(one => Is(one, ProblemCode.NodeStopped) || ProblemCodes.Find(one.Code)?.IsMismatch() == true)
+                .Select(one => one.Member).ToHashSet();
             return
             [
                 .. first.Where(one => !explained.Contains(one.Member)).Concat(others)

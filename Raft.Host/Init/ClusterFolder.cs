@@ -31,7 +31,7 @@ internal sealed class ClusterFolder
     private readonly List<PlannedNode> _nodes = [];
     private readonly IReadOnlyList<string> _names = [];
 
-    private ClusterFolder(string folder)
+    private ClusterFolder(string folder, string[] alsoNamed)
     {
         _folder = folder;
         IsSecure = File.Exists(Authority(".pem"));
@@ -47,7 +47,12 @@ internal sealed class ClusterFolder
             if (!plan.Raft.InitialConfiguration.Members.IsEmpty && plan.Raft.Consensus.Founders != Founders.None)
                 _bootstrapping.Add(Path.GetFileName(file));
         }
+
+        NewNames = [.. alsoNamed.Except(_names, StringComparer.OrdinalIgnoreCase)];
     }
+
+    /// <summary>The names that a node's new certificate gets, although the settings do not have them.</summary>
+    public IReadOnlyList<string> NewNames { get; }
 
     /// <summary>The cluster's id.</summary>
     public string ClusterId { get; } = "";
@@ -59,12 +64,14 @@ internal sealed class ClusterFolder
     public bool AcceptsCertificates { get; }
 
     /// <summary>Reads the folder.</summary>
+    /// <param name="folder">Its path.</param>
+    /// <param name="alsoNamed">More names for a node's new certificate.</param>
     /// <exception cref="UsageException">It is not such a folder.</exception>
-    public static ClusterFolder Open(string folder)
+    public static ClusterFolder Open(string folder, params string[] alsoNamed)
     {
         if (!File.Exists(Path.Combine(folder, Common)))
             throw new UsageException($"--out {folder}: must be a folder that raft init wrote; it has no {Common}");
-        var cluster = new ClusterFolder(folder);
+        var cluster = new ClusterFolder(folder, alsoNamed);
         return cluster._nodes.Count > 0
             ? cluster
             : throw new UsageException($"--out {folder}: has no configuration of a node");
@@ -145,7 +152,7 @@ internal sealed class ClusterFolder
 
     private string ClientFile(string name) => Path.Combine(_folder, ClusterFiles.Clients, $"{name}.pem");
 
-    private ClusterFiles Files() => new(ClusterId, _nodes, IsSecure, isOpen: false, _names);
+    private ClusterFiles Files() => new(ClusterId, _nodes, IsSecure, isOpen: false, [.. _names, .. NewNames]);
 
     private PrivateAuthority Signing()
     {

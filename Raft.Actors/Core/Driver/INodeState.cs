@@ -32,6 +32,9 @@ internal interface INodeState
     /// <summary>Keeps other histories out.</summary>
     PeerGate Gate { get; }
 
+    /// <summary>What is wrong with its snapshots, or with the room for them.</summary>
+    IEnumerable<Protocol.Symptom> SnapshotSymptoms { get; }
+
     /// <summary>What the node may serve.</summary>
     Protocol.Serving Serving { get; }
 

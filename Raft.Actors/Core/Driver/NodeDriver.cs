@@ -86,6 +86,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     public Succession? Succession { get; }
 
+    public IEnumerable<Symptom> SnapshotSymptoms => _snapshots.Symptoms;
+
     public Serving Serving => _serving.Latest;
 
     public (long Count, TimeSpan Time) Commands => _requests.Commands;

@@ -32,6 +32,9 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     /// <summary>The nodes of other histories that were heard recently, or null.</summary>
     public IReadOnlyList<NodeId>? Strangers { get; private set; }
 
+    /// <summary>The senders whose messages have not even reached this gate.</summary>
+    public DroppedSenders Dropped => field ??= new(node, () => Memory);
+
     private Ledger Ledger => node.Ledger;
 
     private Replica Replica => node.Role.Replica;

@@ -104,6 +104,7 @@ internal sealed partial class RaftNode
             case Finished finished: Finish(finished); break;
             case UnauthenticatedMessage rejected:
                 _telemetry.Unauthenticated(Sender.Path.Address, rejected.HasTag);
+                _driver.Gate.Dropped.WrongSecret(_setup.Peers.At(Sender.Path.Address));
                 break;
             case Suspend: SuspendNode(); break;
             case DiscardState order: _driver.DiscardState(order.Reason); break;

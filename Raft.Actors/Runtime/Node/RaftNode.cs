@@ -218,9 +218,11 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         if (!_driver.Gate.IsForThisNode(envelope))
         {
             _telemetry.WrongAddress(Sender.Path.Address, envelope);
+            _driver.Gate.Dropped.WrongAddress(_setup.Peers.At(Sender.Path.Address), envelope.ClusterId);
             return;
         }
 
+        _driver.Gate.Dropped.Accepted(envelope.From);
         _bundles.Heard(Sender, envelope);
         _waits.Received(envelope.Message);
         _driver.Receive(Received.Of(envelope, Sender));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
@@ -22,10 +23,16 @@ internal sealed class ImageFolder(
     private const string Prefix = "image-";
     private const string Header = ".header";
 
+    // The nodes of one plug-in share its disk.
+    private static readonly ConditionalWeakTable<IActorRef, FreeSpace> Disks = [];
+
+    private readonly IActorRef _store = store;
     private readonly string _owner = owner;
     private readonly string _place = $"{database}-images";
     private readonly string _folder = Path.Combine($"{database}-images", owner);
     private long? _copiedVerdict;
+
+    public override long? FreeBytes => Disks.GetOrAdd(_store, static (_, file) => new(file), _place).Bytes();
 
     public override long FirstNumber => ImageNumbering.FirstFile;
 

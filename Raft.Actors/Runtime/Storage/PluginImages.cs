@@ -22,6 +22,8 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
 
     private const int PartBytes = 256 << 10;
 
+    public virtual long? FreeBytes => null;
+
     public virtual long FirstNumber => 1;
 
     public virtual string? StateFolder => null;

@@ -9,9 +9,10 @@ internal static class ProblemLines
 {
     /// <param name="view">The status of the nodes.</param>
     /// <param name="nodes">The value of <c>--nodes</c>, which the commands need too; or null.</param>
-    public static IEnumerable<string> Of(ClusterView view, string? nodes)
+    /// <param name="access">The options that follow it: see <see cref="AccessOptions.Given"/>.</param>
+    public static IEnumerable<string> Of(ClusterView view, string? nodes, string access = "")
     {
-        foreach (var text in view.Problems.SelectMany(problem => Of(problem, nodes)))
+        foreach (var text in view.Problems.SelectMany(problem => Of(problem, nodes, access)))
             yield return text;
 
         foreach (var node in view.Nodes)
@@ -31,13 +32,13 @@ internal static class ProblemLines
     }
 
     /// <summary>The lines of one problem.</summary>
-    public static IEnumerable<string> Of(GroupProblemBody problem, string? nodes)
+    public static IEnumerable<string> Of(GroupProblemBody problem, string? nodes, string access)
     {
         var member = problem.Member is { } name ? $"{name}: " : "";
         yield return $"{problem.Severity} [{problem.Code}] {member}{problem.Message}";
         yield return $"  {problem.Remedy}";
         if (problem.Command is ['r', 'a', 'f', 't', .. var rest])
-            yield return $"    {ProgramName.Typed}{rest}{(nodes is null ? "" : $" --nodes {nodes}")}";
+            yield return $"    {ProgramName.Typed}{rest}{(nodes is null ? "" : $" --nodes {nodes}")}{access}";
     }
 
     /// <summary>What a version without the list reports, and the demo's note about its speed.</summary>

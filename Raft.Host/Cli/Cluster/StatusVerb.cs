@@ -50,7 +50,7 @@ internal sealed class StatusVerb : ClientVerb
                 WriteError(line, $"autopilot: {autopilot}");
             if (IsEmbedded && await ActivateVerb.Summary(cluster, view, cancel) is { } versions)
                 WriteError(line, $"state machine: {versions}");
-            foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view)))
+            foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view), GivenAccess(line)))
                 WriteError(line, text);
             if (view.WhyNoLeader() is not { } why)
                 return ExitCode.Done;
@@ -58,7 +58,7 @@ internal sealed class StatusVerb : ClientVerb
             return ExitCode.NotFound;
         }
 
-        foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view)))
+        foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view), GivenAccess(line)))
             WriteError(line, text);
         return FailWithoutStatus(line, view.Nodes);
     }
@@ -74,7 +74,7 @@ internal sealed class StatusVerb : ClientVerb
         else
             SetLines.Print(line, status, [], _ => []);
         WriteHints(line, status.Items.Select(shard => shard.Hint));
-        foreach (var text in SetLines.Problems(status, GivenNodes(line)))
+        foreach (var text in SetLines.Problems(status, GivenNodes(line), GivenAccess(line)))
             WriteError(line, text);
         return SetLines.CodeOf(status);
     }

@@ -50,12 +50,13 @@ internal static class SetLines
     /// <summary>The lines of the problems, each with the shards that have it, and then the summary.</summary>
     /// <param name="status">The status.</param>
     /// <param name="nodes">The value of <c>--nodes</c>, which the commands need too; or null.</param>
-    public static IEnumerable<string> Problems(SetStatusBody status, string? nodes) => status.Problems
+    /// <param name="access">The options that follow it: see <see cref="AccessOptions.Given"/>.</param>
+    public static IEnumerable<string> Problems(SetStatusBody status, string? nodes, string access) => status.Problems
         .SelectMany(one => ProblemLines.Of(
             new GroupProblemBody(
                 one.Code, one.Severity, one.Member is null ? one.Shards : $"{one.Member} in {one.Shards}", one.Message,
                 one.Remedy, one.Command),
-            nodes))
+            nodes, access))
         .Append(status.Summary);
 
     private static string[] Cells(HostBody host) =>

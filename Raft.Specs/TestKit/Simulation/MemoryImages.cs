@@ -24,6 +24,8 @@ internal class MemoryImages : IImageStore
     /// <summary>The number of streams that are not closed.</summary>
     public int OpenCount => _open.Count;
 
+    public long? FreeBytes { get; set; }
+
     public long FirstNumber => 1;
 
     public int SmallBytes { get; set; } = 256 << 10;

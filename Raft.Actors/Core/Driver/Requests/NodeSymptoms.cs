@@ -8,6 +8,7 @@ namespace Raft.Actors.Driver;
 internal static class NodeSymptoms
 {
     public static IEnumerable<Symptom> Of(INodeState node) => OfMembers(node).Concat(OfClocks(node))
+        .Concat(node.Gate.Dropped.Symptoms()).Concat(node.SnapshotSymptoms)
         .Concat(node.HasState && node.Abilities.Agenda?.Failures is { Count: > 0 } failures
             ? [Unhandled(failures)]
             : [])

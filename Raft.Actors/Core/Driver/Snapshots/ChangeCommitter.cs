@@ -21,6 +21,9 @@ internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Actio
     /// <summary>Whether a snapshot has changes that are not part of the state on the disk yet.</summary>
     public bool IsBusy => _changes is not null;
 
+    /// <summary>Why the last commit has failed, or null.</summary>
+    public Exception? Failure { get; private set; }
+
     /// <summary>The time to try a failed commit again, or <see cref="TimeSpan.MaxValue"/>.</summary>
     public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
 
@@ -58,6 +61,7 @@ internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Actio
 
     private Signal? Committed(Exception? failure)
     {
+        Failure = failure;
         if (failure is null)
         {
             _changes = null;

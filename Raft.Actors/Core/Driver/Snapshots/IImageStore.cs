@@ -15,6 +15,9 @@ internal interface IImageStore
     /// <summary>The lowest number for a new image.</summary>
     long FirstNumber { get; }
 
+    /// <summary>The free space for images as of a few seconds ago, or null if unknown. It does not block.</summary>
+    long? FreeBytes => null;
+
     /// <summary>The folder for the state of a state machine, or null if this store has no folders.</summary>
     string? StateFolder => null;
 

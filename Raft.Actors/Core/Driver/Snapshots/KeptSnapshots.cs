@@ -13,6 +13,7 @@ internal sealed class KeptSnapshots(INodeState node, INodeEffects effects, Image
 {
     private readonly EventCleaner _events = new(effects);
     private (long Image, long Position) _previous;
+    private long _previousBytes;
 
     /// <summary>The latest record, also if it has no state; or null.</summary>
     public PositionedSnapshot? Record { get; private set; }
@@ -29,11 +30,15 @@ internal sealed class KeptSnapshots(INodeState node, INodeEffects effects, Image
     /// <summary>Whether the latest image is damaged. Then a start needs the older snapshot.</summary>
     public bool IsDamaged { get; set; }
 
+    /// <summary>The room that <see cref="MakeRoom"/> would free.</summary>
+    public long OlderImageBytes => _previous.Image == 0 || IsDamaged ? 0 : _previousBytes;
+
     /// <summary>Records the snapshot from which the node recovered.</summary>
     public void Recovered(LedgerSnapshot snapshot, long position)
     {
         Record = new PositionedSnapshot(snapshot, position);
         _previous = (snapshot.PreviousImage, snapshot.PreviousPosition);
+        _previousBytes = snapshot.Snapshot.SizeBytes;       // an estimate, because the record does not have it
         _events.DeletedUpTo = snapshot.PreviousPosition;
         numbers.Found(snapshot.ImageNumber, snapshot.PreviousImage);
     }
@@ -90,6 +95,7 @@ internal sealed class KeptSnapshots(INodeState node, INodeEffects effects, Image
         {
             numbers.Delete(_previous.Image);
             _previous = (latest.Snapshot.ImageNumber, latest.Position);
+            _previousBytes = latest.Snapshot.Snapshot.SizeBytes;
         }
         else
             numbers.Delete(Record?.Snapshot.ImageNumber ?? 0);

@@ -32,6 +32,7 @@ internal sealed class SnapshotManager
     private readonly ImageNumbers _numbers;
     private readonly DiskWarnings _warnings;
     private readonly SnapshotCallers _callers;
+    private readonly SnapshotHealth _health;
     private SnapshotStage _stage;
     private StorageDeadline _saveDeadline;
     private TimeSpan _retryAt = TimeSpan.MinValue;
@@ -54,6 +55,7 @@ internal sealed class SnapshotManager
         _writer = new SnapshotWriter(node, thread, images, _numbers, Kept, _changes);
         _sender = new ImageSender(node, thread, images, open, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
+        _health = new SnapshotHealth(node, images, Kept, _pace, _changes);
         Archive = new LogArchive(node, thread, archive, _warnings);
     }
 
@@ -80,6 +82,9 @@ internal sealed class SnapshotManager
 
     /// <summary>Whether the last snapshot was not saved.</summary>
     public bool HasFailed => _retryAt != TimeSpan.MinValue;
+
+    /// <summary>See <see cref="SnapshotHealth"/>.</summary>
+    public IEnumerable<Symptom> Symptoms => _health.Symptoms(isIdle: _stage == SnapshotStage.Idle);
 
     /// <summary>See <see cref="SnapshotPace.StateBytes"/>.</summary>
     public long StateBytes => _pace.StateBytes(Latest);
@@ -305,9 +310,11 @@ internal sealed class SnapshotManager
         (_stage, _saveDeadline) = (SnapshotStage.Saving, new(_node.Settings.SnapshotDeadline, _node.Now));
         _effects.SaveSnapshot(record.Snapshot, record.Position, _thread.Then(failure =>
         {
+            _health.Failure = failure;
             if (failure is null)
             {
                 _retryAt = TimeSpan.MinValue;
+                _pace.Saved();
                 Kept.Add(record);
                 KeepInDoubt(0);
             }
@@ -345,7 +352,8 @@ internal sealed class SnapshotManager
         _changes.Discard();
         _callers.Report(failure);
         _space.Refuse(failure);
-        if (failure is not UnrestorableStateException)
+        _health.Failure = failure is UnrestorableStateException ? null : failure;   // the observer reports that one
+        if (_health.Failure is not null)
             _warnings.Warn($"Snapshot up to entry {index} was not saved. The node tries again later", failure);
         KeepInDoubt(doubtfulImage);
         if (_install is null)

@@ -49,6 +49,12 @@ internal sealed class SnapshotPace(INodeState node)
             || _bytes + Log.MemoryUpTo(Log.LastIndex) - Log.MemoryUpTo(applied) >= Turn.Bytes
             || node.Applier.UncommittedBytes >= Settings.SnapshotEveryBytes);
 
+    /// <summary>The bytes of the applied entries that no saved snapshot covers.</summary>
+    public long UnsavedBytes { get; private set; }
+
+    /// <summary>The snapshot that began last is saved.</summary>
+    public void Saved() => UnsavedBytes = _bytesSinceCapture;
+
     /// <summary>Counts from here to the next snapshot.</summary>
     public void Begin() => (_entries, _bytes, _bytesSinceCapture) = (0, 0, 0);
 
@@ -69,6 +75,7 @@ internal sealed class SnapshotPace(INodeState node)
         _entries++;
         _bytes += entry.SizeBytes;
         _bytesSinceCapture += entry.SizeBytes;
+        UnsavedBytes += entry.SizeBytes;
         // A small entry can bring a large value from the disk into memory, where it stays until the next snapshot.
         if (entry.Index < Turn.NextIndex(entry.Index - _entries) && _bytes < Turn.Bytes
             && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)

@@ -37,8 +37,12 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         var leader = judges.Find(one => one.Role == NodeRole.Leader);
         var members = (leader ?? judges.MaxBy(one => one.LastIndex)!).Configuration;
         var remedies = new Remedies(Group, members);
-        var unanswered = members.Members.Values.Where(member => answers.All(one => one.Node != member.Node)).Select(
-            member => new Symptom(
+        // Nodes with different secrets cannot ask each other, although both run.
+        var mismatched = all.Where(problem => problem.Code.IsMismatch()).Select(problem => problem.Member).ToHashSet();
+        var canAsk = answers.Any(one => !mismatched.Contains(one.Node));
+        var unanswered = members.Members.Values
+            .Where(member => canAsk && !mismatched.Contains(member.Node) && answers.All(one => one.Node != member.Node))
+            .Select(member => new Symptom(
                 ProblemCode.MemberSilent, member.Node, $"The node does not respond at {member.Address}."));
         if (judges[0].Leader is null)
         {
@@ -103,6 +107,8 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         other.Member == problem.Member && (problem.Code, other.Code) is
             (ProblemCode.Diverged, ProblemCode.Outvoted)
             or (ProblemCode.MemberSilent, ProblemCode.NodeStopped) or (ProblemCode.OtherHistory, ProblemCode.DiskLost)
+            or (ProblemCode.MemberSilent or ProblemCode.NotFounded or ProblemCode.MemberNotAdded,
+                ProblemCode.WrongSecret or ProblemCode.WrongCluster)
             or (ProblemCode.MemberLagging, ProblemCode.Starting or ProblemCode.Repairing)
             or (ProblemCode.NoLeader or ProblemCode.NotFounded,
                 ProblemCode.DiskLost or ProblemCode.OtherHistory or ProblemCode.MemberTooOld));
@@ -127,7 +133,8 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
             .Select(other => Stranger(status, other)).ToList());
         // The leader hears nothing from a member that it ignores.
         all.RemoveAll(one => one is { Code: ProblemCode.MemberSilent, Member: { } member } && member != self
-            && status.OtherHistories?.Contains(member) == true);
+            && (status.OtherHistories?.Contains(member) == true
+                || status.Symptoms.Any(cause => cause.Member == member && cause.Code.IsMismatch())));
         if (status.Divergence is { } found)
             all.AddRange(found.Nodes.Where(node => node != self || !found.StopsServing).Select(
                 node => new Symptom(ProblemCode.Diverged, node, $"{found with { StopsServing = false }}")));

@@ -13,6 +13,8 @@ internal enum ProblemCode
     Repairing,
     MemberRemoved,
     DiskLost,
+    WrongSecret,
+    WrongCluster,
     NotFounded,
     MemberNotAdded,
     NoLeader,
@@ -32,6 +34,7 @@ internal enum ProblemCode
     LeasesFull,
     CertificateRefused,
     CertificateExpires,
+    DiskLow,
     SnapshotsFailing,
     EffectsFailing,
     EffectsHeld,
@@ -61,17 +64,23 @@ internal static class ProblemCodes
 
     /// <summary>Whether requests fail now, or data is at risk, or the next failure stops the group.</summary>
     public static bool IsCritical(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
+        or ProblemCode.WrongSecret or ProblemCode.WrongCluster
         or ProblemCode.DiskLost or ProblemCode.NotFounded or ProblemCode.NoLeader or ProblemCode.Outnumbered
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
         or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused;
 
     /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>
     public static bool StopsServing(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
+        or ProblemCode.WrongSecret or ProblemCode.WrongCluster
         or ProblemCode.Repairing or ProblemCode.MemberRemoved or ProblemCode.DiskLost or ProblemCode.NotFounded
         or ProblemCode.MemberNotAdded or ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.AwaitsVoters
         or ProblemCode.CutOff or ProblemCode.MemberSilent or ProblemCode.Starting or ProblemCode.MemberLagging;
 
+    /// <summary>Whether a node with this problem runs, and only seems silent because of a setting.</summary>
+    public static bool IsMismatch(this ProblemCode code) => code is ProblemCode.WrongSecret or ProblemCode.WrongCluster;
+
     /// <summary>Whether a voter with this problem does not count for a majority.</summary>
     public static bool TakesVote(this ProblemCode code) => code is ProblemCode.DiskLost or ProblemCode.OtherHistory
+        or ProblemCode.WrongSecret or ProblemCode.WrongCluster
         or ProblemCode.MemberTooOld or ProblemCode.MemberSilent;
 }

@@ -52,6 +52,11 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "start all members, and give the order:", Bootstrap),
         ProblemCode.MemberNotAdded => (
             $"Check its name and address. {NoMajority} Otherwise add it through another node{InCode}:", Add(node)),
+        ProblemCode.WrongSecret => (
+            "Give all nodes the same raft.secret, and restart those that you have changed. Remove no member.", null),
+        ProblemCode.WrongCluster => (
+            "If it belongs to another cluster, correct the addresses in raft.members. If it is new and has a wrong "
+            + "raft.cluster-id, correct that, move its data folder aside, and start it again.", null),
         ProblemCode.NoLeader => (
             "Start the voters that are down, and check that the nodes can connect to each other.", null),
         ProblemCode.Outnumbered => (ChooseHistory, null),
@@ -77,6 +82,7 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.LeasesFull => ("Revoke leases, delete keys with a time to live, or raise raft.memory.", null),
         ProblemCode.CertificateRefused or ProblemCode.CertificateExpires => (
             "Replace the certificate, and restart one process at a time.", null),
+        ProblemCode.DiskLow => ("Free space on that disk, or enlarge it. Delete no file of the node.", null),
         ProblemCode.SnapshotsFailing => (
             "No data is lost. Correct the state's type or its serializer, and deploy that. Then try it:",
             "snapshot"),

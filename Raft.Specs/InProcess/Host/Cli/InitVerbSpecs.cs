@@ -287,6 +287,19 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.Matches("^my-cluster-[0-9a-f]{6}$", result.RootElement.GetProperty("cluster").GetString());
     }
 
+    [CertificateFact]
+    public async Task A_renewed_certificate_gets_a_further_name_and_keeps_the_others()
+    {
+        await Init("--nodes", "10.0.0.1", "--with-certificates", "--also-named", "old.example.com");
+
+        var result = await Init("--renew", "node-1", "--also-named", "new.example.com");
+
+        using var renewed = Certificate("node-1");
+        Assert.All(
+            ["10.0.0.1", "old.example.com", "new.example.com"], host => Assert.True(renewed.MatchesHostname(host)));
+        Assert.Contains("raft.host.http.names", result.Error, StringComparison.Ordinal);
+    }
+
     private Task<Cli> Init(params string[] arguments) => Cli.Run(["init", "--out", Out, .. arguments]);
 
     private IEnumerable<string> Written() => Files(Out);

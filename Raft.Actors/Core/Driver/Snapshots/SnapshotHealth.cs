@@ -1,0 +1,52 @@
+using System.Globalization;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Reports snapshots that are not saved, or will not fit on the disk. The node serves as usual meanwhile, until its log
+/// has filled its memory or its disk.
+/// </summary>
+internal sealed class SnapshotHealth(
+    INodeState node, IImageStore images, KeptSnapshots kept, SnapshotPace pace, ChangeCommitter changes)
+{
+    // For the snapshot's record, and for the journal while the image is written.
+    private const long ReserveBytes = 8 << 20;
+
+    /// <summary>Why the last snapshot was not saved, or null.</summary>
+    public Exception? Failure { get; set; }
+
+    /// <summary>
+    /// An estimate of the room for the next image. Changes are written twice: into the image, and into the state's
+    /// files. A whole image takes the place of the older one, and may have grown by the commands since the latest.
+    /// </summary>
+    private long NextImageBytes
+    {
+        get
+        {
+            var latest = kept.Latest?.Snapshot.SizeBytes ?? 0;
+            var changed = Math.Max(node.Applier.UncommittedBytes, kept.Latest?.ChangesSince is null ? 0 : latest);
+            return changed > 0 ? 2 * changed : Math.Max(0, latest + pace.UnsavedBytes - kept.OlderImageBytes);
+        }
+    }
+
+    /// <param name="isIdle">Whether no snapshot is in progress. One that is has taken some of its room already.</param>
+    public IEnumerable<Symptom> Symptoms(bool isIdle)
+    {
+        var self = node.Settings.Node;
+        if ((Failure ?? changes.Failure) is { } failure)
+            yield return new(ProblemCode.SnapshotsFailing, self, "The log grows, because a snapshot cannot be saved.")
+            {
+                Detail = failure.GetBaseException().Message,
+                Advice = "Do not restart a node whose snapshots were deleted: replace its disk while a majority runs. "
+                    + "Otherwise free space on the disk, or repair it. Then try again, with this node among --nodes:",
+            };
+        if (images.FreeBytes is not { } free)
+            yield break;
+        var needed = ReserveBytes + (isIdle && node.HasState ? NextImageBytes : 0);
+        if (free < needed)
+            yield return new(ProblemCode.DiskLow, self, string.Create(
+                CultureInfo.InvariantCulture,
+                $"Its disk has {free >> 20} MiB free, and the next snapshot needs about {(needed >> 20) + 1} MiB."));
+    }
+}
