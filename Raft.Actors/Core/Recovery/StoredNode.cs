@@ -26,6 +26,9 @@ internal sealed record StoredNode(string Id, string? Node, StoredKind Kind = Sto
     /// <summary>The beginning of every node's persistence id.</summary>
     public const string Prefix = "raft-";
 
+    /// <summary>The end of the persistence id under which a set stores its number of shards.</summary>
+    public const string CountEnding = "/shards";
+
     /// <summary>
     /// The name of its folder if that lies beside the one of the node that has looked; otherwise null.
     /// </summary>

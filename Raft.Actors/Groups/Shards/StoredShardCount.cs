@@ -16,7 +16,7 @@ internal sealed class StoredShardCount(ActorSystem system, NodeSettings settings
     private readonly PluginRecords _records = new(system, settings, IdOf(name, settings.Node));
 
     /// <summary>The persistence id of the number.</summary>
-    public static string IdOf(string name, NodeId node) => $"{StoredNode.IdOf(name, node)}/shards";
+    public static string IdOf(string name, NodeId node) => StoredNode.IdOf(name, node) + StoredNode.CountEnding;
 
     /// <summary>Returns the number, or null if none is stored.</summary>
     public async Task<int?> Read() => ((await _records.Last().ConfigureAwait(false)).Event as ShardsCounted)?.Count;

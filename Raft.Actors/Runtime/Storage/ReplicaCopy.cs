@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Driver;
 
 namespace Raft.Actors.Storage;
 
@@ -74,8 +75,10 @@ internal static class ReplicaCopy
         foreach (var (table, definition) in TablesOf(target))
         {
             target.Run(definition);
+            // Without the number of shards, a copy of the first shard would be taken for a set of one.
             using var copy = target.Prepare(
-                $"INSERT INTO main.\"{table}\" SELECT * FROM source.\"{table}\" WHERE {RecordTable.IsOfNode}", 1);
+                $"INSERT INTO main.\"{table}\" SELECT * FROM source.\"{table}\" WHERE {RecordTable.IsOfNode} "
+                + $"OR persistence_id GLOB '{StoredNode.Prefix}*{StoredNode.CountEnding}'", 1);
             copy.With(owner).ExecuteNonQuery();
         }
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Raft.Specs.Embedding.Admin;
 
-/// <summary>The restore of one shard says what goes back.</summary>
+/// <summary>The restore of one shard says what goes back, and can be undone.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class RestorePreviewSpecs
 {
@@ -29,5 +29,25 @@ public sealed class RestorePreviewSpecs
         Assert.StartsWith(Warning, (await bank.Online(0, [.. restore, "--dry-run"])).Error);
         Assert.StartsWith(Warning, (await bank.Online(0, [.. restore, "--yes"])).Error);
         Assert.Equal(5, await bank.Balance(1));
+    }
+
+    [Fact]
+    public async Task The_data_that_was_set_aside_becomes_a_backup_that_undoes_the_restore()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0);
+        await using var spare = await new BankHosts(founders: 1).Start(0);
+        await bank.Deposit(5);
+        await bank.Online(0, "backup", bank.File, "--group", "bank-1");
+        await bank.Deposit(100);
+        var done = await bank.Online(0, "restore", bank.File, "--group", "bank-1", "--yes", "--json");
+        await spare.Lose(0);
+
+        Directory.Move((string)JsonNode.Parse(done.Output)!["setAside"]!["n0"]!, spare.Shop.Data(0));
+        await spare.Offline(0, "recover", "--alone", "--yes", "--group", "bank-1");
+        await spare.Start(0);
+        await spare.Online(0, "backup", spare.File, "--group", "bank-1");
+        await bank.Online(0, "restore", spare.File, "--group", "bank-1", "--yes", "--again");
+
+        Assert.Equal(105, await bank.Balance(0));
     }
 }
