@@ -75,7 +75,7 @@ internal sealed class ShardKeeper
             await (first?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
             var aside = await Do(order, shard, folder).ConfigureAwait(false);
             var (stored, last) = shard.Link.Members is { } present
-                ? (present, shard.Link.Health.Known(shard.Settings, cannotServe: false).LastIndex)
+                ? (present, shard.Link.LastIndex)
                 : (shard.Link.Recovered?.Members, shard.Link.Recovered?.LastIndex ?? 0);
             var members = stored is { Members.IsEmpty: false } known
                 ? known

@@ -20,7 +20,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile KnownHistory? _history;
     private volatile INodeObserver? _observer;
     private volatile RecoveredLog? _recovered;
-    private long _lastTerm;
+    private long _lastTerm, _lastIndex;
 
     /// <summary>The state machine of the node, or null if the node has stopped.</summary>
     public Task<IStateMachine?> Machine => _created.Task;
@@ -53,6 +53,13 @@ internal sealed class NodeLink(TimeProvider time)
     {
         get => Volatile.Read(ref _lastTerm);
         set => Volatile.Write(ref _lastTerm, value);
+    }
+
+    /// <summary>The end of the node's log after its last turn. The status in <see cref="Health"/> is older.</summary>
+    public long LastIndex
+    {
+        get => Volatile.Read(ref _lastIndex);
+        set => Volatile.Write(ref _lastIndex, value);
     }
 
     /// <summary>The node's role.</summary>

@@ -111,6 +111,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
             ShowStatus();
         _link.Serving = _driver.Serving;
         _link.LastTerm = replica.Ledger.Log.LastTerm;
+        _link.LastIndex = replica.Ledger.Log.LastIndex;
         if (_link.History is not { Epoch: not null })
             _link.History = replica.Ledger.History is { } own ? new(own.Id, replica.Ledger.DataEpoch)
                 : replica.Founding is { KnowsHistory: true, HeardHistory: not 0 and var heard } ? new(heard, null)
