@@ -93,9 +93,9 @@ internal sealed class SortedTree<TKey, TValue>
     /// <param name="isDescending">Whether the highest key comes first.</param>
     public IEnumerable<KeyValuePair<TKey, TValue>> Items(Func<TKey, int> sideOf, bool isDescending)
     {
-        foreach (var leaf in Leaves(sideOf, isDescending))
+        foreach (var (leaf, first, end) in Leaves(sideOf, isDescending))
         {
-            foreach (var at in leaf.Within(sideOf, isDescending))
+            foreach (var at in Positions(first, end, isDescending))
                 yield return new(leaf._keys[at], leaf._values![at]);
         }
     }
@@ -118,6 +118,12 @@ internal sealed class SortedTree<TKey, TValue>
     private static T[] Splice<T>(T[] all, int at, int removed, params ReadOnlySpan<T> added) =>
         [.. all.AsSpan(0, at), .. added, .. all.AsSpan(at + removed)];
 
+    private static IEnumerable<int> Positions(int first, int end, bool isDescending)
+    {
+        for (var done = 0; done < end - first; done++)
+            yield return isDescending ? end - 1 - done : first + done;
+    }
+
     private static T[] Replace<T>(T[] all, int at, T item)
     {
         var copy = new ReadOnlySpan<T>(all).ToArray();
@@ -127,17 +133,17 @@ internal sealed class SortedTree<TKey, TValue>
 
     private IEnumerable<SortedTree<TKey, TValue>> Leaves() => _children?.SelectMany(child => child.Leaves()) ?? [this];
 
-    private IEnumerable<SortedTree<TKey, TValue>> Leaves(Func<TKey, int> sideOf, bool isDescending) => _children is null
-        ? [this]
-        : Within(sideOf, isDescending).SelectMany(at => _children[at].Leaves(sideOf, isDescending));
-
-    /// <summary>The positions of the values that are in a range, or of the children that may reach into it.</summary>
-    private IEnumerable<int> Within(Func<TKey, int> sideOf, bool isDescending)
+    /// <summary>The leaves that may reach into a range, each with the positions of its items in that range.</summary>
+    private IEnumerable<(SortedTree<TKey, TValue> Leaf, int First, int End)> Leaves(
+        Func<TKey, int> sideOf, bool isDescending)
     {
-        var first = _children is null ? FirstWithSide(0, sideOf, from: 0) : FirstWithSide(0, sideOf, from: 1) - 1;
-        var end = FirstWithSide(1, sideOf, from: _children is null ? first : first + 1);
-        for (var done = 0; done < end - first; done++)
-            yield return isDescending ? end - 1 - done : first + done;
+        var first = FirstWithSide(0, sideOf, from: _children is null ? 0 : 1);
+        var end = FirstWithSide(1, sideOf, from: first);
+        if (_children is null)
+            return [(this, first, end)];
+        // The range may begin in the child before the first bound. Only the two outer children need comparisons.
+        return Positions(first - 1, end, isDescending)
+            .SelectMany(at => _children[at].Leaves(at < first || at == end - 1 ? sideOf : _ => 0, isDescending));
     }
 
     private int FirstWithSide(int atLeast, Func<TKey, int> sideOf, int from)

@@ -4,12 +4,12 @@ using Raft.Actors.Machines;
 namespace Raft.Specs.Measure;
 
 /// <summary>
-/// <c>./raft measure seek</c>: the time of a page from a small and from a large collection. It includes reading and
+/// <c>./raft measure seek</c>: the median time of a page from a small and a large collection, with reading and
 /// writing the token. The pages start at random positions, so the large collection gains little from the CPU's caches.
 /// </summary>
 internal static class SeekTimes
 {
-    private const int PageSize = 50, PagesPerRound = 100, Rounds = 400, Few = 1000, Many = 1_000_000;
+    private const int PageSize = 50, Rounds = 20_000, Few = 1000, Many = 1_000_000;
     private const double MostTimesAsLong = 3;
 
     /// <summary>Prints a line for each kind of range. Returns the exit code.</summary>
@@ -46,7 +46,7 @@ internal static class SeekTimes
         return ofMany / ofFew <= MostTimesAsLong;
     }
 
-    /// <summary>Returns a function that runs one round, and gives the microseconds of a page.</summary>
+    /// <summary>Returns a function that reads one page, and gives its microseconds.</summary>
     private static Func<double> TimerOf<TKey, TItem>(RaftRange<TKey, TItem> range)
     {
         var random = new Random(1);
@@ -55,12 +55,12 @@ internal static class SeekTimes
             tokens.Add(next);
         return () =>
         {
+            var token = tokens[random.Next(tokens.Count)];
             var clock = Stopwatch.StartNew();
-            var items = Enumerable.Range(0, PagesPerRound)
-                .Sum(_ => range.Page(PageSize, tokens[random.Next(tokens.Count)]).Items.Count);
+            var page = range.Page(PageSize, token);
             clock.Stop();
-            Assert.Equal(PagesPerRound * PageSize, items);
-            return clock.Elapsed.TotalMicroseconds / PagesPerRound;
+            Assert.Equal(PageSize, page.Items.Count);
+            return clock.Elapsed.TotalMicroseconds;
         };
     }
 
