@@ -180,7 +180,7 @@ internal sealed class Replica
     internal bool IsStopping { get; set; }
 
     /// <summary>Whether its process has begun to stop. It still stands for election: the others may stop too.</summary>
-    internal bool IsLeaving { get; set; }
+    internal bool IsLeaving { get => field || IsStopping; set; }
 
     /// <summary>
     /// The members that would rather not lead, because they are leaving, or have a slow disk or a blocked thread pool.

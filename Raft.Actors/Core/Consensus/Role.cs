@@ -247,7 +247,6 @@ internal abstract class Role(Replica replica)
 
     private void PrepareToStop(Turn turn)
     {
-        replica.IsLeaving = true;
         replica.IsStopping = true;
         if (Kind == NodeRole.Candidate)
             StepDown(Ledger.Term, null, "it stops", turn);

@@ -55,6 +55,7 @@ public static class Journaled
             RecoverAny(_ => { });
             CommandAsync<Close>(async _ =>
             {
+                // At once, because no projection reads this actor's events.
                 await RaftPersistence.Get(Context.System).Forget(PersistenceId, Self);
                 Context.Stop(Self);
             });

@@ -59,7 +59,7 @@ public sealed class HeldLock : IAsyncDisposable
 
     /// <summary>
     /// Releases the lock. This owner does not have it any more, whatever the answer is. If the outcome is unknown, the
-    /// client keeps trying, and the lock expires at the latest.
+    /// lock expires by itself.
     /// </summary>
     /// <param name="cancel">Cancels the wait, but not the command.</param>
     /// <returns>Whether this owner still had the lock.</returns>

@@ -6,13 +6,13 @@ namespace Raft.Actors.Replicated;
 /// What a client knows about one owner of one lock. The cluster cannot tell an owner's attempts apart, and may apply
 /// commands in any order. So a release that is still on its way could free a hold that the owner has acquired since.
 /// <para>
-/// To prevent that, a release is sent until the cluster has answered it, after which its session rejects all late
+/// To prevent that, a release is repeated until the cluster has answered it, after which its session rejects all late
 /// copies. A grant counts only if no release was on its way between its request and its answer.
 /// </para>
 /// </summary>
 internal sealed class LockOwner
 {
-    /// <summary>In place of a token: the release frees any hold of the owner, and its place in the queue.</summary>
+    /// <summary>In place of a token: the release frees whatever hold the owner has.</summary>
     public const long AnyToken = -1;
 
     private readonly Lock _gate = new();
@@ -73,12 +73,13 @@ internal sealed class LockOwner
     }
 
     /// <summary>Gives up the lock and the place in its queue, unless another caller holds or awaits it.</summary>
-    public Task Leave(TimeSpan now, Func<Task<TypedAnswer<bool>>> send)
+    public void Leave(TimeSpan now, Func<Task<TypedAnswer<bool>>> send)
     {
         lock (_gate)
         {
             var isHeld = _hold is { IsReleased: false } && _hold.Until > now;
-            return isHeld || _waiters > 0 ? Task.CompletedTask : Release(AnyToken, send);
+            if (!isHeld && _waiters == 0)
+                _ = Release(AnyToken, send);
         }
     }
 

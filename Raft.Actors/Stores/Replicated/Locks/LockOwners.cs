@@ -6,17 +6,10 @@ namespace Raft.Actors.Replicated;
 /// </summary>
 internal sealed class LockOwners
 {
-    /// <summary>
-    /// The most cancelled waits that are leaving their queues at a time. Their requests have no time limit, and would
-    /// pile up during an outage. The place of any further wait expires by itself.
-    /// </summary>
-    public const int MaxLeaving = 256;
-
     private const int LeastSweepCount = 64;
 
     private readonly Dictionary<(string Name, string Owner), WeakReference<LockOwner>> _all = [];
     private int _sweepCount = LeastSweepCount;
-    private int _leaving;
 
     public LockOwner Of(string name, string owner)
     {
@@ -29,20 +22,6 @@ internal sealed class LockOwners
             var added = new LockOwner();
             _all[(name, owner)] = new(added);
             return added;
-        }
-    }
-
-    /// <summary>Runs the clean-up of a cancelled wait, unless there are <see cref="MaxLeaving"/> already.</summary>
-    public async Task Leave(Func<Task> leave)
-    {
-        try
-        {
-            if (Interlocked.Increment(ref _leaving) <= MaxLeaving)
-                await leave().ConfigureAwait(false);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _leaving);
         }
     }
 

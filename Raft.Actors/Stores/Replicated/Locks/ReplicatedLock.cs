@@ -60,7 +60,7 @@ public sealed class ReplicatedLock
         }
         catch (OperationCanceledException)
         {
-            _ = Renewer.Owners.Leave(() => State.Leave(Renewer.Now, ReleaseOrLeave));
+            State.Leave(Renewer.Now, () => SendRelease(LeaveOf));
             throw;
         }
     }
@@ -89,14 +89,11 @@ public sealed class ReplicatedLock
         Order(RenewalOf(grant, time), time, cancel);
 
     /// <summary>
-    /// Releases the lock. The answer's value is whether this owner still had it. If the outcome is unknown, the client
-    /// keeps trying, and this owner's next request for the lock waits for that.
+    /// Releases the lock. The answer's value is whether this owner still had it. If the outcome is unknown, this
+    /// owner's next request for the lock waits until the release can no longer be applied.
     /// </summary>
-    public Task<TypedAnswer<bool>> Release(LockGrant grant, CancellationToken cancel = default)
-    {
-        var answer = State.Release(grant.Token, () => Insist(new ContainerCommand.Release(Name, Owner, grant.Token)));
-        return InTime(answer, cancel);
-    }
+    public Task<TypedAnswer<bool>> Release(LockGrant grant, CancellationToken cancel = default) =>
+        InTime(State.Release(grant.Token, () => SendRelease(_ => ReleaseOf(grant.Token))), cancel);
 
     /// <summary>
     /// Reads the owner of the lock, or null if it is free. The cluster's clock advances only with commands, so the
@@ -122,7 +119,8 @@ public sealed class ReplicatedLock
     internal Task<TypedAnswer<bool>> ReleaseAny()
     {
         Renewer.Remove(Name, Owner);
-        return InTime(State.Release(LockOwner.AnyToken, ReleaseOrLeave), CancellationToken.None);
+        var answer = State.Release(LockOwner.AnyToken, () => SendRelease(token => ReleaseOf(token ?? 0)));
+        return InTime(answer, CancellationToken.None);
     }
 
     internal ContainerCommand RenewalOf(LockGrant grant, TimeSpan time) =>
@@ -202,24 +200,25 @@ public sealed class ReplicatedLock
         }
     }
 
-    /// <summary>Leaves the queue. If this owner has the lock, with any token, this releases it.</summary>
-    private async Task<TypedAnswer<bool>> ReleaseOrLeave()
-    {
-        var answer = await Insist(new ContainerCommand.ReleaseOrLeave(Name, Owner)).ConfigureAwait(false);
-        if (answer.Outcome is not CommandAnswer.NeedsUpgrade)
-            return answer;
-        // Some nodes have a version without this command. It has no queue, and needs the token.
-        var holder = await Holder().ConfigureAwait(false);
-        return holder.Value is { } held && held.Owner == Owner
-            ? await Insist(new ContainerCommand.Release(Name, Owner, held.Token)).ConfigureAwait(false)
-            : answer;
-    }
+    private ContainerCommand.Release ReleaseOf(long token) => new(Name, Owner, token);
 
-    /// <summary>Sends a release until it is answered, or until its session has ended.</summary>
-    private async Task<TypedAnswer<bool>> Insist(ContainerCommand release)
+    private ContainerCommand LeaveOf(long? heldToken) =>
+        heldToken is { } token ? ReleaseOf(token) : new ContainerCommand.ReleaseOrLeave(Name, Owner);
+
+    /// <summary>
+    /// Sends a release until it is answered or its session has ended. That cannot be taken back, so a read goes first,
+    /// and a client that is cut off sends nothing. Otherwise releases would pile up during an outage, and afterwards
+    /// hit a process that has taken over the owner's name.
+    /// </summary>
+    /// <param name="release">Gets the token that this owner has in the cluster, or null.</param>
+    private async Task<TypedAnswer<bool>> SendRelease(Func<long?, ContainerCommand> release)
     {
+        var holder = await Holder().ConfigureAwait(false);
+        if (!holder.IsAnswered)
+            return new(new CommandAnswer.NotCommitted($"the release was not sent: {holder.Outcome}"), default);
+        var command = release(holder.Value?.Owner == Owner ? holder.Value.Token : null);
         var answer = await _client
-            .Execute(release, frame => frame.WasDone, Timeout.InfiniteTimeSpan, CancellationToken.None)
+            .Execute(command, frame => frame.WasDone, Timeout.InfiniteTimeSpan, CancellationToken.None)
             .ConfigureAwait(false);
         GC.KeepAlive(State);                    // a new object with the same names must find this release
         return answer;
@@ -228,7 +227,7 @@ public sealed class ReplicatedLock
     private async Task<TypedAnswer<bool>> InTime(Task<TypedAnswer<bool>> release, CancellationToken cancel) =>
         await EndsInTime(release, Renewer.Now, cancel).ConfigureAwait(false)
             ? await release.ConfigureAwait(false)
-            : new(new CommandAnswer.Unknown("no response arrived in time, and the client keeps trying"), default);
+            : new(new CommandAnswer.Unknown("no response arrived in time"), default);
 
     private async Task<bool> EndsInTime(Task task, TimeSpan since, CancellationToken cancel)
     {

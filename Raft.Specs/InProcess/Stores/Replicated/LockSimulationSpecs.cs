@@ -1,4 +1,3 @@
-using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
@@ -79,19 +78,21 @@ public sealed class LockSimulationSpecs
     }
 
     [Fact]
-    public void During_an_outage_a_release_and_the_next_request_end_in_time()
+    public void The_release_of_a_process_that_is_cut_off_does_not_hit_its_successor_with_the_same_name()
     {
         using var cluster = Start(seed: 1);
-        var (door, limit) = (Door(cluster.Nodes[0]), TimeSpan.FromSeconds(6));
-        var first = cluster.Wait(cluster.Start(() => door.Acquire(TimeSpan.FromHours(1))));
-        cluster.Isolate(cluster.Nodes[0]);
-
-        Assert.IsType<CommandAnswer.Unknown>(cluster.Wait(cluster.Start(() => first.Release()), limit).Outcome);
-        Assert.IsType<CommandAnswer.NotCommitted>(
-            cluster.Wait(cluster.Start(() => door.TryAcquire(HoldFor)), limit).Outcome);
+        var (old, hour) = (cluster.Nodes[0], TimeSpan.FromHours(1));
+        var first = cluster.Wait(cluster.Start(() => Door(old).Acquire(hour)));
+        cluster.Isolate(old);
+        Assert.False(cluster.Wait(cluster.Start(() => first.Release()), TimeSpan.FromSeconds(6)).IsCommitted);
+        var successor = new ReplicatedContainers(cluster.Nodes[1].Group().Client).Lock("door", old.Name);
+        cluster.Wait(cluster.Start(() => successor.Acquire(hour)));
+        cluster.Advance(TimeSpan.FromSeconds(1));
 
         cluster.Heal();
-        Assert.True(cluster.Wait(cluster.Start(() => door.Acquire())).Token > first.Token);
+        cluster.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(first.Token, cluster.Wait(cluster.Start(() => successor.Holder())).Value?.Token);
     }
 
     private static RaftTestCluster Start(int seed)
