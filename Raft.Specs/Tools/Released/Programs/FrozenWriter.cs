@@ -144,8 +144,9 @@ internal static class FrozenWriter
 
         async Task WriteAndForget(string id)
         {
-            await Do(Scribe.In(system, id), new Tagged(id, red), new Scribe.Save(id));
-            await RaftPersistence.Get(system).Forget(id);
+            var actor = Scribe.In(system, id);
+            await Do(actor, new Tagged(id, red), new Scribe.Save(id));
+            await RaftPersistence.Get(system).Forget(id, actor);
         }
 
         static async Task Do(IActorRef actor, params object[] messages)
