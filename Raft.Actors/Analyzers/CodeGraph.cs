@@ -15,7 +15,10 @@ internal sealed class CodeGraph(ISymbol start)
 {
     private readonly ConcurrentQueue<(ISymbol From, ISymbol To)> _edges = new();
     private readonly ConcurrentQueue<(ISymbol Function, bool IsReplicated, Access Access)> _handlers = new();
-    private readonly ConcurrentQueue<(ISymbol Owner, Diagnostic Warning, ISymbol? Suspect)> _mistakes = new();
+    private readonly ConcurrentQueue<ISymbol> _conversions = new();
+    private readonly ConcurrentQueue<
+        (ISymbol Owner, DiagnosticDescriptor Rule, Location At, string Name, ISymbol? Suspect)> _mistakes = new();
+
     private readonly ConcurrentQueue<(ISymbol Owner, Access Needed, Location At, string Name)> _accesses = new();
 
     // Some warnings depend on other code: a method that returns a copy, or a static member that some code changes.
@@ -88,10 +91,12 @@ internal sealed class CodeGraph(ISymbol start)
         var confirmed = new HashSet<ISymbol>(_confirmed, SymbolEqualityComparer.Default);
         var replicated = Reach(edges, _handlers.Where(one => one.IsReplicated).Select(one => one.Function)
             .Concat(Roots.TypesIn(_states, _declared)).Append(start));
-        foreach (var (owner, warning, suspect) in _mistakes)
+        var converting = Reach(edges, _conversions);
+        foreach (var (owner, broken, at, name, suspect) in _mistakes)
         {
             if (replicated.Contains(owner) && (suspect is null || confirmed.Contains(suspect)))
-                context.ReportDiagnostic(warning);
+                context.ReportDiagnostic(
+                    Diagnostic.Create(converting.Contains(owner) ? Rules.InConversion(broken) : broken, at, name));
         }
 
         foreach (var allowed in new[] { Access.Read, Access.None })
@@ -204,7 +209,7 @@ internal sealed class CodeGraph(ISymbol start)
     }
 
     private void Warn(ISymbol owner, DiagnosticDescriptor rule, IOperation at, string name, ISymbol? suspect = null) =>
-        _mistakes.Enqueue((owner, Diagnostic.Create(rule, at.Syntax.GetLocation(), name), suspect));
+        _mistakes.Enqueue((owner, rule, at.Syntax.GetLocation(), name, suspect));
 
     private void AddHandler(IInvocationOperation call)
     {
@@ -213,6 +218,8 @@ internal sealed class CodeGraph(ISymbol start)
         foreach (var (function, at) in Roots.HandlersIn(call))
         {
             _handlers.Enqueue((function.OriginalDefinition, isReplicated, access));
+            if (Roots.AddsConversion(call.TargetMethod))
+                _conversions.Enqueue(function.OriginalDefinition);
             if (isReplicated && function is IMethodSymbol { IsAsync: true })
                 Warn(start, Rules.Asynchrony, at, "This handler");
         }

@@ -15,11 +15,16 @@ internal static class Roots
     public static (bool IsReplicated, Access Access)? HandlersOf(IMethodSymbol method) => Mistakes.NameOf(method) switch
     {
         Machine + ".Command" => (true, Access.Change),
-        Machine + ".Query" or Machine + ".Succeeds" or Namespace + ".RaftSuccession.Convert" => (true, Access.Read),
+        Machine + ".Query" => (true, Access.Read),
+        _ when AddsConversion(method) => (true, Access.Read),
         Machine + ".OnGivenUp" or Machine + ".OnFailed" => (false, Access.Read),
         Machine + ".Effect" => (false, Access.None),
         _ => null,
     };
+
+    /// <summary>Whether a method registers a successor's conversions.</summary>
+    public static bool AddsConversion(IMethodSymbol method) =>
+        Mistakes.NameOf(method) is Machine + ".Succeeds" or Namespace + ".RaftSuccession.Convert";
 
     /// <summary>The functions that a call registers.</summary>
     public static IEnumerable<(ISymbol Function, IOperation At)> HandlersIn(IInvocationOperation call) =>

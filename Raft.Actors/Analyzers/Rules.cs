@@ -73,6 +73,13 @@ internal static class Rules
         OnlyInCommands, NotInEffects, Hidden,
     ];
 
+    /// <summary>A rule with the advice for a successor's conversion, which has no context and no command.</summary>
+    public static DiagnosticDescriptor InConversion(DiagnosticDescriptor rule) =>
+        new[] { Clock, Chance, NewGuid, Surroundings, InputOutput, Asynchrony }.Contains(rule)
+            ? Failure(rule.Id, $"{rule.Title}", "{0} can give each node another result of this conversion. Derive the "
+                + "value from the old state, or leave it empty and set it with a command after the activation")
+            : rule;
+
     private static DiagnosticDescriptor Failure(string id, string title, string message) => new(
         id, title, message, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,
         "Each kind of handler can use only a part of its state machine.",

@@ -26,6 +26,9 @@ internal interface ISuccession
     /// <summary>The version that runs at a feature level of the log, or else the oldest known one.</summary>
     int VersionAt(int level);
 
+    /// <summary>The latest version of a class with its additions, but none beyond a feature level.</summary>
+    int LatestIn(int version, int level);
+
     /// <summary>The first version that can run a command, if that is later than a given one; otherwise 0.</summary>
     int LaterVersionOf(ReadOnlyMemory<byte> command, int version);
 
@@ -34,7 +37,7 @@ internal interface ISuccession
 
     /// <summary>Begins to convert the applied state for an activation.</summary>
     /// <param name="version">The later version.</param>
-    /// <param name="isRehearsal">Whether to check that a snapshot can store the result.</param>
+    /// <param name="isRehearsal">Whether to check that the result is repeatable, and fits into a snapshot.</param>
     /// <returns>
     /// The slow work, for any thread. It throws if the conversion fails. Otherwise it returns the action with which
     /// the node's thread keeps the result for the activation.
@@ -92,6 +95,12 @@ public sealed record RaftVersions(
     /// <summary>The latest version that is active in any shard, if the shards differ; otherwise 0.</summary>
     internal int ActiveInSome { get; init; }
 
+    /// <summary>The latest addition to the active class that all members know; 0 from an older leader.</summary>
+    internal int Usable { get; init; }
+
+    /// <summary>The latest addition that the log has used, so that no rollback can end it.</summary>
+    internal int Used { get; init; }
+
     /// <summary>The state of the upgrade, and the next step.</summary>
     public override string ToString() => Describe(coversAll: true);
 
@@ -119,6 +128,8 @@ public sealed record RaftVersions(
             return null;
         var from = new CompactReader(answer[1..]);
         var read = new RaftVersions(Version(), Version(), Version(), Nodes(), Nodes());
+        if (!from.Complete)
+            read = read with { Usable = Version(), Used = Version() };
         return from.Broken ? null : read;
 
         int Version() => (int)Math.Min(from.Number(), ActivationOrder.MaxVersion);
@@ -127,5 +138,5 @@ public sealed record RaftVersions(
     }
 
     internal ReadOnlyMemory<byte> Write() => new CompactWriter().Byte(Mark).Number(Active).Number(Newest).Number(Oldest)
-        .Text(string.Join(',', NotUpgraded)).Text(string.Join(',', WithOlderData)).Written;
+        .Text(string.Join(',', NotUpgraded)).Text(string.Join(',', WithOlderData)).Number(Usable).Number(Used).Written;
 }

@@ -28,6 +28,7 @@ internal sealed class MachineOutlet(
     private Agenda _told = Agenda.Empty;
     private MachineClass? _class;               // the one that the feeds and the runner know
     private Func<Type, Func<object, object>?>? _viewFor;
+    private Exception? _conversionFailure;
 
     private MachineCore Machine => versions.Current.Core;
 
@@ -79,13 +80,22 @@ internal sealed class MachineOutlet(
             link.States.Publish(
                 hasState ? node.Applier.Position : 0, hasState ? Machine.Last : null, follows: false, _viewFor);
         _restores = restores;
+        if (_class != versions.All[^1] || _conversionFailure is not null)
+            ReportConversion();
         if (Machine.Last.Agenda.TimerCount > 0)
             link.ClockMs = node.ActingLeader?.ClockMs(node.Now)
                 ?? Math.Max(node.Applier.ClockMs, node.Role.Replica.IdleClock.MsOf(node.Ledger.Log.LastTerm));
         UpdateRunner();
     }
 
-    public void StopRunner()
+    /// <summary>The node stops or is suspended.</summary>
+    public void End()
+    {
+        StopRunner();
+        link.Health.Report(link.States, []);
+    }
+
+    private void StopRunner()
     {
         if (_runner is { } old)
             actor.Stop(old.Actor);
@@ -108,6 +118,23 @@ internal sealed class MachineOutlet(
         (_class, _restores, active.Core.Group) = (active, null, setup.Group);
         LimitSteps(active.Core);
         _viewFor = versions.All.Count > 1 ? reader => versions.ViewOf(active, reader) : null;
+    }
+
+    private void ReportConversion()
+    {
+        var failure = link.States.ConversionFailure;
+        if (failure == _conversionFailure)
+            return;
+        _conversionFailure = failure;
+        var symptom = new Symptom(
+            ProblemCode.ConversionFails, null,
+            "The successor cannot convert the present state, so its change feeds skip it.");
+        link.Health.Report(link.States, failure is null ? [] : [symptom with { Detail = failure.Message }]);
+        if (failure is not null && _throttle.Allows(ProblemCode.ConversionFails))
+            _log.Warning(
+                failure, "The successor in group {0} cannot convert the present state, so its change feeds skip it "
+                + "({1}). The active class goes on. Correct the conversion, and give the successor a new version",
+                setup.Group, ProblemCode.ConversionFails.Name());
     }
 
     private void UpdateRunner()

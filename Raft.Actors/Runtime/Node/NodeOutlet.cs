@@ -91,7 +91,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
     /// <summary>The node stops or is suspended.</summary>
     public void End()
     {
-        _machine?.StopRunner();
+        _machine?.End();
         _link.HasEnded();
     }
 

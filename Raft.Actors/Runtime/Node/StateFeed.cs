@@ -15,7 +15,10 @@ internal sealed class StateFeed(TimeProvider time)
 
     private const long MaxBytes = 64L << 20;
 
+    private static readonly TimeSpan Nap = TimeSpan.FromMilliseconds(50);
+
     private readonly Lock _gate = new();
+    private readonly Dictionary<Type, FeedConversion?> _conversions = [];
     private readonly TimeProvider _time = time;
     private readonly CancellationTokenSource _ending = new();
     private Reader[] _readers = [];
@@ -45,14 +48,25 @@ internal sealed class StateFeed(TimeProvider time)
     /// <summary>Whether new readers get a state. Only the node's thread reads it.</summary>
     public bool HasState => _now.Step is not null;
 
+    /// <summary>Why the readers of a successor did not get the latest state, or null.</summary>
+    public Exception? ConversionFailure
+    {
+        get
+        {
+            lock (_gate)
+                return _conversions.Values.FirstOrDefault(one => one?.Failure is not null)?.Failure;
+        }
+    }
+
     /// <summary>Adds a reader, which begins with the present state.</summary>
     /// <param name="machine">The class of the state machine whose state it expects.</param>
     public Reader Open(Type machine)
     {
-        var reader = new Reader(this, machine);
         lock (_gate)
-            _readers = [.. _readers, reader];
-        return reader;
+        {
+            _readers = [.. _readers, new Reader(this, machine)];
+            return _readers[^1];
+        }
     }
 
     /// <summary>The node has a new step.</summary>
@@ -70,6 +84,8 @@ internal sealed class StateFeed(TimeProvider time)
             // Also after the end, no change may wait that is of another class than the view.
             foreach (var reader in _hasEnded && step is not null && viewFor == _viewFor ? [] : _readers)
                 reader.Add(index, follows ? step : null);
+            if (viewFor != _viewFor)
+                _conversions.Clear();
             _viewFor = viewFor;
         }
 
@@ -92,9 +108,19 @@ internal sealed class StateFeed(TimeProvider time)
         Close();
     }
 
+    /// <summary>The conversion for the readers of a class, or null if they need none. Call it in the lock.</summary>
+    private FeedConversion? ConversionFor(Type machine)
+    {
+        if (_viewFor is null)
+            return null;
+        if (!_conversions.TryGetValue(machine, out var shared))
+            _conversions[machine] = shared = _viewFor(machine) is { } convert ? new(convert, _time) : null;
+        return shared;
+    }
+
     /// <summary>
-    /// A reader for a successor that is not active yet gets whole states, which it converts itself. It rests after
-    /// each, so that a large state takes at most a quarter of a core.
+    /// A reader for a successor that is not active yet gets whole states from a <see cref="FeedConversion"/>, and skips
+    /// those that cannot be converted.
     /// </summary>
     internal sealed class Reader(StateFeed feed, Type machine) : IDisposable
     {
@@ -103,19 +129,7 @@ internal sealed class StateFeed(TimeProvider time)
         private long _allocatedBytes;
         private long _bytes;
         private bool _needsState = true;
-        private (long Since, TimeSpan Length) _rest;
-
-        /// <summary>Whether it has converted a state recently, and would have to convert the next one too.</summary>
-        public bool NeedsRest
-        {
-            get
-            {
-                if (_rest == default || feed._time.GetElapsedTime(_rest.Since) >= _rest.Length)
-                    return false;
-                lock (feed._gate)
-                    return !feed._hasEnded && feed._viewFor?.Invoke(machine) is not null;
-            }
-        }
+        private long _least = feed._now.Index;  // the lowest position of the next converted state
 
         /// <summary>Waits for the next change. Returns null if the feed has ended.</summary>
         public async ValueTask<RaftChange<TState>?> Next<TState>(CancellationToken cancel)
@@ -124,26 +138,37 @@ internal sealed class StateFeed(TimeProvider time)
             {
                 cancel.ThrowIfCancellationRequested();
                 Task? more = null;
-                Func<object, object>? convert;
-                RaftChange<object>? change;
+                FeedConversion? conversion;
+                RaftChange<object>? change = null;
                 lock (feed._gate)
                 {
-                    convert = feed._viewFor?.Invoke(machine);
-                    if ((change = Take(isWhole: convert is not null)) is null && !feed._hasEnded)
+                    conversion = feed.ConversionFor(machine);
+                    if (!feed._hasEnded && conversion?.Delays(_least) == true)
+                        more = Task.Delay(Nap, feed._time, cancel);
+                    else if ((change = Take(isWhole: conversion is not null)) is null && !feed._hasEnded)
                         more = (_more = feed._time.NewSource<bool>()).Task;
                 }
 
-                if (more is null)
-                    return change is null ? null : Typed<TState>(change, convert);
-                await more.WaitAsync(cancel).ConfigureAwait(false);
-                await feed._time.Resume();
+                if (more is not null)
+                {
+                    await more.WaitAsync(cancel).ConfigureAwait(false);
+                    await feed._time.Resume();
+                }
+                else if (change is null)
+                    return null;
+                else if ((conversion is null ? change : Convert(change, conversion)) is { } next)
+                    return new(next.Index, (TState)next.State, next.Command, next.Reply);
             }
         }
 
         public void Dispose()
         {
             lock (feed._gate)
+            {
                 feed._readers = Array.FindAll(feed._readers, other => other != this);
+                if (feed._readers.Length == 0)
+                    feed._conversions.Clear();
+            }
         }
 
         public void Wake() => Interlocked.Exchange(ref _more, null)?.SetResult(true);
@@ -168,14 +193,21 @@ internal sealed class StateFeed(TimeProvider time)
 
         private static long SizeOf(MachineStep step) => step.CommandBytes.Length + step.ReplyBytes.Length;
 
-        private RaftChange<TState> Typed<TState>(RaftChange<object> change, Func<object, object>? convert)
+        private RaftChange<object>? Convert(RaftChange<object> present, FeedConversion conversion)
         {
-            if (convert is null)
-                return new(change.Index, (TState)change.State, change.Command, change.Reply);
-            var begun = feed._time.GetTimestamp();
-            var state = (TState)convert(change.State);
-            _rest = (begun, feed._time.GetElapsedTime(begun) * 4);
-            return new(change.Index, state, null, null);
+            var (index, state) = conversion.Of(present, _least);
+            _least = index + 1;
+            lock (feed._gate)
+            {
+                // The shared state may be older or newer than the one that this reader has taken.
+                if (index != present.Index && feed._conversions.ContainsValue(conversion))
+                {
+                    Add(0, null);
+                    _needsState = index != feed._now.Index;
+                }
+            }
+
+            return state is null ? null : new(index, state, null, null);
         }
 
         private RaftChange<object>? Take(bool isWhole)

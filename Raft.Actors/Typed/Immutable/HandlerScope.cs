@@ -40,10 +40,16 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     /// <summary>Why the handler did not get a time or a GUID. It must not succeed by catching this.</summary>
     public Exception? Missing { get; private set; }
 
-    public static HandlerScope ToRead(MachineCore machine) => Current is HandlerScope scope && scope._machine == machine
-        ? scope
-        : throw new InvalidOperationException(
-            "Only the handler of a command or a query can use the state. Put what an effect needs into its record");
+    public static HandlerScope ToRead(MachineCore machine) => Current switch
+    {
+        HandlerScope scope when scope._machine == machine => scope,
+        HandlerScope => throw new InvalidOperationException(
+            "This code reads the State of a class that is not active. A conversion of a message can do that only until "
+            + "the next class is activated, so send the message of the active version. The conversion of the state "
+            + "must use its argument"),
+        _ => throw new InvalidOperationException(
+            "Only the handler of a command or a query can use the state. Put what an effect needs into its record"),
+    };
 
     public static HandlerScope ToChange(MachineCore machine) => ToRead(machine) is { _context: not null } scope
         ? scope

@@ -26,11 +26,14 @@ internal sealed class MachineHash(MachineVersions versions) : IImmutableState, I
         var core = versions.Current.Core;
         var (state, agenda) = (core.Last.State, core.Records ? core.Last.Agenda : Agenda.Empty);
         var (handlers, isInvariant) = (core.Handlers, core.Records);
-        return () =>
-        {
-            var own = new StreamedState(handlers.Bytes.Format!, state, handlers.State, isInvariant).Digest;
-            var pending = AgendaHash.Of(agenda, handlers);
-            return (own.Hash + pending.Hash, own.Bytes + pending.Bytes);
-        };
+        return () => Of(handlers, state, agenda, isInvariant);
+    }
+
+    /// <summary>The hash of a state's JSON and of its agenda, and the bytes that it covers. It is slow.</summary>
+    public static (ulong Hash, long Bytes) Of(Handlers handlers, object state, Agenda agenda, bool isInvariant)
+    {
+        var own = new StreamedState(handlers.Bytes.Format!, state, handlers.State, isInvariant).Digest;
+        var pending = AgendaHash.Of(agenda, handlers);
+        return (own.Hash + pending.Hash, own.Bytes + pending.Bytes);
     }
 }

@@ -51,6 +51,9 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
 
     public int VersionAt(int level) => At(level).Number;
 
+    public int LatestIn(int version, int level) =>
+        Math.Max(version, Math.Min(At(LevelOf(version)).HighestNumber, level - TypedBytes.LevelBase));
+
     public int LaterVersionOf(ReadOnlyMemory<byte> command, int version)
     {
         if (version >= Known[^1] || TypedBytes.NameIn(command) is not { } name)
@@ -60,16 +63,42 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
         return needed > version ? needed : 0;
     }
 
-    public string WhyTooOld(int level) =>
-        $"this node has data of version {Math.Max(1, level - TypedBytes.LevelBase)} of {Name}, and this release has no "
-        + $"class before version {Known[0]}. The data is not damaged: start the release that introduced version "
-        + $"{Known[0]}, which can convert it. Activate that version, and wait until no member needs an earlier one";
+    public string WhyTooOld(int level)
+    {
+        var stored = Math.Max(1, level - TypedBytes.LevelBase);
+        return $"this node has data of version {stored} of {Name}, and this release has no class before version "
+            + $"{Known[0]}. The data is not damaged: start the last release that still has the class of version "
+            + $"{stored}, activate its successor, and wait until no member needs an earlier one. Repeat that with "
+            + $"later releases until version {Known[0]} is active";
+    }
 
     public Func<Action> Prepare(int version, bool isRehearsal)
     {
         var (from, to) = (_active, At(LevelOf(version)));
         var (source, isUsed) = (from.Core.Last, from.Core.Steps > 0);
         return () =>
+        {
+            var step = isRehearsal ? Rehearse() : Convert();
+            return () => _prepared = new Conversion(source, to, step);
+        };
+
+        MachineStep Rehearse()
+        {
+            var first = DigestOfTrial();
+            var step = Convert();
+            to.CheckPending(step.Agenda);
+            to.Core.ImageOf(step).WriteTo(Stream.Null);
+            return DigestOf(step) == first ? step : throw new InvalidOperationException(
+                "two conversions of the same state give different results, so the nodes would differ. Derive ids and "
+                + "times from the old state, or set them with a command after the activation");
+        }
+
+        // Only the digest is kept, because there is no memory for a third state.
+        ulong DigestOfTrial() => DigestOf(Convert());
+
+        ulong DigestOf(MachineStep step) => MachineHash.Of(to.Core.Handlers, step.State, step.Agenda, true).Hash;
+
+        MachineStep Convert()
         {
             var step = source;
             foreach (var next in Between(from, to))
@@ -79,14 +108,8 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
                 step = next.Convert(step);
             }
 
-            if (isRehearsal)
-            {
-                to.CheckPending(step.Agenda);
-                to.Core.ImageOf(step).WriteTo(Stream.Null);
-            }
-
-            return () => _prepared = new Conversion(source, to, step);
-        };
+            return step;
+        }
     }
 
     public bool IsPrepared(int version) =>

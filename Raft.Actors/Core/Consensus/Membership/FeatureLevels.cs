@@ -107,6 +107,9 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         var behind = Behind(needed);
         if (behind.Count == 0)
             return null;
+        // A leader that lacks the level cannot judge the classes of the members that have it.
+        if (!own.Covers(needed) && behind.Contains(self))
+            behind.RemoveAll(member => Of(member).Covers(needed));
         return behind.Exists(HasAnswered) ? CommandAnswer.NeedsUpgrade.Of(behind) : new CommandAnswer.NeedsUpgrade(
             $"{string.Join(", ", behind)} has never responded, so its version is unknown: start it, or remove it",
             behind);

@@ -48,7 +48,7 @@ internal sealed class RequestServer(
         else if (restorer.IsBusy && call.Request is ClientCommand
             && Replica.Levels.Of(leader).Machine < node.Applier.MachineLevel)
             requests.Answer(caller, Requests.Refusal(call, "a snapshot is replacing this node's state"));
-        else if (!restorer.IsBusy && LevelsOf(call.Request).Needed is not FeatureLevels.Unreadable and var needed
+        else if (!restorer.IsBusy && LevelForLeader(call.Request) is not FeatureLevels.Unreadable and var needed
             && needed > Replica.Levels.Of(leader).Machine)
             requests.Answer(caller, NeedsUpgrade(needed));      // an old leader does not check it
         else
@@ -92,10 +92,17 @@ internal sealed class RequestServer(
             : null;
     }
 
+    /// <summary>The level that a leader needs. A successor's new command may have no version of its own.</summary>
+    private int LevelForLeader(IClientRequest request) => Math.Max(
+        LevelsOf(request).Needed,
+        request is ClientCommand command ? node.Succession?.LevelOfClassFor(command.Command) ?? 0 : 0);
+
+    // What a follower has heard from another one may date from before its upgrade, so the configuration counts too.
     private CommandAnswer.NeedsUpgrade NeedsUpgrade(int level) => CommandAnswer.NeedsUpgrade.Of(
     [
         .. node.Ledger.Configuration.Members.Keys.Union([Replica.Leader!.Value]).Where(member =>
-            member == Replica.Leader || (Replica.Levels.Of(member).Machine is > 0 and var known && known < level)),
+            member == Replica.Leader || (Replica.Levels.Of(member).Machine is > 0 and var known && known < level
+                && node.Ledger.Configuration.Members[member].Level < level)),
     ]);
 
     private bool IsServedByAnyNode(IClientRequest request) => request switch

@@ -20,6 +20,7 @@ internal sealed class Activation(
     private const int MaxCallers = 1024;
 
     private Attempt? _attempt;
+    private (Leader Leader, Symptom Symptom)? _failed;
 
     private enum Stage
     {
@@ -29,6 +30,9 @@ internal sealed class Activation(
     }
 
     public bool IsInProgress => _attempt is not null;
+
+    /// <summary>The failure of this leader's last conversion, or null.</summary>
+    public Symptom? Symptom => _failed?.Leader == node.Role ? _failed?.Symptom : null;
 
     /// <summary>
     /// Whether the leader keeps new commands waiting. It does from the start of a real activation (not a rehearsal)
@@ -111,6 +115,7 @@ internal sealed class Activation(
     {
         if (attempt != _attempt)
             return ResumeCommit.Instance;
+        _failed = null;
         if (failure is not null)
             Fail(attempt.Order.Version, failure.Message, failure);
         else if (attempt.Order.IsRehearsal)
@@ -133,6 +138,8 @@ internal sealed class Activation(
         thread.Warn(
             $"Version {version} of the state machine {problem}. Correct the conversion, and give the successor a new "
             + "version number", cause);
+        var sentence = $"The last conversion to version {version} has failed.";
+        _failed = (_attempt!.Leader, new Symptom(ProblemCode.ConversionFails, null, sentence) { Detail = reason });
         End(new CommandAnswer.Failed(node.Applier.Position, node.Ledger.Term, $"version {version} {problem}"));
     }
 

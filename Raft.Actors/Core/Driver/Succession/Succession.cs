@@ -61,6 +61,9 @@ internal sealed class Succession : ICaller
         ? EndOfUnrecorded(Ledger.Log.LastIndex) > (_latest()?.Snapshot.Index ?? 0)
         : _node.Settings.LibraryLevel >= Records.Library && HasCommandsUpTo(Ledger.Log.LastIndex);
 
+    /// <summary>See <see cref="Activation.Symptom"/>.</summary>
+    public Symptom? Symptom => _activation.Symptom;
+
     private int Newest => _machine.Known[^1];
 
     private Ledger Ledger => _node.Ledger;
@@ -139,6 +142,10 @@ internal sealed class Succession : ICaller
             : (null, version > 1 ? _activation.LevelOf(version) : default);
     }
 
+    /// <summary>The feature level of the inactive successor that a command belongs to, or 0.</summary>
+    public int LevelOfClassFor(ReadOnlyMemory<byte> command) =>
+        _machine.LevelOf(_machine.LaterVersionOf(command, _machine.Active));
+
     /// <summary>The answer to <see cref="RaftVersions.Query"/>.</summary>
     public ReadAnswer.Value Versions()
     {
@@ -147,7 +154,11 @@ internal sealed class Succession : ICaller
             member == _node.Settings.Node ? StoredVersion : _stored.GetValueOrDefault(member), 1, active))).ToList();
         var versions = new RaftVersions(
             active, Newest, stored.Select(one => one.Version).Append(active).Min(), NotUpgraded(),
-            [.. stored.Where(one => one.Version < active).Select(one => one.Member)]);
+            [.. stored.Where(one => one.Version < active).Select(one => one.Member)])
+        {
+            Usable = UsableIn(active),
+            Used = _machine.LatestIn(active, Ledger.ConfigurationAt(_node.Applier.AppliedIndex).Level),
+        };
         return new ReadAnswer.Value(versions.Write(), _node.Applier.Position);
     }
 
@@ -192,6 +203,14 @@ internal sealed class Succession : ICaller
         older.Snapshot?.Snapshot.Configuration.Levels.Covers(Records) != true
         && older.Entries.TakeWhile(entry => entry.Configuration?.Levels.Covers(Records) != true).ToList() is var before
         && before.Count < older.Entries.Count && before.Exists(entry => entry.Kind == EntryKind.Command);
+
+    /// <summary>The latest addition to a class that all members know, so that its commands are accepted.</summary>
+    private int UsableIn(int active)
+    {
+        var levels = _node.Role.Replica.Levels;
+        return Ledger.Configuration.Members.Keys.Select(member => _machine.LatestIn(active, levels.Of(member).Machine))
+            .Where(version => levels.Behind(new(_machine.LevelOf(version), 0)).Count == 0).Append(active).Max();
+    }
 
     private List<NodeId> NotUpgraded() => Newest == 1 ? [] :
     [

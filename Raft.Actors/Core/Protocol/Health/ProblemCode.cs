@@ -22,6 +22,8 @@ internal enum ProblemCode
     AwaitsVoters,
     CutOff,
     OtherHistory,
+    ReplayDiffers,
+    ReleaseDiffers,
     Diverged,
     MemberTooOld,
     MemberSilent,
@@ -36,6 +38,7 @@ internal enum ProblemCode
     CertificateExpires,
     DiskLow,
     SnapshotsFailing,
+    ConversionFails,
     EffectsFailing,
     EffectsHeld,
     EffectsUnrecorded,
@@ -67,6 +70,7 @@ internal static class ProblemCodes
         or ProblemCode.WrongSecret or ProblemCode.WrongCluster
         or ProblemCode.DiskLost or ProblemCode.NotFounded or ProblemCode.NoLeader or ProblemCode.Outnumbered
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
+        or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers
         or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused;
 
     /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>

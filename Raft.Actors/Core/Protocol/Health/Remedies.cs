@@ -22,6 +22,11 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
     // This command covers all groups of a process, so it takes no --group.
     private const string Bootstrap = "bootstrap";
 
+    /// <summary>The advice for a release that computes other results from the same commands.</summary>
+    public const string RollBack = "Roll back, and give the changed command a new Version or the machine a successor. "
+        + "If no code has changed, look for a nondeterministic handler. To accept the change on purpose, raise "
+        + "raft.replay.generation.";
+
     /// <summary>The node whose own address <see cref="Members"/> may lack, and that address; or null.</summary>
     public Member? Own { get; init; }
 
@@ -44,6 +49,7 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.Outvoted or ProblemCode.Diverged => (
             "Find out which state is right (raft hash), and correct the state machine. If the state of this member is "
             + "wrong, replace it with that of the leader:", $"reset {node}"),
+        ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers => (RollBack, null),
         ProblemCode.Repairing => (AwaitRepair, null),
         ProblemCode.MemberRemoved => ("Use another node, and stop this one. Or add it again:", Add(node)),
         ProblemCode.DiskLost => ($"Add it again while it runs, through another node{InCode}:", Add(node)),
@@ -86,6 +92,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.SnapshotsFailing => (
             "No data is lost. Correct the state's type or its serializer, and deploy that. Then try it:",
             "snapshot"),
+        ProblemCode.ConversionFails => (
+            "No data is lost, and the active class goes on. Correct the conversion, and give the successor a new "
+            + "version number. Or correct the state with a command, and rehearse the activation again.", null),
         ProblemCode.EffectsFailing => (
             "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",
             null),

@@ -28,7 +28,7 @@ internal sealed record ClientRoute(Func<object, RaftClient> For, Func<RaftClient
 /// <param name="json">The options of the machine, for a process without a node.</param>
 internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
 {
-    private static readonly TimeSpan LateFeedLife = TimeSpan.FromSeconds(1), Nap = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LateFeedLife = TimeSpan.FromSeconds(1);
 
     /// <summary>The default time limit of a request.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
@@ -114,12 +114,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             yield break;
         using var reader = feed.Open(Machine);
         while (await reader.Next<TState>(cancel).ConfigureAwait(false) is { } change)
-        {
             yield return change;
-            while (reader.NeedsRest)
-                await Task.Delay(Nap, client.Time, cancel).ConfigureAwait(false);
-        }
-
         if (late is not null)
             await Task.Delay(LateFeedLife, client.Time, cancel).ConfigureAwait(false);
     }

@@ -9,8 +9,9 @@ namespace Raft.Actors.Machines;
 public static class RaftActivation
 {
     /// <summary>
-    /// Whether a version is active, so that you can send its commands and queries. Each call asks the leader until the
-    /// answer is true. That answer is cached, so later calls cost nothing.
+    /// Whether a version is active, so that you can send its commands and queries. A version that only adds to a class
+    /// is active as soon as all members have it. Each call asks the leader until the version cannot be rolled back any
+    /// more. That answer is cached, so later calls cost nothing.
     /// </summary>
     /// <exception cref="RaftRequestException">The group could not answer. You can ask again.</exception>
     public static ValueTask<bool> IsActive(
@@ -39,8 +40,8 @@ public static class RaftActivation
         Of(client).Activate(version, onlyRehearses: false, cancel);
 
     /// <summary>
-    /// Lets the leader convert its present state and discard the result. This changes nothing, and no command waits.
-    /// Only the leader needs the new release.
+    /// Lets the leader convert its present state twice, compare the results and discard them. This changes nothing,
+    /// and no command waits. Only the leader needs the new release.
     /// </summary>
     /// <inheritdoc cref="Activate"/>
     public static Task RehearseActivation(

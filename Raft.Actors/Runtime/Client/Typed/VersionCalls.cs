@@ -21,11 +21,14 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         // One shard with an earlier version decides, so a shard without a leader need not fail the call.
         await foreach (var answer in Task.WhenEach(answers).ConfigureAwait(false))
         {
-            if (answer.IsCompletedSuccessfully && (await answer.ConfigureAwait(false)).Active < version)
+            if (answer.IsCompletedSuccessfully && !Accepts(await answer.ConfigureAwait(false)))
                 return false;
         }
 
-        return version <= Remember(await together.ConfigureAwait(false)).Active;
+        Remember(await together.ConfigureAwait(false));
+        return true;
+
+        bool Accepts(RaftVersions group) => version <= Math.Max(group.Active, group.Usable);
     }
 
     public async Task<RaftVersions> Versions(CancellationToken cancel)
@@ -60,7 +63,7 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
     private RaftVersions Remember(IReadOnlyList<RaftVersions> all)
     {
         var versions = Combine(all);
-        Volatile.Write(ref _active, Math.Max(_active, versions.Active));
+        Volatile.Write(ref _active, Math.Max(_active, all.Min(one => Math.Max(one.Active, one.Used))));
         return versions;
     }
 

@@ -42,7 +42,7 @@ public sealed class RetirementSpecs
 
         billing.Start(node, 4);
 
-        Assert.Matches($"data of version {release} .*start the release that introduced version 3", billing.EndOf(node));
+        Assert.Matches($"data of version {release} .*still has the class of version {release},", billing.EndOf(node));
         Assert.False(node.Group().Link.Started.IsCompletedSuccessfully);
         billing.Start(node, release);
         Assert.Equal(1, billing.Read(new V1.Count()));
