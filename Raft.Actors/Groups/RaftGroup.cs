@@ -146,7 +146,7 @@ public sealed class RaftGroup : IClientSource
     internal async Task Stop(TimeSpan transferLimit, CancellationToken cancel)
     {
         await TransferLeadership(transferLimit, cancel).ConfigureAwait(false);
-        Node.Tell(PoisonPill.Instance, ActorRefs.NoSender);
+        Node.Tell(Actors.Node.StopNode.Instance, ActorRefs.NoSender);
         if (Stopped.IsCompleted)
             return;
         await Link.Stopped.WaitAsync(cancel).ConfigureAwait(false);
@@ -177,7 +177,7 @@ public sealed class RaftGroup : IClientSource
     {
         var limit = ShutdownTransferLimit < LastTransferLimit ? ShutdownTransferLimit : LastTransferLimit;
         await TransferLeadership(limit).ConfigureAwait(false);
-        await Node.GracefulStop(RaftGroupsExtension.StopLimit).ConfigureAwait(false);
+        await Node.GracefulStop(RaftGroupsExtension.StopLimit, Actors.Node.StopNode.Instance).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -82,6 +82,8 @@ public sealed record RaftSettings : NodeSettings
             Memory = MemoryPlans.AmountOf(read),
             CompareInterval = read.Span("compare-interval", TimeSpan.Zero, TimeSpan.FromSeconds(3)),
             OnDivergence = read.OneOf<DivergenceAction>("on-divergence"),
+            OnReplayChange = read.OneOf<ReplayChangeAction>("replay.on-change"),
+            ReplayGeneration = read.Count("replay.generation", 0, int.MaxValue),
             SnapshotEveryEntries = read.Count("snapshot.every-entries", 1, int.MaxValue),
             SnapshotEveryBytes = read.Size("snapshot.every-size", 1, 64L << 30),
             RetainEntries = read.Count("snapshot.retain-entries", 0, 10_000_000),

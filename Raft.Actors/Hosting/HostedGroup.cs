@@ -5,6 +5,7 @@ using Akka.Event;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
@@ -97,6 +98,8 @@ internal sealed class HostedGroup(
             && settings.Consensus.IdlePause == TimeSpan.Zero)
             settings = settings with { Consensus = settings.Consensus with { IdlePause = TimeSpan.FromSeconds(2) } };
         settings = settings with { BackupTarget = HostedBackupTarget.Of(services(system), system) };
+        if (services(system).GetService<IHostEnvironment>()?.IsDevelopment() == true)
+            settings = settings with { IsDevelopment = true };
         RemotingAdvice.Give(system);
         CheckPort(system);
         return new Prepared(settings, config);

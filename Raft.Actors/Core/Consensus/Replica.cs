@@ -336,7 +336,7 @@ internal sealed class Replica
         };
     }
 
-    /// <summary>Records that a snapshot up to <paramref name="index"/> replaced the log.</summary>
+    /// <summary>Records that the state has all entries up to <paramref name="index"/> already.</summary>
     internal void CommittedBySnapshot(long index) => CommitIndex = Math.Max(CommitIndex, index);
 
     private bool Votes(ClusterConfiguration configuration) =>

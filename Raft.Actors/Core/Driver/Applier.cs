@@ -62,6 +62,17 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     /// <summary>The hashes of the entries, of their results and of the state.</summary>
     public AppliedHashes Hashes { get; } = new(hashesState ? abilities.Hashed : null);
 
+    /// <summary>
+    /// The <see cref="StateSample.Kind"/> of the present state's hash, or 0 if it has none. All releases hash JSON in
+    /// the same way, but a machine's own function may change with its level.
+    /// </summary>
+    public int HashKind => (hashesState ? abilities.HashLevel(machine) : null, abilities) switch
+    {
+        ({ }, { Immutable: not null }) => 1,
+        ({ } level, { Hashed: not null }) => 2 + level,
+        _ => 0,
+    };
+
     /// <summary>The highest feature level that the state machine knows.</summary>
     public int MachineLevel => _beforeRestore?.Level ?? machine.Level;
 
@@ -198,6 +209,13 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
 
     /// <summary>Captures the state. This is fast; another thread can write the bytes of the image later.</summary>
     public IMachineImage Capture() => new Image(Head(ImageVersion), machine.Capture());
+
+    /// <summary>Captures the hash of a state that has a <see cref="HashKind"/>. The function may be slow.</summary>
+    public Func<ulong> CaptureHash()
+    {
+        var (slow, known) = (abilities.Immutable?.CaptureHash(), Hashes.Last.State);
+        return () => known ?? slow!().Hash;
+    }
 
     /// <summary>Captures only the changes of a state that is on the disk, or else the whole state.</summary>
     /// <param name="changes">The changes, or null if the image has the whole state.</param>

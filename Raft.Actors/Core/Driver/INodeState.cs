@@ -20,6 +20,9 @@ internal interface INodeState
     /// <summary>Whether the members have the same state.</summary>
     StateComparison Comparison { get; }
 
+    /// <summary>Whether the node has the same state as before its start.</summary>
+    ReplayGuard Replay { get; }
+
     /// <summary>What the node holds of the memory of its process.</summary>
     NodeMemory Memory { get; }
 

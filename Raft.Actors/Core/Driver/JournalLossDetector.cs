@@ -7,7 +7,8 @@ namespace Raft.Actors.Driver;
 /// Detects that the journal has silently lost its last events, as when SQLite mistakes a damaged record for the end of
 /// its write-ahead log. The node regularly saves a <em>high-water mark</em>, the number of the last event, in the
 /// snapshot store, and compares the two at startup. No write waits for the mark, so the loss of events from just before
-/// a crash goes unnoticed. The mark also stores the node's <see cref="Standing"/>.
+/// a crash goes unnoticed. The mark also stores the node's <see cref="Standing"/> and its
+/// <see cref="ReplayWitness"/>.
 /// </summary>
 internal sealed class JournalLossDetector(INodeState node, INodeThread thread, INodeEffects effects, IImageStore images)
 {
@@ -18,14 +19,20 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     private TimeSpan _next;
     private TimeSpan _retryAt;
     private bool _isSaving;
+    private Action? _afterNext;                 // waits for the next mark
+
+    /// <summary>The mark that <see cref="FindLoss"/> has read, or null.</summary>
+    public HighWaterMark? Found => _found;
 
     /// <summary>The time to save the mark, or <see cref="TimeSpan.MaxValue"/> if it is up to date.</summary>
     public TimeSpan DueAt =>
         _isSaving || node.IsWriting || node.Role is not { Replica: { Lost.LacksState: false } replica }
             ? TimeSpan.MaxValue
-        : Standing.Of(_latest ?? _found) != node.Comparison.Standing ? _retryAt
-        : replica.LacksEntries || _latest?.Position == node.Position ? TimeSpan.MaxValue
+        : Standing.Of(_latest ?? _found) != node.Comparison.Standing || _afterNext is not null ? _retryAt
+        : (replica.LacksEntries || _latest?.Position == node.Position) && HasWitness ? TimeSpan.MaxValue
         : _next;
+
+    private bool HasWitness => ReferenceEquals((_latest ?? _found)?.Witness, node.Replay.Witness());
 
     /// <summary>Whether a mark is of the disk and the epoch of a ledger.</summary>
     public static bool BelongsTo(HighWaterMark mark, Ledger ledger) =>
@@ -87,18 +94,31 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             Save(now);
     }
 
+    /// <summary>Saves the present witness without the usual pause, and then continues, also after a failure.</summary>
+    public void SaveWitness(Action then)
+    {
+        if (node.Role.Replica.Lost.LacksState || node.Now < _retryAt || HasWitness)
+            then();
+        else
+            _afterNext += then;
+        thread.Arm();
+    }
+
     // This is separate from SaveIfDue, which runs in every turn and would otherwise allocate the closure each time.
     private void Save(TimeSpan now)
     {
         var (ledger, standing) = (node.Ledger, node.Comparison.Standing);
-        // Until the lost entries are back, the mark must keep describing the log before the loss. Only its standing is
-        // updated.
+        // Until the lost entries are back, the mark must keep describing the log before the loss. Only its standing and
+        // its witness are updated.
         var mark = node.Role.Replica.LacksEntries
             ? _found! with { Position = long.MaxValue }
             : new HighWaterMark(
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
                 ledger.Log.LastTerm, ledger.Log.LastIndex);
         mark = mark with { DivergedAt = standing.OutvotedAt, IsCopy = standing.IsCopy };
+        mark = mark with { Witness = node.Replay.Witness() };
+        var then = _afterNext;
+        _afterNext = null;
         // A shared store delays the mark to batch it with other groups' marks. So the interval is split: half passes
         // here, and at most half in the store.
         var sharing = effects.MarkSharing;
@@ -114,7 +134,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         {
             _isSaving = false;
             if (failure is null)
-                _latest = mark;
+                node.Replay.Saved(_latest = mark);
             else
             {
                 // Wait before retrying. Rapid failures would trip a plug-in's circuit breaker, which then refuses
@@ -125,6 +145,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
                     failure.InnerException ?? failure);
             }
 
+            then?.Invoke();
             thread.Arm();
             return null;
         }

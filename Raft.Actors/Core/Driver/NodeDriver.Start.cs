@@ -71,7 +71,7 @@ internal sealed partial class NodeDriver
     private NodeBootstrapped NewDisk(long incarnation) =>
         new(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration) { StartIndex = 0 };
 
-    /// <summary>Continues the start. If the journal lost a term or a vote, this writes them again first.</summary>
+    /// <summary>Continues the start, when the snapshot is restored.</summary>
     private void Continue(StartingPoint start)
     {
         if (_isSuspended)
@@ -86,7 +86,15 @@ internal sealed partial class NodeDriver
         // Skip the check during a repair: the node is about to drop its log, so its stored members may be outdated.
         if (!_repair.IsPending && MemberListCheck.Warning(Settings, Ledger.Configuration) is { } difference)
             Warn(difference, null);
-        if (start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)
+        Replay.Start(_repair.IsPending ? null : _mark.Found, RestoreLostVote);
+    }
+
+    /// <summary>If the journal lost a term or a vote, this writes them again before the node gets a role.</summary>
+    private void RestoreLostVote()
+    {
+        if (_isSuspended)
+            return;
+        if (_start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)
             Write(lost);
         else
             BecomeFollower();
@@ -113,6 +121,7 @@ internal sealed partial class NodeDriver
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };
+        replica.CommittedBySnapshot(Applier.AppliedIndex);      // it may have replayed its log already
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
         replica.Founding.HostDoubt = _hostDoubt;

@@ -59,6 +59,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         (_requests, _serving) = (new Requests(this, _observer), new ServingCheck(this));
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
         Memory = new NodeMemory(this, () => _snapshots.StateBytes);
+        Replay = new ReplayGuard(this, this, effects, _snapshots.Kept);
         _mark = new JournalLossDetector(this, this, effects, images);
         _repair = new StateRepair(this, this, images, _snapshots, _restorer);
         _scrubber = new Scrubber(this, this, images, () => _snapshots.Latest);
@@ -79,6 +80,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public Applier Applier { get; }
 
     public StateComparison Comparison { get; }
+
+    public ReplayGuard Replay { get; }
 
     public PeerGate Gate { get; }
 
@@ -189,6 +192,15 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         Save(turn);
         _isWorking = false;
         Work();
+    }
+
+    /// <summary>Stores what the next replay must reproduce, because the node is about to stop.</summary>
+    public void SaveWitness(Action then)
+    {
+        if (Role is null || _isSuspended || Abilities.IsBuiltIn)
+            then();
+        else
+            Comparison.SampleNow(() => _mark.SaveWitness(then));
     }
 
     /// <summary>

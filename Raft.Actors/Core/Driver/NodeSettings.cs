@@ -83,6 +83,15 @@ public record NodeSettings
     /// <summary>What this node does if it differs from a majority of the voters.</summary>
     public DivergenceAction OnDivergence { get; init; }
 
+    /// <summary>What this node does if replaying its log gives other results than it had before.</summary>
+    public ReplayChangeAction OnReplayChange { get; init; }
+
+    /// <summary>Results are compared only within one generation, so a release accepts a change by raising it.</summary>
+    public int ReplayGeneration { get; init; }
+
+    /// <summary>Whether the host's environment is Development, where advice may include deleting the data.</summary>
+    internal bool IsDevelopment { get; init; }
+
     /// <summary>A snapshot is due after this many applied entries.</summary>
     public long SnapshotEveryEntries { get; init; } = 50_000;
 

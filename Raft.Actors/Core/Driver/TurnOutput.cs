@@ -45,6 +45,7 @@ internal sealed class TurnOutput(
                 return false;
             }
 
+            node.Replay.Applied(entry);
             observer.Applied(entry, answer);
             if (ticket != 0)
                 requests.Answer(ticket, answer, node.Now);

@@ -14,6 +14,9 @@ internal sealed record MachineAbilities
     /// <summary>Gives the hash of a state that has no <see cref="Hashed"/>, or null.</summary>
     public IImmutableState? Immutable { get; init; }
 
+    /// <summary>The level of the class that hashes the present state, or null if that class cannot.</summary>
+    public Func<IStateMachine, int?> HashLevel { get; init; } = machine => machine.Level;
+
     /// <summary>Whether no user's code runs in it, so that a different hash is certainly a fault.</summary>
     public bool IsBuiltIn { get; init; }
 

@@ -56,4 +56,10 @@ internal sealed record HashReport(
 
     /// <summary>The member's <see cref="HighWaterMark.IsCopy"/>.</summary>
     public bool IsCopy { get; init; }
+
+    /// <summary>The member's <c>raft.replay.generation</c>.</summary>
+    public int ReplayGeneration { get; init; }
+
+    /// <summary>The <see cref="StateSample.Kind"/> of its state's hashes, or 0 if that is unknown.</summary>
+    public int HashKind { get; init; }
 }

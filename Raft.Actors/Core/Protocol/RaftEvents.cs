@@ -192,6 +192,9 @@ internal sealed record HighWaterMark(
 
     /// <summary>Whether the node got its state from another one, and no comparison has confirmed it yet.</summary>
     public bool IsCopy { get; init; }
+
+    /// <summary>What the next replay must reproduce, or null.</summary>
+    public ReplayWitness? Witness { get; init; }
 }
 
 /// <summary>A part of an image that is too large for one record.</summary>

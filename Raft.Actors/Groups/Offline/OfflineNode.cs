@@ -63,14 +63,17 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// files do not change: a state on the disk is copied to the temporary folder, until the process ends.
     /// </summary>
     /// <param name="machine">A new state machine of the same type as the node's.</param>
-    public async Task<JournalReport> Replay(IStateMachine machine)
+    public Task<JournalReport> Replay(IStateMachine machine) => Replay(machine, null);
+
+    /// <summary>Replays the log, and lets a function apply the entries for which the node has a witness.</summary>
+    internal async Task<JournalReport> Replay(IStateMachine machine, Action<ReplayCheck, EntryLog>? compare)
     {
         LedgerSnapshot? snapshot = null;
         var report = await Run(record => snapshot = record.Event as LedgerSnapshot ?? snapshot, _ => [], null)
             .ConfigureAwait(false);
         if (snapshot is not null && DamageOf(snapshot, report.Ledger) is { } damage)
             return report with { Damage = report.Damage ?? damage };
-        var applier = new Applier(machine);
+        var applier = new Applier(machine, machine.Abilities, hashesState: compare is not null);
         if (snapshot is { Snapshot.Index: > 0 })
         {
             if (applier.Disk.IsPossible && _images.StateFolder is { } state)
@@ -82,6 +85,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         }
 
         var log = report.Ledger.Log;
+        if (compare is not null && report.Damage is null
+            && ReplayCheck.WitnessIn(_images.LoadMark(), report.Ledger, snapshot) is { } witness)
+            compare(new ReplayCheck(witness, applier), log);
         foreach (var entry in log.Slice(Math.Max(applier.AppliedIndex, log.BaseIndex) + 1, int.MaxValue, long.MaxValue))
             applier.Apply(entry);
         return report;

@@ -91,11 +91,17 @@ public static class RaftShardsHosting
     /// <summary>
     /// Waits until the shards have read their disk. A damaged one only degrades its host, so that the others serve and
     /// it can be restored. Wrong settings or an unreadable database stop all of them, and then the start fails.
+    /// So does a release that changes the past of one shard, whose rollout would otherwise stop all its replicas.
     /// </summary>
     private static async Task WhenRecovered(List<HostedGroup> nodes)
     {
-        Task all = Task.WhenAll(nodes.Select(node => node.WhenRecovered()));
+        var starts = nodes.ConvertAll(node => node.WhenRecovered());
+        Task all = Task.WhenAll(starts);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var refused = starts.Find(
+            start => start.Exception?.InnerException is { InnerException: Driver.ReplayRefusedException });
+        if (refused is not null)
+            await refused.ConfigureAwait(false);
         if (nodes.TrueForAll(node => node.Group!.Stopped.IsCompleted))
             await all.ConfigureAwait(false);
     }

@@ -54,6 +54,18 @@ internal sealed record Suspend : INoSerializationVerificationNeeded
     public static readonly Suspend Instance = new();
 }
 
+/// <summary>An order to a guardian: the node stores what its next replay must reproduce, and stops.</summary>
+internal sealed record StopNode : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression
+{
+    public static readonly StopNode Instance = new();
+}
+
+/// <summary>Tells a guardian that its node has done that, or has taken too long.</summary>
+internal sealed record ReadyToStop : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression
+{
+    public static readonly ReadyToStop Instance = new();
+}
+
 /// <summary>An order to a guardian: the node gives up its state, and gets it again from a leader.</summary>
 /// <param name="Reason">The reason, as a clause for the log.</param>
 internal sealed record DiscardState(string Reason) : INoSerializationVerificationNeeded;

@@ -12,12 +12,14 @@ namespace Raft.Actors.Node;
 /// The parent of a node's actor. It starts the node, reports broken and slow connections to it, and logs why it
 /// stopped. It does not restart a failed node, because the journal may be damaged.
 /// </summary>
-internal sealed class RaftGuardian : UntypedActor
+internal sealed class RaftGuardian : UntypedActor, IWithTimers
 {
     /// <summary>The node's name below the guardian.</summary>
     public const string NodeName = "node";
 
     private const string Prefix = "raft-";
+
+    private static readonly TimeSpan LastMarkLimit = TimeSpan.FromSeconds(2);
 
     private readonly NodeSetup _setup;
     private readonly TaskCompletionSource _stopped;
@@ -32,6 +34,8 @@ internal sealed class RaftGuardian : UntypedActor
         _setup = setup;
         _stopped = stopped;
     }
+
+    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The guardian's name below <c>/user</c>.</summary>
     public static string NameOf(string group) => Prefix + group;
@@ -75,6 +79,11 @@ internal sealed class RaftGuardian : UntypedActor
             case CampaignNow or StepDownNow or BootstrapGroup or Suspend or Resume or DiscardState:
                 _node.Tell(message);
                 break;
+            case StopNode when _setup.Link.Started.IsCompletedSuccessfully:
+                _node.Tell(message);
+                Timers.StartSingleTimer(nameof(ReadyToStop), ReadyToStop.Instance, LastMarkLimit);
+                break;
+            case StopNode or ReadyToStop: Context.Stop(Self); break;
             case DisassociatedEvent gone: ReportPeerLost(gone.RemoteAddress); break;
             case BytesMoving slow when _setup.Peers.At(slow.Remote) is { } at: _node.Tell(new PeerActive(at)); break;
             case BytesMoving: break;

@@ -106,6 +106,7 @@ internal sealed partial class RaftNode
                 _telemetry.Unauthenticated(Sender.Path.Address, rejected.HasTag);
                 _driver.Gate.Dropped.WrongSecret(_setup.Peers.At(Sender.Path.Address));
                 break;
+            case StopNode: _driver.SaveWitness(() => Context.Parent.Tell(ReadyToStop.Instance, Self)); break;
             case Suspend: SuspendNode(); break;
             case DiscardState order: _driver.DiscardState(order.Reason); break;
             case RestartNow: RestartNode(); break;

@@ -277,6 +277,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         {
             case Suspend: _isResuming = false; break;
             case Resume: _isResuming = true; break;
+            case StopNode: Context.Parent.Tell(ReadyToStop.Instance); break;
             case ClientCall call: RefuseSuspended([call]); break;
             case CallBatch batch: RefuseSuspended(batch.Calls); break;
             case Due: _driver.Wake(); break;

@@ -15,6 +15,14 @@ internal sealed class MachineHash(MachineVersions versions) : IImmutableState, I
             + (core.Records ? core.Last.Agenda.Outline : 0)
         : 0;
 
+    /// <summary>See <see cref="MachineAbilities.HashLevel"/>.</summary>
+    public int? LevelOfActive(IStateMachine newest)
+    {
+        var active = versions.Current;
+        var hasHash = newest is IHashedState ? active.Machine is IHashedState : _withJson.Contains(active);
+        return hasHash ? active.HighestNumber : null;
+    }
+
     /// <summary>Whether the nodes compare the JSON of a machine's state.</summary>
     public static bool IsOfJson(RaftMachine machine) =>
         machine is not IHashedState && !StorableTypes.HasHashTable(machine.Core.Handlers.State);

@@ -104,6 +104,7 @@ public abstract class RaftMachine : IObjectMachine
     {
         Hashed = this is IHashedState ? new MachineHash(Versions) : null,
         Immutable = MachineHash.IsOfJson(this) ? new MachineHash(Versions) : null,
+        HashLevel = new MachineHash(Versions).LevelOfActive,
         ChecksSnapshots = () => true,
         Rehearsal = Versions,
         Succession = Versions,

@@ -384,6 +384,20 @@ public sealed class AnalyzerSpecs
     }
 
     [Fact]
+    public async Task The_advice_for_a_conversion_needs_no_context()
+    {
+        const string source = """
+            public sealed class Old() : RaftMachine<int>(0);
+            public sealed class Next : RaftMachine<Guid>
+            {
+                public Next() : base(Guid.Empty) => Succeeds(2, new Old(), _ => Guid.NewGuid());
+            }
+            """;
+
+        Assert.Matches("RAFT003.*from the old state", $"{Assert.Single(await Warnings([Types, source]))}");
+    }
+
+    [Fact]
     public void The_package_and_the_manual_name_each_warning()
     {
         var targets = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "RaftAkka.Actors.targets"));

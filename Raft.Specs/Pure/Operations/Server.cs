@@ -16,6 +16,7 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
 
     private NodeDriver _driver = null!;
     private Step? _step;
+    private bool _wasWrong;
     private ClientAnswer? _answer;
     private bool _wasEmpty;
 
@@ -116,6 +117,9 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
         var hasFounded = _wasEmpty && !Ledger.IsEmpty && turn.Role.Kind != NodeRole.Follower;
         if (hasFounded && cluster.Settings.Founders == Founders.None && !HasOrder)
             throw new CheckFailed($"{Id} has founded a cluster without an order");
+        _wasWrong |= IsWrong;
+        if (!_wasWrong && node.State?.Replay.Symptom is { } alarm)
+            throw new CheckFailed($"{Id} raises an alarm: {alarm.Sentence}");
         if (_step is not { } step)
             return;
         step.Turn = turn;

@@ -194,8 +194,13 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
                     + "Mark a new member with [Since], and give a new command a Version.");
             if (group.Link.Health.SnapshotProblem is { } problem)
                 throw new MachineFault($"The {version} version cannot take a snapshot: {problem}.");
+            if (group.Problems().FirstOrDefault(IsOfChangedPast) is { } alarm)
+                throw new MachineFault($"A node with the {version} version raises an alarm: {alarm.Message(true)}");
         }
     }
+
+    private static bool IsOfChangedPast(GroupProblem problem) =>
+        problem.Code is ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers;
 
     /// <summary>Each node must have the state of a new machine that applies the whole log.</summary>
     private void Compare(RaftTestCluster cluster)

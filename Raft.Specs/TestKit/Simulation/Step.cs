@@ -82,5 +82,8 @@ internal sealed class StepObserver(SimulatedNode node, SimulatedCluster cluster)
     {
         _step!.Turn = turn;
         cluster.Finish(_step);
+        if (!cluster.ExpectsAlarms && node.State is { } state
+            && (state.Replay.Symptom ?? state.Comparison.Releases.Symptom) is { } alarm)
+            throw new CheckFailed($"{node.Id} raises an alarm: {alarm.Sentence}");
     }
 }

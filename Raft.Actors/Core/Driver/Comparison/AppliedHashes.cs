@@ -36,6 +36,12 @@ internal sealed class AppliedHashes(IHashedState? machine)
     /// <summary>How often an image has replaced the state.</summary>
     public int Restores { get; private set; }
 
+    /// <summary>The index of the last image that has replaced the state, or 0.</summary>
+    public long RestoredAt { get; private set; }
+
+    /// <summary>The hashes after the last entry that was applied to its end.</summary>
+    public Checkpoint Last => _last;
+
     /// <summary>Records an entry that the state machine has applied.</summary>
     /// <param name="entry">The entry.</param>
     /// <param name="clockMs">The cluster's time at the entry.</param>
@@ -74,6 +80,7 @@ internal sealed class AppliedHashes(IHashedState? machine)
         _entries.Clear();
         _checkpoints.Clear();
         (_last, _second, Chain) = (new Checkpoint(index, null, machine?.StateHash), clockMs / CheckpointMs, chain);
+        RestoredAt = index;
         Restores++;
     }
 

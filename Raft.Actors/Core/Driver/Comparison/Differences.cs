@@ -25,7 +25,13 @@ internal sealed class Differences
     /// <summary>The members that differ from a majority of the voters, and stop serving then.</summary>
     public IEnumerable<NodeId> Stopped => Outvoted.Where(node => _members[node].Report.StopsServing);
 
+    /// <summary>The latest report of each member.</summary>
+    public IEnumerable<HashReport> Reports => _members.Values.Select(member => member.Report);
+
     private IEnumerable<NodeId> Outvoted => _members.Keys.Where(node => OutvotedAt(node) > 0);
+
+    /// <summary>The recent checkpoints of a member that has reported, in the order of their indexes.</summary>
+    public IReadOnlyDictionary<long, Checkpoint> CheckpointsOf(NodeId node) => _members[node].Checkpoints;
 
     /// <summary>Compares a report with those of the other members.</summary>
     /// <returns>Whether it is the first one since the member has started or got a snapshot.</returns>
@@ -50,8 +56,8 @@ internal sealed class Differences
             if (isKnown && known == checkpoint && !countsNow)
                 continue;
             member.Checkpoints[checkpoint.Index] = checkpoint;
-            Compare(checkpoint.Index, report.Level, inState: true, configuration);
-            Compare(checkpoint.Index, report.Level, inState: false, configuration);
+            Compare(checkpoint.Index, report, inState: true, configuration);
+            Compare(checkpoint.Index, report, inState: false, configuration);
             if (member.Checkpoints.Count > CheckpointsKept)
                 member.ForgetOldest();
         }
@@ -136,13 +142,13 @@ internal sealed class Differences
     /// </summary>
     private IEnumerable<List<NodeId>> Agreements(NodeId node, bool byStates) => _members[node].Checkpoints.Values
         .Where(own => own.Index >= OutvotedAt(node) && (own.State is not null || !byStates))
-        .Select(own => HashesAt(own.Index, _members[node].Report.Level, inState: own.State is not null)
+        .Select(own => HashesAt(own.Index, _members[node].Report, inState: own.State is not null)
             .Where(other => other.Hash == (own.State ?? own.Results) && !Differ(node, other.Node))
             .Select(other => other.Node).ToList());
 
-    private void Compare(long index, int level, bool inState, ClusterConfiguration configuration)
+    private void Compare(long index, HashReport like, bool inState, ClusterConfiguration configuration)
     {
-        var hashes = HashesAt(index, level, inState);
+        var hashes = HashesAt(index, like, inState);
         if (_pairs.Count == 0 && hashes.TrueForAll(one => one.Hash == hashes[0].Hash))
             return;
         for (var i = 0; i < hashes.Count; i++)
@@ -169,15 +175,16 @@ internal sealed class Differences
     }
 
     /// <summary>
-    /// The members' hashes at an index, sorted by name. Only members with the given feature level are included, because
-    /// another version may legitimately compute other results and hashes.
+    /// The members' hashes at an index, sorted by name. Only members with the level and the generation of a report are
+    /// included, because one release must not outvote another: see <see cref="ReleaseComparison"/>.
     /// </summary>
-    private List<(NodeId Node, ulong Hash)> HashesAt(long index, int level, bool inState)
+    private List<(NodeId Node, ulong Hash)> HashesAt(long index, HashReport like, bool inState)
     {
         var hashes = new List<(NodeId Node, ulong Hash)>(_members.Count);
         foreach (var (node, member) in _members)
         {
-            if (member.Report.Level == level && member.Checkpoints.TryGetValue(index, out var at)
+            if (member.Report.Level == like.Level && member.Report.ReplayGeneration == like.ReplayGeneration
+                && member.Checkpoints.TryGetValue(index, out var at)
                 && (inState ? at.State : at.Results) is { } hash)
                 hashes.Add((node, hash));
         }

@@ -33,6 +33,13 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     /// <summary>How far this node's state can be trusted.</summary>
     public Standing Standing { get; private set; }
 
+    /// <summary>The comparison with the members of older releases.</summary>
+    public ReleaseComparison Releases => field ??= new(_differences, thread);
+
+    /// <summary>Whether this node is known to differ from a majority, or from an older release.</summary>
+    public bool IsDisputed => Releases.Symptom is not null
+        || (Divergence is { HasMajority: true } found && found.Nodes.Contains(Self));
+
     private NodeId Self => node.Settings.Node;
 
     private TimeSpan Interval => node.Settings.CompareInterval;
@@ -81,6 +88,20 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     {
         if (_sampler is not null && IsPossible)
             _sampler.Before(next);
+    }
+
+    /// <summary>The latest hash of the state if it is of a later entry than the given one; otherwise null.</summary>
+    public StateSample? SampleAfter(long index) =>
+        (_sampler?.Latest ?? node.Applier.Hashes.Last) is { State: { } hash and > 0 } at && at.Index > index
+        && node.Applier.HashKind is > 0 and var kind ? new(at.Index, kind, hash) : null;
+
+    /// <summary>Hashes the present state before the node stops, unless that takes long. Then it continues.</summary>
+    public void SampleNow(Action then)
+    {
+        if (_sampler is not null && IsPossible)
+            _sampler.TakeLast(then);
+        else
+            then();
     }
 
     /// <summary>Adds the reports to a message if they are due.</summary>
@@ -137,6 +158,8 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             return null;
         _hasNews = false;
         _differences.KeepOnly(Members, Self);
+        if (!node.Abilities.IsBuiltIn)
+            Releases.Update(_own!);
         if (_differences.Judge(Self, Members, byStates: _sampler is not null) is var judged && judged != Standing)
             Adopt(judged);
         var found = _differences.SeenBy(Self) ?? _fromLog;
@@ -224,6 +247,8 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         {
             DivergedAt = Standing.OutvotedAt,
             IsCopy = Standing.IsCopy,
+            ReplayGeneration = node.Abilities.IsBuiltIn ? 0 : node.Settings.ReplayGeneration,
+            HashKind = node.Applier.HashKind,
         };
         _differences.Add(_own, Members);
         return _own;

@@ -23,11 +23,17 @@ internal sealed class StateSampler(INodeState node, INodeThread thread, IImmutab
     /// </summary>
     private const long BytesPerSecond = 512 << 10;
 
+    /// <summary>The period of the largest state that a node hashes when it stops, in less than a second.</summary>
+    private static readonly TimeSpan LongestAtStop = TimeSpan.FromSeconds(32);
+
     private TimeSpan _period = TimeSpan.FromSeconds(LeastSeconds);
     private TimeSpan _notBefore = TimeSpan.MinValue;
     private (long Index, TimeSpan Since) _applied;
     private (int Restores, long Index) _taken;
     private (int Restores, Checkpoint Hashes)? _latest;
+
+    /// <summary>The latest checkpoint with a hash of the state, or null.</summary>
+    public Checkpoint? Latest => _latest?.Restores == node.Applier.Hashes.Restores ? _latest?.Hashes : null;
 
     /// <summary>The node is about to apply an entry.</summary>
     public void Before(LogEntry next)
@@ -52,20 +58,32 @@ internal sealed class StateSampler(INodeState node, INodeThread thread, IImmutab
     /// <summary>Adds the latest hash of the state to the checkpoints of a report.</summary>
     public Checkpoint[] AddTo(Checkpoint[] recent)
     {
-        if (_latest is not var (restores, own) || restores != node.Applier.Hashes.Restores)
+        if (Latest is not { } own)
             return recent;
         var others = recent.Where(one => one.Index != own.Index).TakeLast(HashReport.MaxCheckpoints - 1);
         return [.. others.Append(own).OrderBy(one => one.Index)];
     }
 
+    /// <summary>Hashes a small state at once, because the node stops. Then it continues.</summary>
+    public void TakeLast(Action then)
+    {
+        if (_period > LongestAtStop || node.Applier.AppliedIndex == (Latest?.Index ?? 0))
+            then();
+        else
+            Hash(then);
+    }
+
     private void Take()
     {
-        var hashes = node.Applier.Hashes;
-        var (restores, index, begun) = (hashes.Restores, node.Applier.AppliedIndex, node.Now);
-        if (begun < _notBefore || _taken == (restores, index) || node.Ledger.Configuration.Members.Count < 2
-            || hashes.Latest() is not [.., var last])
-            return;
-        (_taken, _notBefore) = ((restores, index), TimeSpan.MaxValue);
+        var index = node.Applier.AppliedIndex;
+        if (node.Now >= _notBefore && index > 0 && _taken != (node.Applier.Hashes.Restores, index))
+            Hash(null);
+    }
+
+    private void Hash(Action? then)
+    {
+        var (restores, last, begun) = (node.Applier.Hashes.Restores, node.Applier.Hashes.Last, node.Now);
+        (_taken, _notBefore) = ((restores, last.Index), TimeSpan.MaxValue);
         var (hash, found) = (machine.CaptureHash(), default((ulong Hash, long Bytes)));
         thread.Background(() => found = hash(), failure =>
         {
@@ -73,8 +91,10 @@ internal sealed class StateSampler(INodeState node, INodeThread thread, IImmutab
             var seconds = failure is null ? Math.Max(found.Bytes / BytesPerSecond, LeastSeconds) : SecondsAfterFailure;
             _period = TimeSpan.FromSeconds((long)BitOperations.RoundUpToPowerOf2((ulong)seconds));
             _notBefore = begun + (_period / 2);     // a node that catches up passes many periods at once
-            if (failure is null)
+            if (failure is null && !(Latest?.Index > last.Index))
                 _latest = (restores, last with { State = found.Hash });
+            then?.Invoke();
+            thread.Arm();                       // for the high-water mark, which stores the hash
             return null;
         });
     }

@@ -9,6 +9,8 @@ internal static class NodeSymptoms
 {
     public static IEnumerable<Symptom> Of(INodeState node) => OfMembers(node).Concat(OfClocks(node))
         .Concat(node.Gate.Dropped.Symptoms()).Concat(node.SnapshotSymptoms)
+        .Concat(new[] { node.Replay.Symptom, node.Comparison.Releases.Symptom, node.Succession?.Symptom }
+            .OfType<Symptom>())
         .Concat(node.HasState && node.Abilities.Agenda?.Failures is { Count: > 0 } failures
             ? [Unhandled(failures)]
             : [])

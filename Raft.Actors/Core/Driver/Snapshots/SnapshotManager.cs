@@ -253,7 +253,8 @@ internal sealed class SnapshotManager
             if (_node.Now >= _retryAt)
                 Install(install);
         }
-        else if (IsDue(Owed | passing) && (AppliedIndex > Kept.Index || Kept.IsDamaged) && KnowsMembers)
+        else if (IsDue(Owed | passing) && (AppliedIndex > Kept.Index || Kept.IsDamaged) && KnowsMembers
+            && !_node.Replay.HoldsSnapshots)
             Write();
         else if (_space.CanBeFreed)
         {

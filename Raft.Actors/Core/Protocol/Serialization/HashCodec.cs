@@ -26,6 +26,8 @@ internal static class HashCodec
 
             to.Number(6, report.DivergedAt);
             to.Number(7, report.IsCopy ? 1 : 0);
+            to.Number(8, report.ReplayGeneration);
+            to.Number(9, report.HashKind);
             to.Close(start);
         }
     }
@@ -35,6 +37,7 @@ internal static class HashCodec
     {
         NodeId? node = null;
         var (life, level, stops, divergedAt, isCopy) = (0L, 0, false, 0L, false);
+        int generation = 0, hashKind = 0;
         List<Checkpoint> checkpoints = new(HashReport.MaxCheckpoints);
         while (from.Next())
         {
@@ -49,6 +52,8 @@ internal static class HashCodec
                     break;
                 case 6: divergedAt = from.Number(); break;
                 case 7: isCopy = from.Flag(); break;
+                case 8: generation = from.SmallNumber(); break;
+                case 9: hashKind = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
@@ -59,6 +64,8 @@ internal static class HashCodec
             {
                 DivergedAt = divergedAt,
                 IsCopy = isCopy,
+                ReplayGeneration = generation,
+                HashKind = hashKind,
             });
     }
 

@@ -117,6 +117,12 @@ internal sealed class Samples(int seed)
         {
             DivergedAt = s.Coin() ? s.Number() : 0,
             IsCopy = s.Coin(),
+            Witness = s.Coin() ? null : new(s._random.Next(9), s.Number(), s.Number(), s.Number(), (ulong)s.Number())
+            {
+                Sample = s.Coin() ? null : new(s.Number(), s._random.Next(1, 2000), (ulong)s.Number()),
+                Difference = s.Coin() ? null : new(s.Number() | 1, s.Number(), s.Coin()),
+                IsDisputed = s.Coin(),
+            },
         },
         [typeof(CallBatch)] = s => new CallBatch([s.Draw<ClientCall>(), s.Draw<ClientCall>()]),
         [typeof(ReturnBatch)] = s => new ReturnBatch([s.Draw<ClientReturn>(), s.Draw<ClientReturn>()]),
@@ -314,6 +320,8 @@ internal sealed class Samples(int seed)
         {
             DivergedAt = Number(),
             IsCopy = Coin(),
+            ReplayGeneration = _random.Next(3),
+            HashKind = _random.Next(3),
         }),
     ];
 

@@ -19,6 +19,7 @@ internal static class Structure
     [
         nameof(NodeStatus.AnnouncedCommit), nameof(ClientCall.TraceParent), nameof(EntriesAppended.AfterTerm),
         nameof(ClientCall.WantsRelay), nameof(LedgerSnapshot.TakenMs),
+        nameof(HighWaterMark.Witness), nameof(HashReport.ReplayGeneration), nameof(HashReport.HashKind),
         nameof(LedgerSnapshot.ImageNumber), nameof(LedgerSnapshot.PreviousImage),
         nameof(LedgerSnapshot.PreviousPosition), nameof(EntriesAppended.Committed), nameof(PeerEnvelope.Epoch),
         nameof(NodeStatus.AwaitsRepair), nameof(NodeStatus.History), nameof(NodeStatus.OtherHistories),

@@ -11,6 +11,7 @@ internal static partial class MutantList
         .. OfTheConsensus, .. OfTheDriver, .. OfTheHashes, .. HistoryMutants.All, .. LifeMutants.All,
         .. ForSpecs.Select(mutant => mutant with { IsForSpecs = true }),
         .. ContactMutants.All,
+        .. ReplayMutants.All,
         .. GroupsMutants.All,
     ];
 

@@ -1,0 +1,83 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>Compares one replay of a log with the witness that the node has stored before.</summary>
+/// <param name="witness">The witness.</param>
+/// <param name="applier">Has restored the latest snapshot, and has applied nothing since.</param>
+internal sealed class ReplayCheck(ReplayWitness witness, Applier applier)
+{
+    private Func<ulong>? _stateHash;
+    private bool _haveRepliesChanged;
+
+    public ReplayWitness Witness => witness;
+
+    /// <summary>The first entry of the replay.</summary>
+    public long First { get; } = applier.AppliedIndex + 1;
+
+    /// <summary>Whether the replay has reached a state with a hash in the witness.</summary>
+    public bool ComparesState => _stateHash is not null;
+
+    /// <summary>The witness of a mark, unless the node's state has been replaced since; otherwise null.</summary>
+    /// <param name="mark">The stored mark, or null.</param>
+    /// <param name="ledger">The node's ledger.</param>
+    /// <param name="latest">The latest snapshot, also the empty one with which a repair begins; or null.</param>
+    public static ReplayWitness? WitnessIn(HighWaterMark? mark, Ledger ledger, LedgerSnapshot? latest)
+    {
+        if (mark?.Witness is not { } stored || !JournalLossDetector.BelongsTo(mark, ledger))
+            return null;
+        var isReplaced = latest is { Snapshot.Index: 0 }
+            || (latest is { IsFromLeader: true } && latest.Snapshot.Index != stored.RestoredAt);
+        return isReplaced ? null : stored;
+    }
+
+    /// <summary>Whether the witnessed entries are in a log: neither in its snapshot, nor lost by its disk.</summary>
+    public bool IsPossibleWith(EntryLog log) => witness.Index >= First && log.TermAt(witness.Index) == witness.Term;
+
+    /// <summary>Looks at the result of the entry that was just applied. Returns whether it was the last one.</summary>
+    public bool Applied()
+    {
+        var index = applier.AppliedIndex;
+        if (witness.Sample is { } sample && sample.Index == index && sample.Kind == applier.HashKind)
+            _stateHash = applier.CaptureHash();
+        if (index < witness.Index)
+            return false;
+        _haveRepliesChanged = applier.Hashes.Chain != witness.Chain;
+        return true;
+    }
+
+    /// <summary>
+    /// Applies all witnessed entries. They are committed, because the node has applied them before. This method blocks,
+    /// and passes on the exceptions of the state machine.
+    /// </summary>
+    public void ApplyAll(EntryLog log)
+    {
+        do
+            applier.Disk.WhileOpen(() => applier.Apply(log[applier.AppliedIndex + 1]));
+        while (!Applied());
+    }
+
+    /// <summary>What differs after the last entry, or null. This may hash a large state, on any thread.</summary>
+    public ReplayDifference? Compare()
+    {
+        if (_haveRepliesChanged)
+            return new(First, witness.Index, IsInState: false);
+        return ComparesState && !HasSameState() ? new(First, witness.Sample!.Index, IsInState: true) : null;
+    }
+
+    /// <summary>Whether this replay has repeated the comparison that found a difference earlier.</summary>
+    public bool Repeats(ReplayDifference earlier) => First <= earlier.First && (ComparesState || !earlier.IsInState);
+
+    private bool HasSameState()
+    {
+        try
+        {
+            return _stateHash!() == witness.Sample!.Hash;
+        }
+        catch (Machines.UnrestorableStateException)
+        {
+            return false;                       // the witnessed state could be written
+        }
+    }
+}

@@ -1,0 +1,193 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Notices a release that changes the past. It gives the high-water mark a <see cref="ReplayWitness"/>, and compares
+/// the replay after the next start with it. To report a change, it only watches the usual replay. To stop for one, it
+/// replays before the node has a role, so that nothing is served, sent or written until the result is known.
+/// </summary>
+internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffects effects, KeptSnapshots kept)
+{
+    private const string InDevelopment = " In development, you can also delete the data folder.";
+
+    private ReplayCheck? _check;                // until its result is known
+    private ReplayWitness? _witness;
+    private ReplayDifference? _difference;
+    private bool _isEvidence;                   // the witness shows the difference, so a rollback can end that
+    private bool _isUnsaved;                    // the difference
+    private bool _isDisputed;
+    private int _restores;
+
+    /// <summary>The problem <c>replay-differs</c>, or null.</summary>
+    public Symptom? Symptom => _difference is null ? null : new(
+        ProblemCode.ReplayDiffers, node.Settings.Node, $"The past has changed: {_difference}.")
+    {
+        Advice = Advice,
+    };
+
+    /// <summary>Whether a snapshot would replace entries whose difference is not stored yet.</summary>
+    public bool HoldsSnapshots => _isUnsaved || (_check is { ComparesState: true } && IsHashSlow);
+
+    private Applier Applier => node.Applier;
+
+    private bool IsHashSlow => node.Abilities.Immutable is not null;
+
+    private bool IsInSnapshot => kept.Index >= _difference?.First;
+
+    private string Advice => (IsInSnapshot || _witness is { IsDisputed: true }
+        ? "A rollback cannot correct this node. If another one has the right state, let it lead, and reset this one "
+            + "(raft reset). Otherwise restore a backup, or accept the change by raising raft.replay.generation."
+        : Remedies.RollBack) + (node.Settings.IsDevelopment ? InDevelopment : "");
+
+    /// <summary>Begins the check, when the node has restored its snapshot.</summary>
+    /// <param name="mark">The stored mark; null if there is none, or if the node has given up its state.</param>
+    /// <param name="then">Continues the start, unless the node stops.</param>
+    public void Start(HighWaterMark? mark, Action then)
+    {
+        _restores = Applier.Hashes.Restores;
+        if (ReplayCheck.WitnessIn(mark, node.Ledger, kept.Record?.Snapshot) is { } stored
+            && stored.Generation == node.Settings.ReplayGeneration)
+        {
+            _difference = stored.Difference;
+            if (new ReplayCheck(stored, Applier) is var check && check.IsPossibleWith(node.Ledger.Log))
+                (_check, _witness) = (check, stored);
+            else if (_difference is not null)
+                Warn();
+        }
+
+        if (_check is { Witness.IsDisputed: false } && node.Settings.OnReplayChange == ReplayChangeAction.Stop)
+            ReplayFirst(_check, then);
+        else
+            then();
+    }
+
+    /// <summary>The node has applied an entry.</summary>
+    public void Applied(LogEntry entry)
+    {
+        if (_check is not null)
+            Watch(entry);
+    }
+
+    /// <summary>The witness for the next mark, or null. It is the same object until it has changed.</summary>
+    public ReplayWitness? Witness()
+    {
+        if (node.Abilities.IsBuiltIn || Applier.IsRestoring)
+            return _witness;
+        ForgetIfReplaced();
+        if (_check is not null || (_isEvidence && !IsInSnapshot))
+            return _witness;
+        _isDisputed |= node.Comparison.IsDisputed;
+        var index = Applier.Hashes.Last.Index;
+        var sample = node.Comparison.SampleAfter(_witness?.Sample?.Index ?? 0);
+        var isCurrent = index == _witness?.Index && sample is null && _isDisputed == _witness.IsDisputed;
+        if (isCurrent || index == 0 || node.Ledger.Log.TermAt(index) is not { } term)
+            return _witness;
+        var hashes = Applier.Hashes;
+        return _witness = new(node.Settings.ReplayGeneration, hashes.RestoredAt, index, term, hashes.Chain)
+        {
+            Sample = sample ?? _witness?.Sample,
+            Difference = _difference,
+            IsDisputed = _isDisputed,
+        };
+    }
+
+    /// <summary>A mark is durable.</summary>
+    public void Saved(HighWaterMark mark) => _isUnsaved &= mark.Witness?.Difference != _difference;
+
+    private void Watch(LogEntry entry)
+    {
+        ForgetIfReplaced();
+        if (_check is not { } check || entry.Index > check.Witness.Index || !check.Applied())
+            return;
+        if (!check.IsPossibleWith(node.Ledger.Log))
+            (_check, _witness) = (null, null);
+        else if (check.ComparesState && IsHashSlow)
+            CompareInBackground(check);
+        else
+            Conclude(check, check.Compare());
+    }
+
+    private void CompareInBackground(ReplayCheck check)
+    {
+        ReplayDifference? found = null;
+        thread.Background(() => found = check.Compare(), failure =>
+        {
+            if (failure is not null)
+            {
+                thread.Warn("The replayed state was not compared with the one before the restart", failure);
+                _check = null;
+            }
+            else if (check == _check)
+                Conclude(check, found);
+            return ResumeCommit.Instance;       // any turn saves the mark, and begins a snapshot that has waited
+        });
+    }
+
+    private void ReplayFirst(ReplayCheck check, Action then)
+    {
+        var (log, found) = (node.Ledger.Log, default(ReplayDifference));
+        effects.Background(Replay, failure =>
+        {
+            if (failure is not null && DamagedFileException.In(failure) is { } damage)
+                thread.DiscardState(damage.Message);
+            else if (failure is not null)
+                thread.Stop(
+                    ApplyFailure.Explain(log[Math.Min(Applier.Hashes.Last.Index + 1, log.LastIndex)], failure, Applier)
+                        + (node.Settings.IsDevelopment ? $".{InDevelopment.TrimEnd('.')}" : ""),
+                    new ReplayRefusedException(failure));
+            else if (found is not null)
+                Refuse(found);
+            else
+            {
+                Conclude(check, null);
+                then();
+            }
+        });
+
+        void Replay()
+        {
+            check.ApplyAll(log);
+            found = check.Compare();
+        }
+    }
+
+    private void Refuse(ReplayDifference found)
+    {
+        _difference = found;
+        thread.Stop(
+            $"this release would change the past ({ProblemCode.ReplayDiffers.Name()}): {found}. The node has served "
+            + $"nothing, and its data is intact. {Advice.TrimEnd('.')}", new ReplayRefusedException(null));
+    }
+
+    private void Conclude(ReplayCheck check, ReplayDifference? found)
+    {
+        _check = null;
+        // A difference that a snapshot has made final stays, whatever later replays find.
+        if (_difference is null || check.Repeats(_difference))
+            _difference = found;
+        else if (found is not null)
+            _difference = found with { First = _difference.First };
+        _isEvidence = found is not null;
+        _isUnsaved = _isEvidence && _difference != check.Witness.Difference;
+        if (_difference != check.Witness.Difference)
+            _witness = check.Witness with { Difference = _difference };
+        if (_difference is not null)
+            Warn();
+    }
+
+    private void Warn() => thread.Warn(
+        $"The past has changed ({ProblemCode.ReplayDiffers.Name()}): {_difference}. The node serves the changed state. "
+        + Advice.TrimEnd('.'), null);
+
+    /// <summary>A leader's snapshot is another node's past, of which this one knows nothing.</summary>
+    private void ForgetIfReplaced()
+    {
+        if (_restores == Applier.Hashes.Restores)
+            return;
+        _restores = Applier.Hashes.Restores;
+        (_check, _witness, _difference) = (null, null, null);
+        _isEvidence = _isUnsaved = _isDisputed = false;
+    }
+}

@@ -1,0 +1,105 @@
+using Raft.Actors;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Typed;
+using static Raft.Specs.Embedding.Succession.Rollout;
+
+namespace Raft.Specs.Embedding.Succession;
+
+/// <summary>Five sales at 10 are acknowledged, and then a release has the price 12.</summary>
+public sealed class ChangedPastSpecs
+{
+    public static TheoryData<int, bool, bool> Deployments =>
+        new() { { 1, false, false }, { 1, true, false }, { 1, true, true }, { 3, false, true }, { 3, true, false } };
+
+    [Theory]
+    [MemberData(nameof(Deployments))]
+    public void Nodes_that_are_upgraded_together_report_it_and_go_on(int nodes, bool isReplyEqual, bool isKilled)
+    {
+        using var rollout = Sold(nodes, isReplyEqual, isKilled, "");
+
+        rollout.Deploy(() => new Cafe(12), rollout.Nodes);
+        rollout.Deploy(() => new Cafe(12), rollout.Nodes);
+
+        Assert.All(rollout.Nodes, node => Assert.Equal([ProblemCode.ReplayDiffers], ProblemsOf(node)));
+        Assert.Equal(60, rollout.TakingsAt(rollout.Nodes[0]));
+        rollout.Deploy(() => new Cafe(12), generation: 1, rollout.Nodes);
+        Assert.Empty(rollout.Nodes.SelectMany(ProblemsOf));
+    }
+
+    [Theory]
+    [MemberData(nameof(Deployments))]
+    public void With_the_setting_they_stop_and_a_rollback_gives_the_old_sum(int nodes, bool isReplyEqual, bool isKilled)
+    {
+        using var rollout = Sold(nodes, isReplyEqual, isKilled, Stops);
+
+        rollout.Deploy(() => new Cafe(12), rollout.Nodes);
+        Assert.All(rollout.Nodes, node => Assert.Contains("replay-differs", node.Group().Stopped.Exception?.Message));
+
+        rollout.Deploy(() => new Cafe(10), rollout.Nodes);
+        Assert.All(rollout.Nodes, node => Assert.Equal(50, rollout.TakingsAt(node)));
+        Assert.Empty(rollout.Nodes.SelectMany(ProblemsOf));
+    }
+
+    [Theory]
+    [InlineData("edit")]
+    [InlineData("addition")]
+    [InlineData("successor")]
+    public void Each_node_of_a_rolling_upgrade_reports_it(string release)
+    {
+        using var rollout = Sold(3, isReplyEqual: false, isKilled: true, "");
+
+        foreach (var node in rollout.Nodes)
+        {
+            rollout.Deploy(() => Dearer(release), node);
+
+            Assert.Contains(ProblemCode.ReplayDiffers, ProblemsOf(node));
+        }
+    }
+
+    [Theory]
+    [InlineData("addition", false)]
+    [InlineData("addition", true)]
+    [InlineData("successor", false)]
+    [InlineData("successor", true)]
+    public void A_node_with_nothing_to_replay_differs_from_the_older_release_and_can_go_back(
+        string release, bool isReplyEqual)
+    {
+        using var rollout = Sold(3, isReplyEqual, isKilled: true, $"{Stops}, raft.on-divergence = stop");
+        var (node, limit) = (rollout.Follower, TimeSpan.FromSeconds(5));
+        rollout.Cluster.Wait(node.Group().Client.TakeSnapshot(limit));
+        rollout.Deploy(() => Dearer(release), node);
+
+        rollout.SellFive(isReplyEqual);
+        rollout.Settle();
+
+        Assert.Equal([ProblemCode.ReleaseDiffers], rollout.Nodes.SelectMany(ProblemsOf));
+        Assert.Equal(110, rollout.TakingsAt(node));
+        rollout.Deploy(() => new Cafe(10), node);
+        Assert.Equal(100, rollout.TakingsAt(node));
+        Assert.Contains("raft reset", Assert.Single(node.Group().Problems()).Remedy);
+        rollout.Cluster.Wait(node.Group().Client.Order(new ResetState(new NodeId(node.Name)), limit));
+        rollout.Settle();
+        Assert.Empty(rollout.Nodes.SelectMany(ProblemsOf));
+    }
+
+    private static IStateMachine Dearer(string release) => release switch
+    {
+        "addition" => new Cafe.WithTips(12),
+        "successor" => new Cafe.Successor(12),
+        _ => new Cafe(12),
+    };
+
+    /// <summary>Nodes that will be killed have had time for a periodic mark. The others stop at once.</summary>
+    private static Rollout Sold(int nodes, bool isReplyEqual, bool isKilled, string hocon)
+    {
+        var rollout = new Rollout(() => new Cafe(10), nodes, hocon);
+        rollout.SellFive(isReplyEqual);
+        if (isKilled)
+            rollout.Settle();
+        else
+            rollout.Cluster.Wait(rollout.Cluster.Start(
+                () => Task.WhenAll(rollout.Nodes.Select(node => node.Group().Stop()))));
+        return rollout;
+    }
+}
