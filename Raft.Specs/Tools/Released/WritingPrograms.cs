@@ -101,6 +101,7 @@ internal sealed class WritingPrograms : IWritingCluster
             Assert.Distinct(content);
         }
 
+        AssertNoAlarm();
         return _acknowledged.Count;
     }
 
@@ -111,11 +112,14 @@ internal sealed class WritingPrograms : IWritingCluster
         _folder.Dispose();
     }
 
+    private void AssertNoAlarm() => Assert.DoesNotMatch("(replay|release)-differs", Logs());
+
     private string ConfigOf(int node) => Path.Combine(_folder, $"node-{node}.conf");
 
     private async Task End(int node, Func<HostProcess, Task> end)
     {
         await end(_running[node]);
+        AssertNoAlarm();
         await _running[node].DisposeAsync();
         _running.Remove(node);
     }

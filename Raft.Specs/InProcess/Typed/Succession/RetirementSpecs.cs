@@ -161,9 +161,9 @@ public sealed class RetirementSpecs
             () => Upgrade(what => _ = what == broken ? throw new FormatException("a bug") : what)).Message);
 
     [Theory]
-    [InlineData(1, 1)]          // a conversion that gives each node another state
-    [InlineData(2, 0)]          // a predecessor that is not the released class
-    public void The_simulation_finds_a_successor_with_which_nodes_differ(int step, int drift)
+    [InlineData(1, 1, "different results")]     // a conversion that gives each node another state
+    [InlineData(2, 0, "responds to Add")]       // a predecessor that is not the released class
+    public void The_simulation_finds_a_successor_with_which_nodes_differ(int step, int drift, string finding)
     {
         var conversions = 0;
 
@@ -171,7 +171,7 @@ public sealed class RetirementSpecs
             () => new Counter(1), _ => new Add(),
             () => new Counter(1, new Counter(step), old => old + (drift * ++conversions)), _ => new Add(), seeds: 1));
 
-        Assert.Contains("responds to Add", fault.Message, StringComparison.Ordinal);
+        Assert.Contains(finding, fault.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -14,6 +14,7 @@ public class RoundTripSpecs
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
         typeof(Divergence), typeof(HashReport), typeof(LostState), typeof(BundleItem),
         typeof(HistoryClaim), typeof(JoinedHistory), typeof(Symptom), typeof(BackupReport),
+        typeof(ReplayWitness), typeof(StateSample), typeof(ReplayDifference),
     ];
 
     // These stay in the process: a state can be larger than a frame, and each reader derives the problems itself.
