@@ -144,7 +144,7 @@ internal sealed class StateFeed(TimeProvider time)
                 {
                     conversion = feed.ConversionFor(machine);
                     if (!feed._hasEnded && conversion?.Delays(_least) == true)
-                        more = Task.Delay(Nap, feed._time, cancel);
+                        more = TakeNap();
                     else if ((change = Take(isWhole: conversion is not null)) is null && !feed._hasEnded)
                         more = (_more = feed._time.NewSource<bool>()).Task;
                 }
@@ -192,6 +192,13 @@ internal sealed class StateFeed(TimeProvider time)
         }
 
         private static long SizeOf(MachineStep step) => step.CommandBytes.Length + step.ReplyBytes.Length;
+
+        private async Task TakeNap()
+        {
+            var over = feed._time.NewSource<bool>();
+            using var timer = feed._time.CreateTimer(_ => over.SetResult(true), null, Nap, Timeout.InfiniteTimeSpan);
+            await over.Task.ConfigureAwait(false);
+        }
 
         private RaftChange<object>? Convert(RaftChange<object> present, FeedConversion conversion)
         {

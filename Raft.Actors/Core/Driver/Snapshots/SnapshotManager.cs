@@ -253,8 +253,8 @@ internal sealed class SnapshotManager
             if (_node.Now >= _retryAt)
                 Install(install);
         }
-        else if (IsDue(Owed | passing) && (AppliedIndex > Kept.Index || Kept.IsDamaged) && KnowsMembers
-            && !_node.Replay.HoldsSnapshots)
+        else if (IsDue(Owed | passing) && (AppliedIndex > Kept.Index || Kept.IsDamaged)
+            && !_node.Replay.HoldsSnapshots && KnowsMembers)
             Write();
         else if (_space.CanBeFreed)
         {
