@@ -67,6 +67,8 @@ public sealed class PuritySpecs
     [InlineData("Groups/Backups/BackupRotation.cs")]
     [InlineData("Groups/Backups/BackupSchedule.cs")]
     [InlineData("Groups/Shards/ShardDoubt.cs")]
+    [InlineData("Groups/Shards/ReplicaSteps.cs")]
+    [InlineData("Groups/Shards/ShardRestoreDriver.cs")]
     [InlineData("Groups/Shards/ShardRestorePlan.cs")]
     public void The_decisions_of_a_feature_in_a_later_wing_are_pure(string path) =>
         Nothing(Offences(CompiledCode.Library.In(path), Impure));

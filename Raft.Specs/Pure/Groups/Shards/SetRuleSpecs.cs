@@ -1,4 +1,3 @@
-using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
@@ -243,7 +242,7 @@ public sealed class SetRuleSpecs
     [Fact]
     public void A_missing_shard_gets_the_voters_of_a_neighbour_and_its_own_preferred_leader()
     {
-        var members = ShardKeeper.MembersLike([ClusterConfiguration.Empty, Four], A, 2).Members.Values;
+        var members = ShardReplica.MembersLike([ClusterConfiguration.Empty, Four], A, 2).Members.Values;
 
         Assert.Equal([new(A, "a:1"), new(B, "b:1"), new(C, "c:1", Priority: 2)], members);
     }
