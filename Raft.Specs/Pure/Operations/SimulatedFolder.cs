@@ -8,7 +8,8 @@ namespace Raft.Specs.Pure.Operations;
 /// <param name="nodes">The nodes that may have data in it.</param>
 internal sealed class SimulatedFolder(params (string Group, Server Server)[] nodes)
 {
-    private readonly HashSet<string> _markers = [];
+    /// <summary>The persistence ids that have the marker of an unfinished restore.</summary>
+    public HashSet<string> Markers { get; } = [];
 
     /// <summary>The stored number of shards, or null.</summary>
     public int? Shards { get; set; }
@@ -19,7 +20,7 @@ internal sealed class SimulatedFolder(params (string Group, Server Server)[] nod
         .. from node in nodes
            let id = StoredNode.IdOf(node.Group, node.Server.Id)
            let stored = StoredNode.Of(id, node.Server.Node.Disk.Records)
-           where stored is not null || _markers.Contains(id)
+           where stored is not null || Markers.Contains(id)
            select stored ?? new StoredNode(id, node.Server.Id.Value, StoredKind.UnfinishedRestore),
     ];
 
@@ -27,7 +28,7 @@ internal sealed class SimulatedFolder(params (string Group, Server Server)[] nod
     public void Wipe()
     {
         Array.ForEach(nodes, node => node.Server.Wipe());
-        _markers.Clear();
+        Markers.Clear();
         Shards = null;
     }
 
@@ -43,10 +44,10 @@ internal sealed class SimulatedFolder(params (string Group, Server Server)[] nod
             switch (step)
             {
                 case RestoreStep.StoreCount: Shards = plan.Shard!.Count; break;
-                case RestoreStep.Mark: _markers.Add(plan.Id); break;
+                case RestoreStep.Mark: Markers.Add(plan.Id); break;
                 case RestoreStep.DeleteState: server.Wipe(); break;
                 case RestoreStep.SaveSnapshot: disk.Restore(plan.WriteImage(disk, backup.CopyImageTo)); break;
-                case RestoreStep.Unmark: _markers.Remove(plan.Id); break;
+                case RestoreStep.Unmark: Markers.Remove(plan.Id); break;
                 default: throw new NotSupportedException($"{step}");
             }
         }

@@ -42,6 +42,9 @@ internal sealed record SimulateOptions
     /// <summary>Whether the nodes of those runbooks have <c>raft.founders = none</c>.</summary>
     public bool ByOrder { get; private init; }
 
+    /// <summary>Whether operators restore one shard while its hosts run.</summary>
+    public bool ShardRestore { get; private init; }
+
     public bool Trace { get; private init; }
 
     /// <summary>The file for a recording of one seed, or null.</summary>
@@ -68,6 +71,7 @@ internal sealed record SimulateOptions
         var operated = verb.Flag("--operator", "With an operator who changes and repairs nodes, and makes mistakes");
         var slips = verb.Flag("--slips", "With an operator who follows a runbook of the manual, and makes one slip");
         var byOrder = verb.Flag("--by-order", "With --slips: all nodes have raft.founders = none");
+        var shard = verb.Flag("--shard-restore", "With operators who restore a shard while its hosts run and crash");
         var trace = verb.Flag("--trace", "Print every event of one seed");
         var record = verb.Text("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it");
         var mutants = verb.Flag("--mutants", "Break the source in known ways, and show which faults are found");
@@ -87,6 +91,7 @@ internal sealed record SimulateOptions
             Operator = operated(line),
             Slips = slips(line),
             ByOrder = byOrder(line),
+            ShardRestore = shard(line),
             Trace = trace(line),
             Record = record(line),
             Mutants = mutants(line) || mutant(line) is not null,
@@ -113,6 +118,8 @@ internal sealed record SimulateOptions
             throw new UsageException("--slips takes only --seeds, --seed, --minutes, --by-order and --trace");
         if (ByOrder && !Slips)
             throw new UsageException("--by-order needs --slips");
+        if (ShardRestore && (Operator || others != new SimulateOptions { ShardRestore = true }))
+            throw new UsageException("--shard-restore takes only --seeds, --seed, --minutes and --trace");
         return Operator && others != new SimulateOptions { Journal = Journal }
             ? throw new UsageException("--operator takes only --seeds, --seed, --minutes, --journal and --trace")
             : this;

@@ -40,6 +40,8 @@ internal static class SimulateVerb
             return run.Outcome == SlipOutcome.Failed ? 1 : 0;
         }
 
+        if (options.ShardRestore)
+            return ShardRestoreRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         if (options.Operator)
             return OperatorRun.Of(options.Seed ?? 1, output.WriteLine, options.Journal).Failure is null ? 0 : 1;
         var result = SimulationRun.Run(options.Narrow(SimulationPlan.Draw(options.Seed ?? 1)), output.WriteLine);
@@ -68,6 +70,8 @@ internal static class SimulateVerb
         var limit = options.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : (TimeSpan?)null;
         if (options.Slips)
             return SlipsTable.Run(options.Seed ?? 1, seeds, limit, Command, options.ByOrder);
+        if (options.ShardRestore)
+            return ShardRestoreTable.Run(options.Seed ?? 1, seeds, limit, Command);
         if (options.Operator)
             return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command, options.Journal);
         var live = !Console.IsOutputRedirected;

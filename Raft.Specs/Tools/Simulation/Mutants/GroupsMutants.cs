@@ -14,7 +14,20 @@ internal static class GroupsMutants
             "status.CommitIndex == status.LastIndex", "status.CommitIndex <= status.LastIndex"),
         new("deletes a replica on the word of a stale node", nameof(RemovalProof), ">= confirmed", ">= 0"),
         new("old data opens with more shards", nameof(ShardPlace), "hasOnlySome ? int.MaxValue : most", "int.MaxValue"),
-    }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(ManyGroupsSpecs) }).Concat(OfSets);
+    }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(ManyGroupsSpecs) }).Concat(OfSets)
+        .Concat(OfShardRestore);
+
+    private static IEnumerable<Mutant> OfShardRestore => new Mutant[]
+    {
+        new("shard restore: the new history begins before all members are empty", nameof(ShardRestoreDriver),
+            "Require(plan.Members, ShardStep.SetAside)", "Ask(plan.Members, ShardStep.SetAside)"),
+        new("shard restore: an earlier restore is looked for only before the stop", nameof(ShardRestoreDriver),
+            "WhyNotAgain(stopped.Values)", "WhyNotAgain([])"),
+        new("shard restore: a replica is deleted before it is copied", nameof(ReplicaSteps),
+            "await replica.AwaitEnd()", "await replica.AwaitEnd(); await replica.Delete()"),
+        new("shard restore: a disk is emptied before it is marked", nameof(ReplicaSteps),
+            "await replica.Mark()", "await replica.Delete(); await replica.Forget(); await replica.Mark()"),
+    }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(ShardRestoreSpecs) });
 
     private static IEnumerable<Mutant> OfSets => new Mutant[]
     {
