@@ -110,8 +110,10 @@ public sealed class ClusterClient : IDisposable
     internal async Task<ClusterView> GetProblems(CancellationToken cancel)
     {
         var view = await GetMemberStatus(cancel);
-        // The process of an application can say why its own node has stopped.
-        var asked = view.Nodes.Where(node => IsEmbedded && node is { Status: null, Denied: null })
+        // The process of an application can say why its own node has stopped. The members do not ask a node that they
+        // have removed, so that one must ask them.
+        var asked = view.Nodes.Where(
+                node => (IsEmbedded && node is { Status: null, Denied: null }) || view.IsLeftOut(node.Status))
             .Prepend(view.Collector).OfType<NodeView>();
         var answers = await Task.WhenAll(asked.Select(node => StatusProbe.Ask(
             _http, node.Address, new Uri(RootOf(node.Address) + "/v1/status?problems=group"),

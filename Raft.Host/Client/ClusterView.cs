@@ -25,8 +25,10 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
             var lists = Collected.Concat(ByInformation).Where(status => status.Problems is not null).ToList();
             var first = lists.FirstOrDefault()?.Problems ?? [];
             var others = lists.Skip(1).SelectMany(status => status.Problems!.Where(problem =>
-                problem.Member == status.Node && !Is(problem, ProblemCode.NoLeader)
+                problem.Member == status.Node && (!Is(problem, ProblemCode.NoLeader) || IsLeftOut(status))
                 && first.All(one => one.Member != status.Node || Is(one, ProblemCode.MemberSilent)))).ToList();
+            var removed = others.Where(one => Is(one, ProblemCode.MemberRemoved)).Select(one => one.Member).ToHashSet();
+            others.RemoveAll(one => Is(one, ProblemCode.NoLeader) && removed.Contains(one.Member));
             var explained = others
                 .Where(one => Is(one, ProblemCode.NodeStopped) || ProblemCodes.Find(one.Code)?.IsMismatch() == true)
                 .Select(one => one.Member).ToHashSet();
@@ -51,6 +53,9 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
 
     /// <summary>The answers with the problems of all members, that of <see cref="Collector"/> first.</summary>
     internal IReadOnlyList<StatusBody> Collected { get; init; } = [];
+
+    /// <summary>Whether a node lacks a leader, and is no member of the side that has one.</summary>
+    internal bool IsLeftOut(StatusBody? node) => node is { Leader: null } && HasLeader && Find(node.Node) is null;
 
     /// <summary>A member, from the node with the latest information; null if it is not one, or is that node.</summary>
     public PeerBody? Find(string member) => Latest?.Peers.FirstOrDefault(peer => peer.Node == member);

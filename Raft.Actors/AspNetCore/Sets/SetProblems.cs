@@ -29,6 +29,9 @@ internal static class SetProblems
                 "Its host answers for other shards, so this node has probably stopped. The host's log and its ready "
                 + $"check say why. Remove the cause, and restart the host. {restore}", null),
             (ProblemCode.NodeStopped, _) => ($"{first.Remedy} {restore}", null),
+            (ProblemCode.MemberRemoved, _) => (
+                "Its copy is outdated, and the shard serves without it. Delete that replica, or stop the host if it "
+                + "has no other shards. To bring it back, use raft add.", null),
             // A shard that was restored without this host has given it up, so there is no place to take over.
             (ProblemCode.OtherHistory, [var member, ..])
                 when IsLed(shard) && (first.Command is not null || !isMember) => (

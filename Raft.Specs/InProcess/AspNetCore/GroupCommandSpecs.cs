@@ -45,6 +45,12 @@ public sealed class GroupCommandSpecs
         Assert.Contains("critical [no-spare-voter]", status.Error, StringComparison.Ordinal);
         Assert.Equal("n2 removed\n", removed.Output);
         await Wait.For("no problem is left", () => Run(shop, "status"), result => !result.Error.Contains('['));
+
+        await shop.Start(2);                    // it does not know of its removal
+        var returned = await Wait.For(
+            "n2 is reported", () => shop.Raft(2, "status"), result => result.Error.Contains("[member-removed] n2"));
+        Assert.Contains(" add n2 127.0.0.1:", returned.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("[no-leader] n2", returned.Error, StringComparison.Ordinal);
     }
 
     [Fact]

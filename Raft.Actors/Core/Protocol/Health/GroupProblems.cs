@@ -35,7 +35,8 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         var all = answers.OrderBy(one => one.Role != NodeRole.Leader).SelectMany(one => Of(one).Where(
             problem => judges.Contains(one) || problem.Member == one.Node)).ToList();
         var leader = judges.Find(one => one.Role == NodeRole.Leader);
-        var members = (leader ?? judges.MaxBy(one => one.LastIndex)!).Configuration;
+        var best = leader ?? judges.MaxBy(one => one.LastIndex)!;
+        var members = best.Configuration;
         var remedies = new Remedies(Group, members);
         // Nodes with different secrets cannot ask each other, although both run.
         var mismatched = all.Where(problem => problem.Code.IsMismatch()).Select(problem => problem.Member).ToHashSet();
@@ -58,6 +59,9 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
                 .Concat(unanswered.Select(symptom => remedies.For(symptom with { Advice = advice }))));
         }
 
+        all.AddRange(answers.Where(one => HasMissedItsRemoval(one, best)).Select(
+            one => new Remedies(Group, one.Configuration).For(new Symptom(
+                ProblemCode.MemberRemoved, one.Node, "The node was removed while it was down or cut off."))));
         // A leader before 0.5.0 reports no symptoms, but says when it has last heard each member.
         all.AddRange(unanswered.Where(symptom => !all.Exists(one => one.Member == symptom.Member)
                 && leader?.Peers.Any(peer => peer.Node == symptom.Member && !(peer.LastHeardMs < SilentMs)) == true)
@@ -102,10 +106,15 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         return side.FindAll(one => one.Leader is not null) is [_, ..] led ? led : side;
     }
 
+    /// <summary>No leader tells such a node anything, so by itself it only knows that it has no leader.</summary>
+    private static bool HasMissedItsRemoval(NodeStatus node, NodeStatus judge) =>
+        node is { Leader: null, LastIndex: > 0 } && node.Configuration.IsMember(node.Node)
+        && judge.Serving.IsReady && judge.History == node.History && !judge.Configuration.IsMember(node.Node);
+
     /// <summary>Whether another entry of the list says the same about a member, or names the cause.</summary>
     private static bool IsExplained(GroupProblem problem, List<GroupProblem> all) => all.Exists(other =>
         other.Member == problem.Member && (problem.Code, other.Code) is
-            (ProblemCode.Diverged, ProblemCode.Outvoted)
+            (ProblemCode.Diverged, ProblemCode.Outvoted) or (ProblemCode.NoLeader, ProblemCode.MemberRemoved)
             or (ProblemCode.MemberSilent, ProblemCode.NodeStopped) or (ProblemCode.OtherHistory, ProblemCode.DiskLost)
             or (ProblemCode.MemberSilent or ProblemCode.NotFounded or ProblemCode.MemberNotAdded,
                 ProblemCode.WrongSecret or ProblemCode.WrongCluster)
