@@ -61,7 +61,7 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
             var (shards, last) = await Collect(
                 some, (root, range) => client.Ask(root, HttpMethod.Get, $"/sets/{Name}/v1/status{range}", cancel),
                 answer => answer.Ok ? answer.Read(SetJson.Bodies.SetStatusBody).Items : null, shard => shard.Name,
-                shard => shard.Members.Count > 0);
+                shard => shard.Leader is not null, ShardStatus.Better);
             if (shards is null)
                 return (null, last);
             all.AddRange(shards);
@@ -95,7 +95,8 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
                     root, wanted is null ? HttpMethod.Delete : HttpMethod.Post, path + range,
                     new ByteArrayContent(body), cancel),
                 answer => answer.IsForeign ? null : NodeRoutes.Read(answer.Body, SetJson.Bodies.SetChangeBody)?.Items,
-                shard => shard.Name, shard => shard.Outcome != ShardChangeBody.Failed);
+                shard => shard.Name, shard => shard.Outcome != ShardChangeBody.Failed,
+                (failed, next) => next.Outcome == ShardChangeBody.Failed ? failed : next);
             refusal ??= shards is null && tried == 0 ? last : null;
             progress(tried += some.Length);
             return shards
@@ -112,7 +113,7 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
     /// <returns>The results, or null if no answer has one for exactly these shards; and the last answer.</returns>
     private async Task<(T[]? Results, HttpAnswer Last)> Collect<T>(
         ShardPlace[] shards, Func<Uri, string, Task<HttpAnswer>> ask, Func<HttpAnswer, IReadOnlyList<T>?> read,
-        Func<T, string> nameOf, Func<T, bool> isFinal)
+        Func<T, string> nameOf, Func<T, bool> isFinal, Func<T, T, T> better)
     {
         var range = FormattableString.Invariant($"?from={shards[0].Index}&count={shards.Length}");
         var (results, last) = ((T[]?)null, (HttpAnswer?)null);
@@ -120,7 +121,7 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
         {
             if (read(last = await ask(root, range)) is { } next
                 && next.Select(nameOf).SequenceEqual(shards.Select(shard => shard.Group)))
-                results = [.. (results ?? next).Zip(next, (old, one) => isFinal(one) && !isFinal(old) ? one : old)];
+                results = [.. (results ?? next).Zip(next, (old, one) => isFinal(old) ? old : better(old, one))];
             else if (last.Ok)
                 last = HttpAnswer.Unknown($"the response is not about {ShardPlace.Names(shards)}");
         }

@@ -43,7 +43,11 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted, bool sprea
     /// <summary>Carries out the change, through any member of the shard.</summary>
     public async Task<ShardChangeBody> Run(RaftGroup shard, TimeSpan timeout, CancellationToken cancel)
     {
-        for (var begun = shard.Time.GetTimestamp(); ; await Task.Delay(Pause, shard.Time, cancel))
+        var begun = shard.Time.GetTimestamp();
+        // By the list of an empty replica, the change might seem not to concern the shard.
+        if (shard.Own.IsEmptyShard && await shard.Client.AnyMember.Barrier(timeout / 2, cancel) is not ReadAnswer.Value)
+            return new(shard.Name, ShardChangeBody.Failed, "This process has no data of it, and reaches no leader.");
+        for (; ; await Task.Delay(Pause, shard.Time, cancel))
         {
             var (answer, members) = await shard.Client.AnyMember.Members.Change(
                 now => Next(MemberClients.Of(shard).Heard = now), timeout - shard.Time.GetElapsedTime(begun),

@@ -19,17 +19,18 @@ internal static class ShardStatus
     {
         if (group is null)
             return Unreached(name);
-        var isGuest = group.Own.IsElsewhere;
-        if (isGuest)
+        if (group.Own.IsElsewhere || group.Own.IsEmptyShard)
             await FindMembers(group, cancel);
         var answers = await MemberProblems.Answers(group);
         // The node of a guest only holds the shard's place, and knows nothing about it.
-        if (!isGuest)
+        if (!group.Own.IsElsewhere)
             answers.Add(await new GroupNode(group, group.Client).Status(cancel) ?? group.KnownStatus());
         if (answers.Count == 0)
             return Unreached(name);
         // A restored node that nobody follows has a later term than any leader, so the terms alone would mislead.
         var best = answers.MaxBy(one => (one.Leader is not null, one.Term, one.Leader == one.Node, one.LastIndex))!;
+        if (best.LastIndex > 0)
+            answers.RemoveAll(one => one.LastIndex == 0 && !best.Configuration.IsMember(one.Node));
         var running = answers.FindAll(one => one.Symptoms.All(symptom => symptom.Code != ProblemCode.NodeStopped));
         var members = best.Configuration.Members.IsEmpty ? MemberClients.Of(group).Members : best.Configuration;
         return new ShardBody(
@@ -43,6 +44,24 @@ internal static class ShardStatus
         {
             Hint = answers.Select(one => one.Founding?.Hint()).OfType<string>().FirstOrDefault(),
         };
+    }
+
+    /// <summary>
+    /// Chooses between the status from a process that knows no leader of a shard, and that from another process. The
+    /// first may have only an empty or an outdated replica of a shard that serves elsewhere.
+    /// </summary>
+    public static ShardBody Better(ShardBody unled, ShardBody other)
+    {
+        if (other.Leader is null)
+            return other.CommitIndex > unled.CommitIndex || unled.Members.Count == 0 ? other : unled;
+        var hosts = unled.Members.Select(member => member.Node).ToList();
+        if (hosts.Count == 0 || other.Members.Any(member => hosts.Contains(member.Node)))
+            return other;
+        var astray = new GroupProblemBody(
+            ProblemCode.CutOff.Name(), "critical", null,
+            $"The shard serves, but a host looks for it on {string.Join(", ", hosts)}. Its clients may get no answer.",
+            "Do not restore or recover the shard. Restart those hosts with join = on and all hosts in members.");
+        return other with { Problems = [.. other.Problems, astray] };
     }
 
     private static ShardBody Unreached(string name) => new(name, null, 0, 0, [],

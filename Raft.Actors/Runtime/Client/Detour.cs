@@ -112,6 +112,7 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         if (fitness != Fitness.Serves || !(before is null || isChosen || before.Leader == status.Node))
             return false;
         (Chosen, _heard, _unanswered) = (status, status.Configuration, 0);
+        Own.Link.IsLeftOut = !status.Configuration.IsMember(Own.Id);
         return before?.Term != status.Term;
     }
 

@@ -23,14 +23,22 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     /// <summary>Whether it would not serve however long a request waited.</summary>
     public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false;
 
+    /// <summary>
+    /// Whether it is a replica of a shard that has no log and finds no leader. Its members are only those of the host's
+    /// settings, and the shard may serve on other hosts.
+    /// </summary>
+    public bool IsEmptyShard => Link is { Shard: not null, Members: not null, LastTerm: 0, CannotServe: true };
+
     /// <summary>Whether it is no member: it is not added yet, or it is removed or deleted.</summary>
-    public bool IsElsewhere => Link.IsDeleted || (!Stopped.IsFaulted && Link.Members?.IsMember(Id) == false);
+    public bool IsElsewhere => Link.IsDeleted
+        || (!Stopped.IsFaulted && (Link.Members?.IsMember(Id) == false || (IsEmptyShard && Link.IsLeftOut)));
 
     /// <summary>
     /// Whether it only holds the place of a shard that runs on other hosts. Its process is then a client like one
     /// without a node: it learns the history from the members.
     /// </summary>
-    public bool IsGuest => Link.Shard is not null && (IsElsewhere || (Stopped.IsCompleted && Link.History is null));
+    public bool IsGuest =>
+        Link.Shard is not null && (IsElsewhere || ((Stopped.IsCompleted || IsEmptyShard) && Link.History is null));
 
     /// <summary>The configurations with the nodes that may serve in its place. The most reliable one is last.</summary>
     public IEnumerable<ClusterConfiguration> Known => Neighbours.Append(Link.Members ?? ClusterConfiguration.Empty);

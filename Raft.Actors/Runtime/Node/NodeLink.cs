@@ -16,6 +16,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile Protocol.Divergence? _divergence;
     private volatile Protocol.Hindrances _hindrances = Protocol.Serving.Starting.Hindrances;
     private volatile bool _isDeleted;
+    private volatile bool _isLeftOut;
     private volatile bool _hasEnded;
     private volatile KnownHistory? _history;
     private volatile INodeObserver? _observer;
@@ -74,6 +75,13 @@ internal sealed class NodeLink(TimeProvider time)
 
     /// <summary>Whether the node gets no more changes.</summary>
     public bool CannotServe => _hasEnded || Serving.IsStalled;
+
+    /// <summary>Whether the last serving member that this process has heard does not list the node.</summary>
+    public bool IsLeftOut
+    {
+        get => _isLeftOut;
+        set => _isLeftOut = value;
+    }
 
     /// <summary>Whether the replica has a tombstone.</summary>
     public bool IsDeleted => _isDeleted;
