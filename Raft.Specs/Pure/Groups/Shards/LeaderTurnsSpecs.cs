@@ -28,10 +28,10 @@ public sealed class LeaderTurnsSpecs
     }
 
     [Theory]
-    [InlineData(1, 2, 1)]
-    [InlineData(5, 1, 1)]
-    [InlineData(2, 1, 0)]
-    public void Other_priorities_are_those_of_a_user(params int[] priorities) => Assert.False(LeaderTurns.Explain(
+    [InlineData(new[] { 1, 2, 1 })]
+    [InlineData(new[] { 5, 1, 1 })]
+    [InlineData(new[] { 2, 1, 0 })]
+    public void Other_priorities_are_those_of_a_user(int[] priorities) => Assert.False(LeaderTurns.Explain(
         ClusterConfiguration.Of(Of("abc").Members.Values.Select((one, i) => one with { Priority = priorities[i] })),
         shard: 0, new NodeId("d")));
 
