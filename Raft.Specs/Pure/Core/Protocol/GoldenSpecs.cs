@@ -66,7 +66,7 @@ public class GoldenSpecs
         Structure.LaterPartsOf(type).All(part => value.Contains($" {part} = ", StringComparison.Ordinal));
 
     // The longest of a few random values that is still readable. Most of its fields are set, and all newer ones.
-    private static object Telling(Type type) => Enumerable.Range(20, 5000)
+    private static object Telling(Type type) => Enumerable.Range(20, 30_000)
         .Select(seed => new Samples(seed).Draw(type))
         .Where(sample => Tells(Structure.Of(sample), type))
         .OrderBy(sample => RaftCodec.Encode(sample).Length is var size && size > 200 ? size : -size)

@@ -350,7 +350,7 @@ internal sealed class Samples(int seed)
         Founding = _random.Next(8) == 0 ? null : new(OneOf<FoundingStage>(), Number(), "shop", Coin()),
         Symptoms = Coin() ? [] : [new(OneOf<ProblemCode>(), NodeOrNull(), "Bad.") { Detail = "why", Advice = "Go." }],
         ListedAddress = Coin() ? null : "host:1",
-        Backups = Coin() ? null : new(Coin(), Coin(), Number(), Number()),
+        Backups = _random.Next(8) == 0 ? null : new(Coin(), Coin(), Number(), Number()),
         AreMembersCommitted = Coin() || Coin(),
         History = Coin() ? $"{Number():x16}" : null,
         OtherHistories = Coin() ? [Node(), Node()] : null,
