@@ -8,10 +8,17 @@ namespace Raft.Actors.Hosting;
 /// Keeps a <see cref="LeaderJob"/> on each node of a group or a set. It looks for new nodes every second, because the
 /// application or the restore of a shard can start them at any time.
 /// </summary>
-internal sealed partial class LeaderServiceHost<TService>(IServiceProvider services, string name)
+internal sealed class LeaderServiceHost<TService>(IServiceProvider services, string name)
     : BackgroundService, IHostedLifecycleService
     where TService : class, IRaftLeaderService
 {
+    // Not generated, because the mutants compile the library without source generators.
+    private static readonly Action<ILogger, string, string, Exception?> LogNoNode =
+        LoggerMessage.Define<string, string>(
+            LogLevel.Warning, default,
+            "The leader's service {Service} cannot run here, because this process has no node of {Group}. "
+            + "Check the name in AddRaftLeaderService, unless the process is only a client or starts its node later");
+
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private IEnumerable<RaftGroup> Nodes => HostedSystem.AllIn(services).SelectMany(groups => groups.All)
@@ -22,7 +29,7 @@ internal sealed partial class LeaderServiceHost<TService>(IServiceProvider servi
     public Task StartedAsync(CancellationToken cancellationToken)
     {
         if (!Nodes.Any())
-            LogNoNode(services.GetRequiredService<ILogger<TService>>(), typeof(TService).Name, name);
+            LogNoNode(services.GetRequiredService<ILogger<TService>>(), typeof(TService).Name, name, null);
         _started.TrySetResult();
         return Task.CompletedTask;
     }
@@ -50,12 +57,6 @@ internal sealed partial class LeaderServiceHost<TService>(IServiceProvider servi
 
         await Task.WhenAll(jobs.Values).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "The leader's service {Service} cannot run here, because this process has no node of {Group}. "
-            + "Check the name in AddRaftLeaderService, unless the process is only a client or starts its node later")]
-    private static partial void LogNoNode(ILogger log, string service, string group);
 
     // A service that blocks before its first await must not hold up its supervision.
     private Task RunInScope(RaftLeaderContext leader, CancellationToken cancel) => Task.Run(
