@@ -29,9 +29,11 @@ public sealed class ReplayGuardSpecs
     [InlineData(10, 1, "other replies")]
     public void A_difference_names_its_entries_and_lasts_until_a_rollback(byte price, byte reply, string what)
     {
+        var last = _node.AppliedIndex;
         Restart(price, reply);
+        Write();
         Restart(price, reply);
-        Assert.Contains($"the entries 1 to {_node.AppliedIndex} gave {what}", Alarm);
+        Assert.Contains($"the entries 1 to {last} gave {what}", Alarm);
 
         Restart(10);
 
