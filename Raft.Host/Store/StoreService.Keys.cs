@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Host.Security;
 
@@ -167,7 +168,7 @@ internal sealed partial class StoreService
 
     /// <summary>
     /// A number from 1 to 8,388,607, the same on all nodes. So the numbers of all users are below those that a node
-    /// gives to writes without a session: see <see cref="ClientGateway.SequenceBase"/>.
+    /// gives to writes without a session: see <see cref="CallerVersion.SequenceBase"/>.
     /// </summary>
     private static long OwnerNumber(string user) =>
         1 + (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(user))) % 8_388_607);

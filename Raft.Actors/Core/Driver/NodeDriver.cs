@@ -49,7 +49,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         NodeSettings settings, INodeEffects effects, Machines.IStateMachine machine, IImageStore images, Random random,
         TurnObserver? observer = null, IArchiveStore? archive = null)
     {
-        (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? TurnObserver.None);
+        (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? new());
         (Machine, Abilities) = (machine, machine.Abilities);
         Applier = new Applier(machine, Abilities, hashesState: settings.CompareInterval > TimeSpan.Zero);
         (_timers, _pool) = (new DueTimers(this), new StarvedLeader(this, effects, _observer));

@@ -7,11 +7,8 @@ namespace Raft.Actors.Driver;
 /// Observes the turns of a node. It is the only source of metrics, traces, log lines, the status page and the checks of
 /// the simulation. The node's thread calls the methods, so they must be fast and must not throw.
 /// </summary>
-internal abstract class TurnObserver
+internal class TurnObserver
 {
-    /// <summary>An observer that ignores everything.</summary>
-    public static readonly TurnObserver None = new Nothing();
-
     /// <summary>The node has started as a follower.</summary>
     public virtual void Started(NodeDriver driver)
     {
@@ -96,8 +93,6 @@ internal abstract class TurnObserver
 
     /// <summary>The node has found damage, or repairs it.</summary>
     public virtual void Repairs(string what, Exception? cause) => Warns(what, cause);
-
-    private sealed class Nothing : TurnObserver;
 
     /// <summary>A handler has thrown an exception on the leader, so its command fails.</summary>
     public virtual void HandlerThrew(string reason, Exception bug)

@@ -23,7 +23,7 @@ internal static class CallerVersion
 
     /// <summary>
     /// The number before the first command of a session that a client opened for itself, since version 0.0.2.
-    /// Version 0.0.1 begins with 1.
+    /// Version 0.0.1 begins with 1. Clients over HTTP may use only lower numbers, so they cannot take one of these.
     /// </summary>
     public const long SequenceBase = 1L << 55;
 

@@ -12,29 +12,16 @@ namespace Raft.Actors.Client;
 /// decisions, and a <see cref="GatewayRoute"/> finds the node. A process with a node has one gateway for the group,
 /// which outlives that node.
 /// </summary>
-internal sealed class ClientGateway : UntypedActor, IWithTimers
+internal sealed class ClientGateway(GatewaySetup setup) : UntypedActor, IWithTimers
 {
-    /// <summary>
-    /// The number before a session's first command. Clients over HTTP can send a command with any session, but only
-    /// with lower numbers. So they cannot take the number of a later command here.
-    /// </summary>
-    internal const long SequenceBase = CallerVersion.SequenceBase;
-
-    private readonly GatewaySetup _setup;
-    private readonly GatewayRoute _route;
-
-    public ClientGateway(GatewaySetup setup)
-    {
-        _setup = setup;
-        _route = setup switch
-        {
-            { Own: { } own } => new OwnRoute(own, setup, Context, Timers),
-            { Remote: { } remote } => new RemoteRoute(remote, setup, Context, Timers),
-            _ => new ListedRoute(setup.Nodes, setup, Context, Timers),
-        };
-    }
-
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private GatewayRoute Route => field ??= setup switch
+    {
+        { Own: { } own } => new OwnRoute(own, setup, Context, Timers),
+        { Remote: { } remote } => new RemoteRoute(remote, setup, Context, Timers),
+        _ => new ListedRoute(setup.Nodes, setup, Context, Timers),
+    };
 
     /// <summary>The gateway's actor.</summary>
     public static Props Props(GatewaySetup setup) =>
@@ -70,50 +57,50 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(BytesMoving));
-        _route.Start();
+        Route.Start();
     }
 
     protected override void PostStop()
     {
-        GroupEvents.Of(Context.System).Unsubscribe(_setup.Group, Self);
+        GroupEvents.Of(Context.System).Unsubscribe(setup.Group, Self);
         Context.System.EventStream.Unsubscribe(Self);
-        var reason = _setup.Ended.Task.IsCompleted
-            ? _setup.Ended.Task.Result
-            : _setup.Own?.Invoke()?.EndedBecause ?? "the actor system has stopped";
-        _route.Calls.Close(reason);
-        _setup.Ended.TrySetResult(reason);
+        var reason = setup.Ended.Task.IsCompleted
+            ? setup.Ended.Task.Result
+            : setup.Own?.Invoke()?.EndedBecause ?? "the actor system has stopped";
+        Route.Calls.Close(reason);
+        setup.Ended.TrySetResult(reason);
     }
 
     // Not PostStop: it would end the client, but the next instance of this actor continues.
     protected override void PreRestart(Exception reason, object? message)
     {
         var text = $"the client has failed: {reason.Message}";
-        _route.Calls.Close(text);
+        Route.Calls.Close(text);
         (message as Submit)?.Abandon(text);
-        _setup.LastCall = _route.Calls.LastCall;
+        setup.LastCall = Route.Calls.LastCall;
     }
 
     protected override void OnReceive(object message)
     {
-        var now = _setup.Clock();
+        var now = setup.Clock();
         switch (message)
         {
-            case Submit submit: _route.Accept(submit, now); break;
+            case Submit submit: Route.Accept(submit, now); break;
             case ClientReturn answer:
-                _route.AnsweredBy(Sender, answer.ReadsBatches);
-                _route.Calls.Receive(answer, Sender, now);
+                Route.AnsweredBy(Sender, answer.ReadsBatches);
+                Route.Calls.Receive(answer, Sender, now);
                 break;
             case ReturnBatch batch:
-                _route.AnsweredBy(Sender, readsBatches: true);
+                Route.AnsweredBy(Sender, readsBatches: true);
                 foreach (var answer in batch.Returns)
-                    _route.Calls.Receive(answer, Sender, now);
+                    Route.Calls.Receive(answer, Sender, now);
                 break;
-            case AnswerPart part: _route.Calls.Receive(part, Sender, now); break;
-            case Cancel cancel: _route.Calls.Cancel(cancel.Submitted.Number); break;
-            case BytesMoving: _route.Calls.LinkIsSlow(now); break;
-            case GatewayRoute.Tick: _route.Calls.Tick(now); break;
+            case AnswerPart part: Route.Calls.Receive(part, Sender, now); break;
+            case Cancel cancel: Route.Calls.Cancel(cancel.Submitted.Number); break;
+            case BytesMoving: Route.Calls.Pace.LinkIsSlow(now); break;
+            case GatewayRoute.Tick: Route.Calls.Tick(now); break;
             default:
-                if (!_route.Receive(message, now))
+                if (!Route.Receive(message, now))
                     Unhandled(message);
                 break;
         }

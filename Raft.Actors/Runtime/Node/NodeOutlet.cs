@@ -86,8 +86,6 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
             _link.Changes.Replaced();           // the subscribers have missed commands
     }
 
-    public void MetOtherHistories() => ShowStatus();
-
     /// <summary>The node stops or is suspended.</summary>
     public void End()
     {
@@ -95,7 +93,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
         _link.HasEnded();
     }
 
-    private void ShowStatus()
+    public void ShowStatus()
     {
         var delay = _driver.Role.Replica.Crowd.HeartbeatDelay(setup.Settings.Consensus);
         (_shown, _statusDueAt) = (_driver.Serving, _driver.Now + StatusInterval + delay);

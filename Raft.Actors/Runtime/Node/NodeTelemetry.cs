@@ -164,7 +164,7 @@ internal sealed class NodeTelemetry : TurnObserver
             _log.Info("Group {0}: no node of another history sends messages any more", _setup.Group);
         else if (nodes.Count > before)
             _log.Error("Group {0}: {1}", _setup.Group, NodeStatus.HistoryAlarm(nodes));
-        _outlet.MetOtherHistories();
+        _outlet.ShowStatus();
     }
 
     public override void CannotRestore(long index, string problem)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Client;
+using Raft.Actors.Protocol;
 using Raft.AspNetCore;
 using Raft.Host.Server;
 using Raft.Host.Store;
@@ -27,7 +28,7 @@ internal sealed class StoreRequests(TimeSpan defaultTimeout, TimeSpan maxTimeout
         if (session is null && sequence is null)
             return null;
         return TryPositive(session, out var id) && TryPositive(sequence, out var number)
-            && number < ClientGateway.SequenceBase
+            && number < CallerVersion.SequenceBase
                 ? new SessionPlace(id, number)
                 : throw RefusalException.Of(new KeyValueReply.Refused(
                     $"{SessionHeader} and {SequenceHeader} must be used together, and both must be positive numbers."));

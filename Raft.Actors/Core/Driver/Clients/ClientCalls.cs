@@ -30,15 +30,15 @@ internal sealed partial class ClientCalls(
     private readonly DueCalls _due = new();
     private readonly List<PendingCall> _dueNow = [];
     private readonly SessionNumbers _session = new(settings.SequenceBase);
-    private readonly RetryPace _pace = new(settings.Overdue);
     private TimeSpan _wakeAt = Never;
-    private int _node;
     private int _nodes = settings.Nodes;
 
     // Counts the leaders that the local node has had, so that a call is resent once for each new leader. A call that is
     // sent while there is none counts for the next one, because the node holds it until then.
     private long _leaders;
     private bool _hasLeader = !settings.ReportsLeaderChanges;
+
+    public RetryPace Pace { get; } = new(settings.Overdue);
 
     /// <summary>The number of the last request.</summary>
     public long LastCall { get; private set; } = settings.LastCall;
@@ -47,13 +47,13 @@ internal sealed partial class ClientCalls(
     public int Count => _calls.Count;
 
     /// <summary>The number of the node that gets the next request.</summary>
-    public int Node => _node;
+    public int Node { get; private set; }
 
     /// <summary>The open request with a number.</summary>
     public PendingCall this[long number] => _calls[number];
 
     /// <summary>The list of nodes has changed. The session and all open requests stay.</summary>
-    public void UseNodes(int count, int next) => (_nodes, _node) = (count, next);
+    public void UseNodes(int count, int next) => (_nodes, Node) = (count, next);
 
     /// <summary>Accepts a request and sends it.</summary>
     /// <param name="request">
@@ -175,13 +175,10 @@ internal sealed partial class ClientCalls(
     {
         if (settings.ReportsLeaderChanges)
             return;
-        _pace.SuspectLeader(now);
+        Pace.SuspectLeader(now);
         foreach (var call in _inOrder.Where(call => call.Unanswered > 0))
             AwaitAnswer(call, now);
     }
-
-    /// <inheritdoc cref="RetryPace.LinkIsSlow"/>
-    public void LinkIsSlow(TimeSpan now) => _pace.LinkIsSlow(now);
 
     /// <summary>
     /// Handles all requests that are due. Call it at the time that <see cref="IClientEffects.WakeAt"/> got.
@@ -192,7 +189,7 @@ internal sealed partial class ClientCalls(
         parts?.Tick(now);
         EndTransfers(now);
         _due.Take(now, _dueNow);
-        var isCongested = _pace.IsCongested(_inOrder, now);
+        var isCongested = Pace.IsCongested(_inOrder, now);
         foreach (var call in _dueNow)
         {
             if (_calls.ContainsKey(call.Number))
@@ -260,14 +257,14 @@ internal sealed partial class ClientCalls(
     {
         if (call.Request is ClientCommand command)
             call.Request = _session.Number(command);
-        call.Sent(_node, _hasLeader ? _leaders : _leaders + 1);
+        call.Sent(Node, _hasLeader ? _leaders : _leaders + 1);
         AwaitAnswer(call, now);
 
         // A node without a leader holds the request for this long. That is half the retry interval, so it has refused
         // one try before the next arrives.
-        var waitMs = Math.Min((call.Until - now).TotalMilliseconds, _pace.OverdueAt(now).TotalMilliseconds / 2);
+        var waitMs = Math.Min((call.Until - now).TotalMilliseconds, Pace.OverdueAt(now).TotalMilliseconds / 2);
         effects.Send(
-            _node,
+            Node,
             new ClientCall(call.Number, call.Request, (int)waitMs)
             {
                 TraceParent = call.TraceParent,
@@ -281,7 +278,7 @@ internal sealed partial class ClientCalls(
 
     private void AwaitAnswer(PendingCall call, TimeSpan now)
     {
-        var again = now + _pace.OverdueAt(now);
+        var again = now + Pace.OverdueAt(now);
         WakeFor(call, call.MayBeSent && again < call.Until ? again : call.Until + Grace);
     }
 
@@ -355,8 +352,8 @@ internal sealed partial class ClientCalls(
 
     private void SkipNode(int node)
     {
-        if (node == _node)
-            _node = (_node + 1) % _nodes;
+        if (node == Node)
+            Node = (Node + 1) % _nodes;
     }
 
     private void WakeFor(PendingCall call, TimeSpan at) => WakeAt(_due.Set(call, at));

@@ -21,7 +21,7 @@ internal abstract class GatewayRoute : IClientEffects
                 SessionIdleLimit = setup.SessionIdleLimit,
                 ReportsLeaderChanges = setup.Own is not null,
                 LastCall = setup.LastCall,
-                SequenceBase = ClientGateway.SequenceBase,
+                SequenceBase = CallerVersion.SequenceBase,
                 FrameBytes = Transport.FrameBytes,
             },
             this,
@@ -58,7 +58,7 @@ internal abstract class GatewayRoute : IClientEffects
     public void WakeAt(TimeSpan at)
     {
         var delay = at - Setup.Clock();
-        Timers.StartSingleTimer(nameof(Tick), Tick.Instance, delay > TimeSpan.Zero ? delay : TimeSpan.Zero);
+        Timers.StartSingleTimer(nameof(Tick), new Tick(), delay > TimeSpan.Zero ? delay : TimeSpan.Zero);
     }
 
     /// <summary>In another history, another client can have a session with the same id. So some calls end.</summary>
@@ -71,8 +71,5 @@ internal abstract class GatewayRoute : IClientEffects
             "The group {0} was restored or recovered, and the client follows it. Check for lost writes", Setup.Group);
     }
 
-    public sealed record Tick
-    {
-        public static readonly Tick Instance = new();
-    }
+    public sealed record Tick;
 }

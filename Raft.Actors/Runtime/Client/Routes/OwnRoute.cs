@@ -41,7 +41,7 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
                 _mayLeave &= Calls.Count > 0;
                 Look(now);
                 break;
-            case NodeStatus status: Heard(status, now); break;
+            case NodeStatus status: Continue(_detour.History, _detour.Heard(status), now); break;
             case DisassociatedEvent gone when _detour.ConnectionLost(gone.RemoteAddress): Calls.NodeChanged(now); break;
             case Terminated ended when ended.ActorRef.Equals(_detour.Own?.Actor): EndCallsOf(_detour.Own); break;
             default: return message is Terminated or DisassociatedEvent;
@@ -81,13 +81,7 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
         _isLookDue = true;
     }
 
-    private void Heard(NodeStatus status, TimeSpan now)
-    {
-        var history = _detour.History;
-        Continue(history, _detour.Heard(status), now);
-    }
-
-    /// <summary>Carries out a decision of the detour.</summary>
+    /// <summary>Carries out a decision of the detour, which had <paramref name="history"/> before it.</summary>
     private void Continue(long history, bool hasChanged, TimeSpan now)
     {
         CheckHistory(history, _detour.History, call => call.Request is ClientCommand { Session: not 0 });

@@ -25,7 +25,7 @@ public sealed class GatewaySpecs : TestKit
         using var stop = new CancellationTokenSource();
         var first = client.Execute(Write, Hour, stop.Token);
         Answer<OpenSession>(new CommandAnswer.Committed(7, 1, default));
-        const long before = ClientGateway.SequenceBase;
+        const long before = CallerVersion.SequenceBase;
         Assert.Equal(before + 1, ExpectMsg<ClientCall>().Request is ClientCommand sent ? sent.Sequence : 0);
 
         await stop.CancelAsync();

@@ -33,7 +33,7 @@ public sealed class ClientCallsSpecs
 
         for (var second = 0; second < 12; second++)
         {
-            client.Calls.LinkIsSlow(client.Now);
+            client.Calls.Pace.LinkIsSlow(client.Now);
             client.Run(1);
         }
 
