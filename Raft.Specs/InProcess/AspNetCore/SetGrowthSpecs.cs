@@ -1,3 +1,5 @@
+using Raft.Specs.Host;
+
 namespace Raft.Specs.Embedding.Admin;
 
 /// <summary>One command changes the hosts of all shards.</summary>
@@ -13,6 +15,47 @@ public sealed class SetGrowthSpecs
         await bank.Online(0, "add", "n2", bank.AddressOf(2));
 
         await bank.Settled(0, 1, 2);
+    }
+
+    [Fact]
+    public async Task One_command_replaces_a_disk_or_a_host_with_its_priorities()
+    {
+        await using var bank = await new BankHosts().Start(0, 1, 2);
+        await bank.Deposit(5);
+        await bank.Settled(0, 1, 2);
+        string[] replace = ["add", "n3", bank.AddressOf(3), "--replace", "n1"];
+
+        await bank.Lose(2);
+        await bank.Start(2);
+        var cure = $"add n2 {bank.AddressOf(2)} --replace n2 --group bank";
+        await Wait.For(
+            "the cure", () => bank.Raft("status"), one => one.Error.Contains(cure, StringComparison.Ordinal));
+        await bank.Online(0, cure.Split(' '));
+        await bank.Settled(0, 1, 2);
+
+        // On a busy machine, three seconds may end before the host has answered.
+        var learner = await Wait.For(
+            "the order is sent", () => bank.Raft([.. replace, "--learner", "--timeout", "3s"]),
+            one => one.Code is 0 or 4);
+        var early = await Wait.For(
+            "the host has answered", () => bank.Raft([.. replace, "--timeout", "3s"]),
+            one => one.Code == 0 || one.Error.Contains("not complete in bank-1 to bank-3", StringComparison.Ordinal));
+        Assert.Equal((4, 4), (learner.Code, early.Code));
+        await bank.Start(3);
+        Assert.Equal("n3 has the place of n1 in 3 of 3 shards of bank\n", (await bank.Online(0, replace)).Output);
+        Assert.Contains("n1 is no member of bank-1 to bank-3", (await bank.Online(1, replace)).Error);
+        await bank.Settled(0, 2, 3);
+        using var ofGuest = await bank.Shop.Send("GET", "/sets/bank/v1/status", "viewer", node: 1);
+        Assert.Contains("3 of 3 shards have a leader", await ofGuest.Content.ReadAsStringAsync());
+        await Cli.RunPatiently(
+            "backup", bank.File, "--nodes", $"{bank.Shop.Root(1)},{bank.Shop.Root(3)}", "--token", "admin");
+        Assert.True(File.Exists(bank.File));
+
+        Assert.StartsWith(
+            "n2 is removed from 3 of 3 shards of bank. With fewer than three voters, one failure stops bank-1",
+            (await bank.Online(0, "remove", "n2")).Output);
+        await bank.Online(1, "remove", "n2");
+        Assert.Equal((long[])[5, 5, 5], await bank.Balances(host: 3));
     }
 
     [Fact]

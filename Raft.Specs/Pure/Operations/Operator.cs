@@ -11,10 +11,11 @@ namespace Raft.Specs.Pure.Operations;
 /// </summary>
 internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
 {
-    private readonly List<(byte[] File, Write Last)> _backups = [];
     private readonly List<List<Server>> _files = [];
 
-    private List<Server> Members => site.Shuffled(runbook.Members.Members.Keys.Select(node => site[node]));
+    public List<Server> Members => site.Shuffled(runbook.Members.Members.Keys.Select(node => site[node]));
+
+    private OperatorBackups Backups => field ??= new OperatorBackups(site, runbook, this);
 
     private List<Server> Voters => Members.FindAll(server => runbook.Members.IsVoter(server.Id));
 
@@ -60,10 +61,10 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
             Subject.MixedLevels => ChangeVersions(),
             Subject.Add => Add(),
             Subject.Remove => Remove(),
-            Subject.Backup => Backup(),
-            Subject.Restore => Restore(),
-            Subject.RestoreOne => RestoreOne(),
-            Subject.RestoreEach => RestoreEach(),
+            Subject.Backup => Backups.Backup(),
+            Subject.Restore => Backups.Restore(),
+            Subject.RestoreOne => Backups.RestoreOne(),
+            Subject.RestoreEach => Backups.RestoreEach(),
             Subject.RemoveBesideOutage => RemoveBesideOutage(),
             Subject.Recover => Recover(),
             Subject.Reset => Reset(),
@@ -94,7 +95,7 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
     }
 
     /// <summary>The previous version has no protection. What follows at once meets data without an identity.</summary>
-    private void UpgradeAll()
+    public void UpgradeAll()
     {
         foreach (var server in site.Servers.Where(server => server.Node.IsOld))
             SetVersion(server, isOld: false);
@@ -135,126 +136,6 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
         return true;
     }
 
-    private bool Backup()
-    {
-        var backup = runbook.TakeBackup(Members[0]);
-        if (backup is not null)
-            _backups.Add(backup.Value);
-        return backup is not null;
-    }
-
-    private bool Restore()
-    {
-        if (BeginRestore() is not { } file)
-            return false;
-        var hasTime = site.Coin();
-        var members = site.Shuffled(site.Servers)[..site.Pick([1, 3, 3])];
-        foreach (var server in members)
-        {
-            // The last of three may get a wrong list of members.
-            server.IsStray = members.IndexOf(server) == 2 && site.Coin();
-            List<Server> named = server.IsStray ? [server] : members;
-            runbook.Restore(server, file, _ => new([.. named.Select(one => one.Member)]), hasTime);
-        }
-
-        members.ForEach(server => server.Start());
-        site.Await("the restored cluster", () => members.All(server => server.Ledger.History is not null));
-        StraysReturn();
-        return true;
-    }
-
-    /// <summary>
-    /// One node is restored, and the others start empty. Its leader may fail while the last one joins.
-    /// </summary>
-    private bool RestoreOne()
-    {
-        if (BeginRestore() is not { } file)
-            return false;
-        var members = site.Shuffled(site.Servers)[..3];
-        runbook.Restore(members[0], file, before => runbook.Expected(members[0], members, before));
-        members[0].IsStray = false;
-        members[0].Start();
-        ExpectNoWrite(members[..1]);
-        var late = members[2];
-        StartEmptyBeside(members[1], members);
-        if (!site.Has(Subject.Autopilot))
-            AwaitWrite("a write on the restored majority");
-        StartEmptyBeside(late, members);
-        if (!site.Has(Subject.Autopilot) && site.Leader is { } leader
-            && site.Cluster.RunUntil(() => late.IsRunning && late.Ledger.History is not null, Site.Ms(2000)))
-        {
-            leader.Node.Crash();
-            AwaitWrite("a leader of the other two restored nodes");
-        }
-
-        AwaitJoin(members);
-        return true;
-    }
-
-    /// <summary>Each node is restored, each at its own time. That gives one group, or none that serves.</summary>
-    private bool RestoreEach()
-    {
-        if (BeginRestore() is not { } file)
-            return false;
-        var members = site.Shuffled(site.Servers)[..3];
-        foreach (var server in members)
-        {
-            runbook.Restore(server, file, before => runbook.Expected(server, members, before));
-            server.IsStray = site.Has(Subject.Autopilot) && server != members[0];
-            site.Run(20);
-        }
-
-        members.ForEach(server => server.Start());
-        if (!site.Has(Subject.Autopilot))
-            return true;
-        ExpectNoWrite(members);
-        members[1..].ForEach(server => StartEmptyBeside(server, members));
-        AwaitJoin(members);
-        return true;
-    }
-
-    /// <summary>Stops all nodes, and returns the file of the backup to restore; or null if there is none.</summary>
-    private byte[]? BeginRestore()
-    {
-        if (_backups.Count == 0 && !Backup())
-            return null;
-        UpgradeAll();
-        runbook.Abandon();
-        (var file, site.Promised) = site.Pick(_backups);
-        return file;
-    }
-
-    private void StartEmptyBeside(Server server, List<Server> file)
-    {
-        server.Wipe();
-        server.IsStray = false;
-        // Only files with raft.founders = all are safe without --join.
-        server.File = site.Has(Subject.AllFounders) && !site.Has(Subject.Autopilot)
-            ? Site.FileOf(file)
-            : ClusterConfiguration.Empty;
-        server.Start();
-    }
-
-    /// <summary>
-    /// A restore ends when the others have joined. Until then, enough of them could bootstrap a group.
-    /// </summary>
-    private void AwaitJoin(List<Server> members) => site.Cluster.RunUntil(
-        () => members.All(server => !server.IsRunning || server.Ledger.History is not null), Site.Ms(2000));
-
-    private void ExpectNoWrite(List<Server> restored)
-    {
-        var last = site.Promised;
-        site.Run(1500);
-        if (restored.Find(server => server.IsRunning && server.State != last) is { } alone)
-            throw new CheckFailed($"{alone.Id} was restored, and takes writes without a majority of the members");
-    }
-
-    private void AwaitWrite(string what)
-    {
-        var promised = site.Promised;
-        site.Await(what, () => site.Promised != promised);
-    }
-
     /// <summary>A voter is down, and the operator removes another one. The cluster must go on.</summary>
     private bool RemoveBesideOutage()
     {
@@ -266,7 +147,7 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
         site.Cluster.Say($"raft remove {removed.Id}, while {down.Id} is down");
         if (Reconfiguration.Without(site.Leader!.Ledger.Configuration, removed.Id) is { } removal)
             site.Ask(site.Leader, removal);
-        AwaitWrite($"a write after the removal of {removed.Id}");
+        Backups.AwaitWrite($"a write after the removal of {removed.Id}");
         return true;
     }
 
@@ -281,7 +162,7 @@ internal sealed class Operator(Site site, Runbook runbook, SiteClients clients)
         return true;
     }
 
-    private void StraysReturn()
+    public void StraysReturn()
     {
         foreach (var server in site.Servers.Where(server => server.IsStray && site.Random.Next(4) > 0))
             server.Start();
