@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Raft.Host.Api;
 
-// Public types of earlier versions of this assembly, which are in RaftAkka.AspNetCore.
+// Public types of earlier versions of this assembly, which are in RaftAkka.AspNetCore or RaftAkka.Actors.
 [assembly: TypeForwardedTo(typeof(AlarmBody))]
 [assembly: TypeForwardedTo(typeof(CommandBody))]
 [assembly: TypeForwardedTo(typeof(DashboardBody))]
@@ -25,3 +25,6 @@ using Raft.Host.Api;
 [assembly: TypeForwardedTo(typeof(TransferredBody))]
 [assembly: TypeForwardedTo(typeof(Raft.Host.Http.RequestTarget))]
 [assembly: TypeForwardedTo(typeof(Raft.Host.Store.IRunningNode))]
+[assembly: TypeForwardedTo(typeof(Raft.Host.Security.PemIdentity))]
+[assembly: TypeForwardedTo(typeof(Raft.Host.Security.RevocationList))]
+[assembly: TypeForwardedTo(typeof(Raft.Host.Security.Trust))]

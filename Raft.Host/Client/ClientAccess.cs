@@ -5,6 +5,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tls;
 using Raft.Host.Configuration;
+using Raft.Host.Security;
 
 namespace Raft.Host.Client;
 

@@ -26,7 +26,7 @@ public sealed record HttpSettings(
     IPAddress Address, int Port, TimeSpan RequestTimeout, TimeSpan MaxRequestTimeout, int MaxConnections)
 {
     /// <summary>Returns the current certificates, for each connection; null for plain HTTP.</summary>
-    internal Func<HttpTls>? Tls { get; init; }
+    public Func<HttpTls>? Tls { get; init; }
 
     /// <summary>
     /// More names that clients may use for this node, besides those of the cluster's pages. They matter only without

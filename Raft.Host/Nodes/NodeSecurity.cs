@@ -17,7 +17,7 @@ namespace Raft.Host.Nodes;
 /// <param name="Http">HTTPS; null for plain HTTP.</param>
 /// <param name="Peers">TLS between nodes; null for none.</param>
 /// <param name="Tokens">The tokens and their rights.</param>
-internal sealed record NodeSecurity(IReloaded<HttpTls>? Http, PeerTls? Peers, AccessTokens Tokens)
+internal sealed record NodeSecurity(IReloaded<HttpTls>? Http, PeerCertificates? Peers, AccessTokens Tokens)
 {
     private const string Acceptance = "raft.host.security.i-accept-that-anyone-can-read-and-write";
     private const string HttpSection = "raft.host.http.tls";
@@ -56,7 +56,7 @@ internal sealed record NodeSecurity(IReloaded<HttpTls>? Http, PeerTls? Peers, Ac
             throw new RaftConfigException(
                 key, value, $"is for an application with the library: write raft.host.{key["raft.".Length..]}");
         var peerFiles = new TlsFiles(config, PeerSection, clock);
-        var peers = peerFiles.HasIdentity ? new PeerTls(peerFiles) : null;
+        var peers = peerFiles.HasIdentity ? new PeerCertificates(peerFiles) : null;
         var httpFiles = new TlsFiles(config, HttpSection, clock);
         var http = httpFiles.HasIdentity ? HttpTlsOf(config, httpFiles) : null;
         var clients = CertificateRights.Create(config);

@@ -7,7 +7,7 @@ namespace Raft.Host.Security;
 /// <summary>HTTPS of a node.</summary>
 /// <param name="Identity">The node's certificate and key.</param>
 /// <param name="Clients">The authorities for clients' certificates; null if clients need none.</param>
-internal sealed record HttpTls(PemIdentity Identity, Trust? Clients)
+public sealed record HttpTls(PemIdentity Identity, Trust? Clients)
 {
     // With the names of the CAs in the handshake, a browser does not offer its user's other certificates. Windows
     // sends only the names in one of its stores.
@@ -83,3 +83,8 @@ public sealed record HttpLimits
     /// <summary>The most requests a second from one address.</summary>
     public int MaxRequestsPerSecond { get; init; } = 200_000;
 }
+
+/// <summary>TLS between the nodes. It remains for programs that were written against earlier versions.</summary>
+/// <param name="Identity">Returns the node's current certificate and key, for each connection.</param>
+/// <param name="Nodes">Returns the current authorities for nodes.</param>
+public sealed record PeerTls(Func<PemIdentity> Identity, Func<Trust> Nodes);

@@ -22,7 +22,7 @@ internal sealed class PeerSecurity
     private readonly ExtendedActorSystem _system;
     private readonly ILoggingAdapter _log;
     private PeerSettings _followed = new(Config.Empty);
-    private PeerTls? _tls;
+    private PeerCertificates? _tls;
     private Func<IReadOnlyList<NodeCertificate>>? _certificates;
 
     private PeerSecurity(ActorSystem system)

@@ -61,5 +61,6 @@ internal sealed class PeerSettings(Config config)
 
     /// <summary>Reads and checks the files for TLS; null if there are none.</summary>
     /// <exception cref="RaftConfigException">One is missing or cannot be used.</exception>
-    public PeerTls? ReadTls() => HasTls ? new PeerTls(new TlsFiles(config, TlsSection, TimeProvider.System)) : null;
+    public PeerCertificates? ReadTls() =>
+        HasTls ? new PeerCertificates(new TlsFiles(config, TlsSection, TimeProvider.System)) : null;
 }

@@ -1,15 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Actors.Configuration;
+using Raft.Host.Security;
 
 namespace Raft.Actors.Tls;
-
-/// <summary>
-/// The identity of this process: a certificate with its private key, and the certificates up to its authority.
-/// </summary>
-/// <param name="Certificate">The certificate, with its key.</param>
-/// <param name="Between">The other certificates in the same file.</param>
-internal sealed record PemIdentity(X509Certificate2 Certificate, X509Certificate2Collection Between);
 
 /// <summary>Reads certificates and keys from PEM files, and checks whether an authority signed a certificate.</summary>
 internal static class PemFiles

@@ -1,16 +1,19 @@
+using System.ComponentModel;
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Actors.Configuration;
+using Raft.Actors.Tls;
 
-namespace Raft.Actors.Tls;
+namespace Raft.Host.Security;
 
 /// <summary>
 /// The certificates that their authority has revoked (RFC 5280 §5), from a file of the node. .NET searches such lists
 /// only on the network or in the system's store. The file is trusted like the authority's: its signature is not
 /// checked, and a list is valid also after the date of its next update.
 /// </summary>
-internal sealed class RevocationList
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class RevocationList
 {
     private const string Label = "X509 CRL";
     private const string Begin = $"-----BEGIN {Label}-----";
@@ -25,7 +28,7 @@ internal sealed class RevocationList
     public static RevocationList Empty { get; } = new();
 
     /// <summary>Whether no list of the file is cut off or damaged.</summary>
-    public bool IsWhole => _cut.Count == 0;
+    internal bool IsWhole => _cut.Count == 0;
 
     /// <summary>Reads all lists of a file in PEM, as <c>openssl ca -gencrl</c> writes them.</summary>
     /// <param name="path">The file. It needs at least one whole list.</param>
@@ -62,7 +65,7 @@ internal sealed class RevocationList
     /// the certificate's own issuer needs a whole one.
     /// </summary>
     /// <param name="chain">The certificate, and then the CAs above it.</param>
-    public bool CouldHave(IEnumerable<X509Certificate2> chain)
+    internal bool CouldHave(IEnumerable<X509Certificate2> chain)
     {
         if (IsWhole)
             return false;

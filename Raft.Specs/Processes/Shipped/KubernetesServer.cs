@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using Raft.Actors.Tls;
+using Raft.Host.Security;
 using Raft.Specs.Host;
 using Raft.Specs.Host.Security;
 

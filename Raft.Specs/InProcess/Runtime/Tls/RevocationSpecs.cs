@@ -1,7 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Raft.Actors.Tls;
+using Raft.Host.Security;
 
 namespace Raft.Specs.Host.Security;
 

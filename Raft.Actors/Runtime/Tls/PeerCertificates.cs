@@ -1,19 +1,20 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Host.Security;
 
 namespace Raft.Actors.Tls;
 
 /// <summary>
 /// Mutual TLS between the nodes, with the CA of their cluster instead of those of the machine. It follows its files.
 /// </summary>
-internal sealed class PeerTls
+internal sealed class PeerCertificates
 {
     private readonly IReloaded<Trust> _nodes;
     private readonly IReloaded<PemIdentity> _own;
 
     /// <summary>Reads the files and checks them.</summary>
     /// <exception cref="RaftConfigException">Something is missing, or the peers would refuse this node.</exception>
-    public PeerTls(TlsFiles files)
+    public PeerCertificates(TlsFiles files)
     {
         Files = files;
         _ = files.ReadIdentity();               // its problems come first
