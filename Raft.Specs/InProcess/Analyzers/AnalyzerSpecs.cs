@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Diagnostics;
-using Raft.Analyzers;
-using Raft.Specs.Tidy;
-using Raft.Specs.Verbs;
+using static Raft.Specs.Embedding.Machines.AnalyzedCode;
 
 namespace Raft.Specs.Embedding.Machines;
 
@@ -11,14 +6,6 @@ namespace Raft.Specs.Embedding.Machines;
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class AnalyzerSpecs
 {
-    private const string Types = """
-        global using System.Collections.Immutable;
-        global using Raft.Actors.Machines;
-        [RaftType("do")] public sealed record Do(int Number) : IRaftCommand;
-        [RaftType("ask")] public sealed record Ask : IRaftQuery<long>;
-        [RaftType("mail")] public sealed record Mail : IRaftEffect;
-        """;
-
     [Fact]
     public Task Each_kind_of_mistake_in_a_handler_gets_its_warning() => Check("""
         public sealed class Desk : RaftMachine<RaftMap<int, string>>
@@ -370,20 +357,6 @@ public sealed class AnalyzerSpecs
         """);
 
     [Fact]
-    public async Task The_machines_of_the_samples_and_of_the_manual_get_no_warning()
-    {
-        string[] files =
-        [
-            "Raft.Actors/samples/Warehouse/Inventory.cs", "Raft.Specs/InProcess/Samples/Hall.cs",
-            "Raft.Specs/Pure/Typed/Planner.cs", "Raft.Actors/samples/Warehouse/Version2.cs",
-        ];
-        const string carrier = "public interface ICarrier { Task Book(string id, string order, CancellationToken c); }";
-
-        Assert.Empty(await Warnings(
-            [carrier, .. files.Select(file => File.ReadAllText(Path.Combine(Repository.Root, file)))]));
-    }
-
-    [Fact]
     public async Task The_advice_for_a_conversion_needs_no_context()
     {
         const string source = """
@@ -395,38 +368,5 @@ public sealed class AnalyzerSpecs
             """;
 
         Assert.Matches("RAFT003.*from the old state", $"{Assert.Single(await Warnings([Types, source]))}");
-    }
-
-    [Fact]
-    public void The_package_and_the_manual_name_each_warning()
-    {
-        var targets = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "RaftAkka.Actors.targets"));
-        var sections = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors/docs/analyzer.md")).Split("\n## ");
-
-        Assert.All(new DeterminismAnalyzer().SupportedDiagnostics, rule =>
-        {
-            Assert.Equal(rule.DefaultSeverity == DiagnosticSeverity.Warning, targets.Contains(rule.Id));
-            Assert.Matches(
-                @"(?s)\*\*Cause\..*\*\*Fix\..*\*\*When to suppress it\.",
-                Assert.Single(sections, text => text.StartsWith(rule.Id, StringComparison.Ordinal)));
-        });
-    }
-
-    private static async Task Check(string source)
-    {
-        var expected = source.Split('\n').SelectMany(
-            (line, number) => line.Split("// ").Skip(1).SelectMany(ids => ids.Split(' ')).Select(id => (number, id)));
-
-        var found = await Warnings([Types, source]);
-
-        Assert.Equal(
-            expected, found.Select(one => (one.Location.GetLineSpan().StartLinePosition.Line, one.Id)).Order());
-    }
-
-    private static Task<ImmutableArray<Diagnostic>> Warnings(string[] sources)
-    {
-        var project = Compiler.Compile("Shop", sources);
-        Assert.DoesNotContain(project.GetDiagnostics(), problem => problem.Severity == DiagnosticSeverity.Error);
-        return project.WithAnalyzers([new DeterminismAnalyzer()]).GetAnalyzerDiagnosticsAsync();
     }
 }

@@ -207,9 +207,7 @@ internal sealed class SnapshotManager
             return next(failure);
         });
 
-    /// <summary>
-    /// Carries out the snapshot actions of a turn: sends chunks, stores a part, or installs a snapshot.
-    /// </summary>
+    /// <summary>Carries out a turn's snapshot actions: sends chunks, stores a part, or installs a snapshot.</summary>
     public void HandleTurn(Turn turn)
     {
         _sender.Send(turn.Chunks);

@@ -140,7 +140,7 @@ internal sealed class MutantRunner
     private Verdict Kill(Mutant mutant, CompiledCore core, int seeds) => mutant.IsForOperator
         ? BySeeds(mutant, core, 1, seeds * OperatorFactor) ?? new Verdict(mutant, null, seeds * OperatorFactor)
         : mutant.IsForSpecs
-        ? BySpecs(mutant, core, mutant.Spec.Length > 0 ? mutant.Spec : PlaceOf(mutant).File.Split('/')[1])
+        ? BySpecs(mutant, core, mutant.Spec.Length > 0 ? mutant.Spec : PlaceOf(mutant).File)
         : BySimulation(mutant, core, seeds);
 
     private static Verdict BySpecs(Mutant mutant, CompiledCore core, string first) =>
@@ -212,7 +212,7 @@ internal sealed class MutantRunner
         /// <summary>Runs a scenario. Returns the first difference from its file, or null.</summary>
         public string? Play(string scenario) => Chosen(_play, scenario);
 
-        /// <summary>Runs the specs, those of a class or a folder first. Returns a failure, or null.</summary>
+        /// <summary>Runs the specs, first a class or those near a file. Returns a failure, or null.</summary>
         public string? Check(string first) => Chosen(_check, first);
 
         public static T Entry<T>(Assembly assembly, string method)

@@ -10,14 +10,17 @@ namespace Raft.Specs.Simulation.Mutants;
 internal static class PureSpecs
 {
     /// <summary>Runs the specs.</summary>
-    /// <param name="first">Those that run first: the name of a class, or X for <c>Raft.Actors/X</c>.</param>
+    /// <param name="first">Those that run first: the name of a class, or the path of a file of the library.</param>
     /// <returns>The first spec that failed, and its message; null if none failed.</returns>
     public static string? FirstFailure(string first)
     {
         // A mutant is found in each run or in none.
         SpecRun.IsWhole = false;
-        return (from type in typeof(PureSpecs).Assembly.GetTypes()
-                orderby type.Name == first || type.Namespace == $"Raft.Specs.Pure.{first}" descending,
+        var types = typeof(PureSpecs).Assembly.GetTypes();
+        var areas = types.Where(type => type.Name == first).Select(type => type.Namespace)
+            .Concat(first.Split('/').Select(folder => $"Raft.Specs.Pure.{folder}")).ToHashSet();
+        return (from type in types
+                orderby type.Name == first descending, areas.Contains(type.Namespace) descending,
                     type.IsDefined(typeof(LargeDataAttribute))
                 from spec in type.GetMethods()
                 where spec.IsDefined(typeof(FactAttribute))

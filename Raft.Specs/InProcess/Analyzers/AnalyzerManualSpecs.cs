@@ -1,0 +1,40 @@
+using Microsoft.CodeAnalysis;
+using Raft.Analyzers;
+using Raft.Specs.Tidy;
+using static Raft.Specs.Embedding.Machines.AnalyzedCode;
+
+namespace Raft.Specs.Embedding.Machines;
+
+/// <summary>The manual and the samples agree with the analyzer.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class AnalyzerManualSpecs
+{
+    [Fact]
+    public async Task The_machines_of_the_samples_and_of_the_manual_get_no_warning()
+    {
+        string[] files =
+        [
+            "Raft.Actors/samples/Warehouse/Inventory.cs", "Raft.Specs/InProcess/Samples/Hall.cs",
+            "Raft.Specs/Pure/Typed/Planner.cs", "Raft.Actors/samples/Warehouse/Version2.cs",
+        ];
+        const string carrier = "public interface ICarrier { Task Book(string id, string order, CancellationToken c); }";
+
+        Assert.Empty(await Warnings(
+            [carrier, .. files.Select(file => File.ReadAllText(Path.Combine(Repository.Root, file)))]));
+    }
+
+    [Fact]
+    public void The_package_and_the_manual_name_each_warning()
+    {
+        var targets = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "RaftAkka.Actors.targets"));
+        var sections = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors/docs/analyzer.md")).Split("\n## ");
+
+        Assert.All(new DeterminismAnalyzer().SupportedDiagnostics, rule =>
+        {
+            Assert.Equal(rule.DefaultSeverity == DiagnosticSeverity.Warning, targets.Contains(rule.Id));
+            Assert.Matches(
+                @"(?s)\*\*Cause\..*\*\*Fix\..*\*\*When to suppress it\.",
+                Assert.Single(sections, text => text.StartsWith(rule.Id, StringComparison.Ordinal)));
+        });
+    }
+}
