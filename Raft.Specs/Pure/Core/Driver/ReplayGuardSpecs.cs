@@ -18,7 +18,7 @@ public sealed class ReplayGuardSpecs
         _cluster = new(3, user: _release) { ExpectsAlarms = true };
         _leader = _cluster.Elect();
         _node = _cluster.All.First(node => node != _leader);
-        _node.Observer = TurnObserver.None;
+        _node.Observer = new TurnObserver();
         Write();
     }
 
