@@ -42,26 +42,22 @@ public sealed class NodeMetrics
             "Messages to peers that were not delivered, because the peer is down or too slow");
 
     private static readonly Histogram<double> Replications =
-        Meter.CreateHistogram<double>("raft.replication.duration", "s",
-            "On the leader, the time from sending entries to their acknowledgement");
+        Durations("raft.replication.duration", "On the leader, the time from sending entries to their acknowledgement");
 
     private static readonly Histogram<double> JournalWrites =
-        Meter.CreateHistogram<double>(
-            "raft.journal.write.duration", "s", "The time of a write to the journal");
+        Durations("raft.journal.write.duration", "The time of a write to the journal");
 
     private static readonly Histogram<double> Applications =
-        Meter.CreateHistogram<double>(
-            "raft.apply.duration", "s", "The time of the state machine for the entries that are committed together");
+        Durations("raft.apply.duration", "The time of the state machine for the entries that are committed together");
 
     private static readonly Histogram<long> BatchEntries =
-        Meter.CreateHistogram<long>("raft.batch.entries", "{entry}", "Entries in one journal event");
+        Counts("raft.batch.entries", "{entry}", "Entries in one journal event");
 
     private static readonly Histogram<double> Commits =
-        Meter.CreateHistogram<double>(
-            "raft.commit.duration", "s", "On the leader, the time from a command to its response");
+        Durations("raft.commit.duration", "On the leader, the time from a command to its response");
 
     private static readonly Histogram<long> SnapshotBytes =
-        Meter.CreateHistogram<long>("raft.snapshot.size", "By", "Sizes of snapshots that were saved");
+        Counts("raft.snapshot.size", "By", "Sizes of snapshots that were saved");
 
     private readonly KeyValuePair<string, object?> _group;
     private readonly KeyValuePair<string, object?> _node;
@@ -187,6 +183,13 @@ public sealed class NodeMetrics
     internal void AppliedIn(TimeSpan took) => Applications.Record(took.TotalSeconds, _group, _node);
 
     internal void SavedSnapshot(long bytes) => SnapshotBytes.Record(bytes, _group, _node);
+
+    private static Histogram<double> Durations(string name, string description) => Meter.CreateHistogram<double>(
+        name, "s", description, tags: null, new() { HistogramBucketBoundaries = HistogramBuckets.Seconds });
+
+    private static Histogram<long> Counts(string name, string unit, string description) => Meter.CreateHistogram<long>(
+        name, unit, description, tags: null,
+        new() { HistogramBucketBoundaries = [.. HistogramBuckets.Counts.Select(bound => (long)bound)] });
 
     private static IEnumerable<Measurement<long>> MeasureShares(Func<MemoryPlan, MemoryShare, long> bytes)
     {

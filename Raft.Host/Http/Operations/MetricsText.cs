@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text;
+using Raft.Actors.Metrics;
 
 namespace Raft.Host.Http;
 
@@ -13,11 +14,6 @@ internal sealed class MetricsText : IDisposable
 {
     /// <summary>The meter of the .NET runtime: CPU time, allocations, collections, pauses.</summary>
     public const string Runtime = "System.Runtime";
-
-    private static readonly double[] Seconds =
-        [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-    private static readonly double[] Counts =
-        [1, 2, 5, 10, 25, 50, 100, 250, 500, 1000, 10_000, 1_000_000, 100_000_000];
 
     // .NET declares them as counters, but they also go down. For Prometheus that would be a restart.
     private static readonly string[] FalseCounters =
@@ -93,7 +89,7 @@ internal sealed class MetricsText : IDisposable
     private static Series Make(Instrument instrument)
     {
         if (IsHistogram(instrument))
-            return new HistogramSeries(instrument.Unit == "s" ? Seconds : Counts);
+            return new HistogramSeries(instrument.Unit == "s" ? HistogramBuckets.Seconds : HistogramBuckets.Counts);
         return new NumberSeries(adds: instrument is Counter<long> or Counter<double>);
     }
 

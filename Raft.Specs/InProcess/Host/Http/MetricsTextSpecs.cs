@@ -36,6 +36,27 @@ public sealed class MetricsTextSpecs : IDisposable
     }
 
     [Fact]
+    public void Each_histogram_of_a_node_tells_other_exporters_its_buckets()
+    {
+        var (meter, instruments) = (Raft.Actors.Metrics.NodeMetrics.Meter, new List<Instrument>());
+        using (var listener = new MeterListener())
+        {
+            listener.InstrumentPublished = (one, _) =>
+            {
+                if (one.Meter == meter && one is Histogram<double> or Histogram<long>)
+                    instruments.Add(one);
+            };
+            listener.Start();
+        }
+
+        Assert.NotEmpty(instruments);
+        Assert.All(instruments.OfType<Histogram<double>>(), one =>
+            Assert.Contains(0.001, one.Advice?.HistogramBucketBoundaries ?? []));
+        Assert.All(instruments.OfType<Histogram<long>>(), one =>
+            Assert.Contains(1_000_000, one.Advice?.HistogramBucketBoundaries ?? []));
+    }
+
+    [Fact]
     public void A_gauge_is_read_at_each_request()
     {
         var term = 3L;
