@@ -59,12 +59,12 @@ jobs:
             notes.md
 
   native:
-    # Each kind of machine needs its own build. It runs on the glibc of this system and on later ones.
+    # Each kind of machine needs its own build.
     strategy:
       matrix:
         include:
-          - { system: linux-x64, runner: ubuntu-22.04 }
-          - { system: linux-arm64, runner: ubuntu-22.04-arm }
+          - { system: linux-x64, runner: ubuntu-24.04 }
+          - { system: linux-arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
@@ -74,7 +74,17 @@ jobs:
       - uses: actions/setup-dotnet@67a3573c9a986a3f9c594539f4ab511d57bb3ce9 # v4.3.1
         with:
           global-json-file: global.json
-      - run: ./raft publish
+      # The program needs the glibc that it was built with, or a later one. So it is built on an older system.
+      - run: |
+          mkdir -p artifacts
+          docker run --rm --volume "$PWD:/clone" --volume "$DOTNET_ROOT:/dotnet" ubuntu:22.04 sh -ec '
+            apt-get update
+            apt-get install -y --no-install-recommends ca-certificates clang git libicu70 zlib1g-dev
+            export DOTNET_ROOT=/dotnet PATH="/dotnet:$PATH"
+            cp -R /clone /source
+            cd /source
+            ./raft publish
+            cp artifacts/raft artifacts/LICENSE artifacts/THIRD-PARTY-NOTICES.txt /clone/artifacts'
       - if: matrix.system == 'linux-x64'
         uses: ./.github/actions/as-root
         with:
