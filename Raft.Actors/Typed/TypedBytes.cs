@@ -13,7 +13,7 @@ namespace Raft.Actors.Machines;
 internal readonly record struct Decoded(object? Value, string Problem)
 {
     private const string Remedy = "The data is not damaged: start a version that can read it. A new version must keep "
-        + "all stored types and members under their names";
+        + "all stored types and members under their names, and give an added property a default value and [Since]";
 
     /// <summary>Whether the bytes are sound, and only this version of the program cannot read them.</summary>
     public bool IsUnknown { get; init; }

@@ -96,7 +96,7 @@ internal sealed record NodeFailed(string Reason, Exception? Cause);
 public sealed class RaftNodeFailedException(string reason, Exception? cause) : Exception(reason, cause);
 
 /// <summary>The driver's timer fires.</summary>
-internal sealed record Due
+internal sealed record Due : Akka.Event.IDeadLetterSuppression
 {
     public static readonly Due Instance = new();
 }

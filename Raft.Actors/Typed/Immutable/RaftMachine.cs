@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
@@ -60,7 +59,6 @@ public abstract class RaftMachine<TState> : RaftMachine
 }
 
 /// <summary>The part of a <see cref="RaftMachine{TState}"/> that does not depend on the type of its state.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class RaftMachine : IObjectMachine
 {
     private long? _size = 0;
