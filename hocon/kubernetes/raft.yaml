@@ -19,6 +19,9 @@
 # Pods use https://raft-clients:8001, with ca.pem and a token. From your machine, through a tunnel to one node:
 #      kubectl port-forward service/raft-clients 8001
 #      raft status --nodes https://localhost:8001 --ca certificates/ca.pem --token-file admin.token
+#
+# Do not apply a change or restart the pods while one is down, which raft status reports as no-spare-voter. A rollout
+# ignores the disruption budget, so it would stop a second pod, and the third alone cannot serve.
 apiVersion: v1
 kind: Service
 metadata:
@@ -44,6 +47,18 @@ spec:
   ports:
     - { name: clients, port: 8001 }
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: raft
+spec:
+  # Only the nodes may reach the peers' port.
+  podSelector: { matchLabels: { app: raft } }
+  ingress:
+    - ports: [{ port: clients }]
+    - ports: [{ port: peers }]
+      from: [{ podSelector: { matchLabels: { app: raft } } }]
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -67,7 +82,12 @@ spec:
       labels: { app: raft }
     spec:
       terminationGracePeriodSeconds: 15
-      securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654
+        runAsGroup: 1654
+        fsGroup: 1654
+        seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:

@@ -12,24 +12,30 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Replicated;
 using Raft.Persistence;
 
+// The library's names for the group of the journal, and for the role of the members that keep it.
+const string Journal = "journal", Role = "raft";
+
 var builder = WebApplication.CreateBuilder(args);
 var configuration = builder.Configuration;
 var (host, port) = (configuration["host"], configuration.GetValue<int>("port"));
-string[] seeds = [.. configuration["seeds"]!.Split(',').Select(seed => $"akka.tcp://accounts@{seed}")];
+var protocol = string.IsNullOrEmpty(configuration["raft:peers:tls:certificate"]) ? "akka.tcp" : "akka.ssl.tcp";
+string[] seeds = [.. configuration["seeds"]!.Split(',').Select(seed => $"{protocol}://accounts@{seed}")];
 // The members with a disk keep the journal and the leases. The others are their clients.
 var (raft, hasDisk) = (configuration.GetSection("raft"), configuration["raft:dataFolder"] is not null);
 var lease = new RaftLeaseOption();
+var clusterCheck = new ClusterCheck();
+CoordinatedShutdown? shutdown = null;
 builder.Services.AddAkka("accounts", akka =>
 {
     akka.ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
-        .WithRemoting(configuration["listen"] ?? host, port, host)
-        .WithRaftRemoting()
+        .WithRemoting(host, port, host)
+        .WithRaftRemoting(raft)
         .WithClustering(new ClusterOptions
         {
             SeedNodes = seeds,
-            Roles = hasDisk ? ["raft"] : [],
+            Roles = hasDisk ? [Role] : [],
             // After a split, only the side with most of those members can get the lease, and goes on.
-            SplitBrainResolver = new LeaseMajorityOption { Role = "raft", LeaseImplementation = lease },
+            SplitBrainResolver = new LeaseMajorityOption { Role = Role, LeaseImplementation = lease },
         })
         .WithRaftPersistence(
             raft, journal => journal.AddWriteEventAdapter<DepositTagger>("deposits", [typeof(Deposited)]));
@@ -53,30 +59,43 @@ builder.Services.AddAkka("accounts", akka =>
                 LeaseImplementation = lease,
             })
         .WithSingleton<Auditor>(
-            "auditor", Props.Create<Auditor>(), new ClusterSingletonOptions { LeaseImplementation = lease });
+            "auditor", Props.Create<Auditor>(), new ClusterSingletonOptions { LeaseImplementation = lease })
+        .AddStartup((system, registry) =>
+        {
+            shutdown = CoordinatedShutdown.Get(system);
+            _ = clusterCheck.Watch(system, Journal, Role);
+        });
 });
 builder.Services.AddSingleton<Statement>().AddHostedService(all => all.GetRequiredService<Statement>());
-var checks = builder.Services.AddHealthChecks().AddRaftServing("journal").AddRaftLeader("journal");
+var checks = builder.Services.AddHealthChecks().AddRaftServing(Journal).AddRaftLeader(Journal);
 if (hasDisk)
-    checks.AddRaftServing(lease.Group);
+    checks.AddRaftServing(lease.Group).AddCheck("akka-cluster", clusterCheck, tags: ["live"]);
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
 builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
 builder.AddTelemetry();
 
 var app = builder.Build();
-foreach (var tag in (string[])["live", "ready", "serving", "leader"])
-    app.MapHealthChecks($"/health/{tag}", new() { Predicate = check => check.Tags.Contains(tag) });
-app.MapPost("/accounts/{id}", async (string id, Deposit deposit) => string.IsNullOrEmpty(deposit.Reference)
-    ? Results.BadRequest("A deposit needs a reference.")
+app.MapHealth("live", "ready", "serving", "leader");
+app.MapPost("/accounts/{id}", async (string id, Deposit deposit) => deposit.Reference?.Length is not (> 0 and <= 64)
+    ? Results.BadRequest("A deposit needs a reference of 1 to 64 characters.")
     : await Ask(id, deposit));
 app.MapGet("/accounts/{id}", (string id) => Ask(id, new GetBalance()));
 app.MapGet("/statement", (Statement statement) => statement.Lines);
 app.MapGet("/audit", async (IRequiredActor<Auditor> auditor) =>
     await (await auditor.GetAsync()).Ask<Audit>(new GetAudit(), TimeSpan.FromSeconds(5)));
-app.MapGet("/events", (ActorSystem system) => system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
-    .CurrentAllEvents().Where(stored => stored.Event is Deposited).Select(Line.Of).RunWith(Sink.Seq<Line>(), system));
+app.MapGet("/events", (ActorSystem system, long? after) => system
+    .ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
+    .CurrentAllEvents(after is { } offset ? Offset.Sequence(offset) : Offset.NoOffset())
+    .Where(stored => stored.Event is Deposited).Take(Statement.MaxLines).Select(Line.Of)
+    .RunWith(Sink.Seq<Line>(), system));
 app.MapRaft("/raft").RequireAuthorization("operators");
-app.Run();
+app.RunOrExplain();
+// One broken link can make the split-brain resolver down most members. The error tells a supervisor to restart them.
+if (shutdown?.ShutdownReason is CoordinatedShutdown.ClusterDowningReason)
+{
+    Console.Error.WriteLine("Akka.Cluster has downed this member. Start it again.");
+    Environment.ExitCode = 1;
+}
 
 async Task<IResult> Ask(string id, object message)
 {

@@ -16,11 +16,13 @@ public sealed record Line(long Offset, string Account, long Number, string Refer
 }
 
 /// <summary>
-/// A projection: the deposits of all accounts, in one order. Each process builds it in memory, from the first event.
+/// A projection: the latest deposits of all accounts. Each process builds it in memory, from the first event.
 /// One that writes to a database stores the offset with its rows, and continues after it.
 /// </summary>
 public sealed class Statement(ActorSystem system) : BackgroundService
 {
+    public const int MaxLines = 100_000;
+
     private readonly ConcurrentQueue<Line> _lines = [];
 
     public IEnumerable<Line> Lines => _lines;
@@ -29,6 +31,13 @@ public sealed class Statement(ActorSystem system) : BackgroundService
     {
         var deposits = system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
             .EventsByTag(DepositTagger.Tag, Offset.NoOffset());
-        return deposits.Select(Line.Of).RunForeach(_lines.Enqueue, system).WaitAsync(stoppingToken);
+        return deposits.Select(Line.Of).RunForeach(Add, system).WaitAsync(stoppingToken);
+    }
+
+    private void Add(Line line)
+    {
+        _lines.Enqueue(line);
+        if (_lines.Count > MaxLines)
+            _lines.TryDequeue(out _);
     }
 }

@@ -2,9 +2,27 @@
 #
 # 1. Build the image, push it to your registry, and write its name below. Use the Dockerfile of the template, or:
 #      dotnet publish --target:PublishContainer --property:ContainerRepository=accounts --property:ContainerImageTag=1
-# 2. kubectl create secret generic accounts-raft --from-literal=secret="$(openssl rand -hex 32)" \
-#      --from-literal=operator-token="$(openssl rand -hex 32)"
-# 3. kubectl apply --filename kubernetes.yaml
+# 2. Create the nodes' certificates and secrets. Keep this folder safe and out of your repository: it has the CA's key.
+#      raft init --with-certificates --out ~/accounts-secrets --nodes \
+#        node-1=accounts-1.accounts-nodes,node-2=accounts-2.accounts-nodes,node-3=accounts-3.accounts-nodes
+#      cd ~/accounts-secrets
+#      kubectl create secret generic accounts-raft --from-file=secret \
+#        --from-literal=operator-token="$(cat admin.token)"
+#      kubectl create secret generic accounts-tls \
+#        $(printf -- '--from-file=%s ' certificates/ca.pem certificates/node-*)
+#      cd -
+# 3. Choose a storage class for the claim accounts-backups below, and start the pods.
+#      kubectl apply --filename kubernetes.yaml
+# 4. Found the cluster, once. Until then the pods run but are not ready, so the tunnel goes to a pod. Never put this
+#    step into a Job or a hook: it would found an empty cluster whenever the volumes are lost.
+#      kubectl port-forward pod/accounts-1 8080
+#      raft bootstrap --nodes http://localhost:8080/raft --token-file ~/accounts-secrets/admin.token
+#
+# The dashboard warns before a certificate expires. Then run raft init --renew NODE --out ~/accounts-secrets, and
+# replace the secret accounts-tls. The nodes need no restart.
+#
+# Do not apply a change or restart the pods while one is down, which raft status reports as no-spare-voter. A rollout
+# ignores the disruption budget, so it would stop a second pod, and the third alone cannot serve.
 apiVersion: v1
 kind: Service
 metadata:
@@ -26,6 +44,18 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: http }
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: accounts
+spec:
+  # Only the nodes may reach the peers' port.
+  podSelector: { matchLabels: { app: accounts } }
+  ingress:
+    - ports: [{ port: http }]
+    - ports: [{ port: peers }]
+      from: [{ podSelector: { matchLabels: { app: accounts } } }]
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -34,6 +64,17 @@ spec:
   # Two of three nodes are a majority.
   maxUnavailable: 1
   selector: { matchLabels: { app: accounts } }
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: accounts-backups
+spec:
+  # Whichever node leads writes the backups, so all share this volume. Add the storageClassName of a shared file system,
+  # such as NFS, in which the user 1654 can write. On a single machine, as with kind, write ReadWriteOnce instead.
+  accessModes: [ReadWriteMany]
+  # Room for the 24 backups that are kept, the next one, and the copy that restore.yaml makes.
+  resources: { requests: { storage: 60Gi } }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -51,7 +92,12 @@ spec:
       labels: { app: accounts }
     spec:
       terminationGracePeriodSeconds: 60
-      securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654
+        runAsGroup: 1654
+        fsGroup: 1654
+        seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -62,7 +108,6 @@ spec:
           image: accounts:1
           args:
             - --urls=http://0.0.0.0:8080
-            - --listen=0.0.0.0
             - --host=accounts-$(INDEX).accounts-nodes
             - --seeds=accounts-1.accounts-nodes:9201,accounts-2.accounts-nodes:9201,accounts-3.accounts-nodes:9201
             - --raft:node=node-$(INDEX)
@@ -71,6 +116,14 @@ spec:
             - --raft:maxStateSize=2GiB
             - --raft:dataFolder=/data
             - --raft:secret:file=/secret/secret
+            # All addresses, because the pod's name may not resolve yet when it starts.
+            - --raft:peers:host=*
+            - --raft:peers:tls:certificate=/tls/node-$(INDEX).pem
+            - --raft:peers:tls:key=/tls/node-$(INDEX).key
+            - --raft:peers:tls:authority=/tls/ca.pem
+            - --raft:backup:folder=/backups
+            - --raft:backup:every=1h
+            - --raft:backup:keep=24
           env:
             - name: INDEX
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
@@ -84,7 +137,7 @@ spec:
             - { name: peers, containerPort: 9201 }
           # The web server starts when the node has read its disk, which can take minutes.
           startupProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 5, failureThreshold: 120 }
-          # It restarts a process whose node has stopped, and needs no majority.
+          # It restarts a process whose node has stopped or that is in its own Akka.Cluster, and needs no majority.
           livenessProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 10, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: /health/ready, port: http }, periodSeconds: 2, timeoutSeconds: 5 }
           # The service needs a moment to stop sending requests here.
@@ -99,10 +152,14 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: secret, mountPath: /secret, readOnly: true }
+            - { name: tls, mountPath: /tls, readOnly: true }
+            - { name: backups, mountPath: /backups }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: tmp, emptyDir: {} }
         - { name: secret, secret: { secretName: accounts-raft, defaultMode: 0440 } }
+        - { name: tls, secret: { secretName: accounts-tls, defaultMode: 0440 } }
+        - { name: backups, persistentVolumeClaim: { claimName: accounts-backups } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

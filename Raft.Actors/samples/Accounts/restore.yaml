@@ -1,24 +1,91 @@
 # Restores a backup into the volume of accounts-1. The other two pods start empty, and get the data from it.
-# All writes after the backup are lost. The group leases is founded anew, so its fencing tokens start again. If you use
-# them, repeat steps 2 and 3 with its backup, --group=leases and --set=raft:autopilot:enabled=on before the nodes start.
+# All writes after the backup are lost. The volume with the backups is kept. Both pods below need the image of the raft
+# command, which hocon/docker/Dockerfile of RaftAkka builds. Build it before you need it, and write its name there.
 #
-# 1. Stop the nodes, and delete their volumes. Take snapshots of them first if you may need their data.
-#      kubectl scale statefulset accounts --replicas 0
-#      kubectl delete persistentvolumeclaim data-accounts-1 data-accounts-2 data-accounts-3
-# 2. This pod needs the image of the raft command, which hocon/docker/Dockerfile of RaftAkka builds. Write its name
-#    below, start the pod, and give it the file.
-#      kubectl apply --filename restore.yaml
-#      kubectl cp monday.raft accounts-restore:/backup/backup.raft --container upload
-#      kubectl exec accounts-restore --container upload -- touch /backup/complete
-# 3. When its log says that node-1 holds the data, start the nodes.
-#      kubectl logs accounts-restore --container restore
-#      kubectl delete pod accounts-restore
-#      kubectl scale statefulset accounts --replicas 3
+# 1. Choose a backup of each group. The nodes can go on running. For a file from elsewhere, use kubectl cp.
+#      kubectl apply --filename restore.yaml --selector step=verify
+#      kubectl exec accounts-verify --container choose -- ls /backups
+#      kubectl exec accounts-verify --container choose -- \
+#        cp /backups/raft-TIME-journal.raft /backups/chosen/journal.raft
+#      kubectl exec accounts-verify --container choose -- \
+#        cp /backups/raft-TIME-leases.raft /backups/chosen/leases.raft
+# 2. Check the backup, and read from which time it is. If it is the wrong one, delete this pod and begin again.
+#      kubectl exec accounts-verify --container choose -- touch /tmp/chosen
+#      kubectl logs accounts-verify --all-containers      # repeat it until the pod has ended
+# 3. Stop the nodes, delete their data and restore. Take snapshots of the volumes first if you may need that data.
+#    The first command lets the others run only if the check has succeeded.
+#      kubectl wait pod/accounts-verify --for=jsonpath='{.status.phase}'=Succeeded &&
+#        kubectl delete pod accounts-verify &&
+#        kubectl scale statefulset accounts --replicas 0 &&
+#        kubectl delete persistentvolumeclaim --ignore-not-found data-accounts-1 data-accounts-2 data-accounts-3 &&
+#        kubectl apply --filename restore.yaml --selector step=restore
+# 4. Start the nodes when the restore has succeeded. They need no raft bootstrap.
+#      kubectl wait pod/accounts-restore --for=jsonpath='{.status.phase}'=Succeeded --timeout=30m &&
+#        kubectl delete pod accounts-restore &&
+#        kubectl scale statefulset accounts --replicas 3
+apiVersion: v1
+kind: Pod
+metadata:
+  name: accounts-verify
+  labels: { step: verify }
+spec:
+  restartPolicy: Never
+  securityContext:
+    { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
+  initContainers:
+    - name: choose
+      image: busybox:1.37
+      command: [sh, -c, "mkdir -p /backups/chosen && until [ -e /tmp/chosen ]; do sleep 1; done"]
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+      volumeMounts:
+        - { name: backups, mountPath: /backups }
+        - { name: tmp, mountPath: /tmp }
+    - name: journal
+      image: raft-host:0.6.0
+      args:
+        - restore
+        - /backups/chosen/journal.raft
+        - --data=/data
+        # The same group and settings as in the service.
+        - --group=journal
+        - --set=raft:founders=none
+        - --set=raft:node=node-1
+        - --set=raft:autopilot:bootstrapExpect=3
+        - --dry-run
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+      volumeMounts:
+        - { name: backups, mountPath: /backups, readOnly: true }
+        - { name: data, mountPath: /data }
+        - { name: tmp, mountPath: /tmp }
+  containers:
+    - name: leases
+      image: raft-host:0.6.0
+      args:
+        - restore
+        - /backups/chosen/leases.raft
+        - --data=/data
+        # The same group and settings as in the service.
+        - --group=leases
+        - --set=raft:founders=none
+        - --set=raft:node=node-1
+        - --set=raft:autopilot:bootstrapExpect=3
+        - --set=raft:autopilot:enabled=on
+        - --dry-run
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+      volumeMounts:
+        - { name: backups, mountPath: /backups, readOnly: true }
+        - { name: data, mountPath: /data }
+        - { name: tmp, mountPath: /tmp }
+  volumes:
+    - { name: backups, persistentVolumeClaim: { claimName: accounts-backups } }
+    - { name: data, emptyDir: {} }
+    - { name: tmp, emptyDir: {} }
+---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: data-accounts-1
-  labels: { app: accounts }
+  labels: { app: accounts, step: restore }
 spec:
   accessModes: [ReadWriteOnce]
   resources: { requests: { storage: 13Gi } }
@@ -27,31 +94,47 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: accounts-restore
+  labels: { step: restore }
 spec:
   restartPolicy: Never
-  securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
+  securityContext:
+    { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
   initContainers:
-    - name: upload
-      image: busybox:1.37
-      command: [sh, -c, "until [ -e /backup/complete ]; do sleep 1; done"]
-      volumeMounts:
-        - { name: backup, mountPath: /backup }
-  containers:
-    - name: restore
+    - name: journal
       image: raft-host:0.6.0
       args:
         - restore
-        - /backup/backup.raft
-        - --group=journal
+        - /backups/chosen/journal.raft
         - --data=/data
-        # The same settings as in kubernetes.yaml.
+        # The same group and settings as in the service.
+        - --group=journal
+        - --set=raft:founders=none
         - --set=raft:node=node-1
         - --set=raft:autopilot:bootstrapExpect=3
-      env:
-        - { name: TMPDIR, value: /backup }
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
       volumeMounts:
-        - { name: backup, mountPath: /backup }
+        - { name: backups, mountPath: /backups, readOnly: true }
         - { name: data, mountPath: /data }
+        - { name: tmp, mountPath: /tmp }
+  containers:
+    - name: leases
+      image: raft-host:0.6.0
+      args:
+        - restore
+        - /backups/chosen/leases.raft
+        - --data=/data
+        # The same group and settings as in the service.
+        - --group=leases
+        - --set=raft:founders=none
+        - --set=raft:node=node-1
+        - --set=raft:autopilot:bootstrapExpect=3
+        - --set=raft:autopilot:enabled=on
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+      volumeMounts:
+        - { name: backups, mountPath: /backups, readOnly: true }
+        - { name: data, mountPath: /data }
+        - { name: tmp, mountPath: /tmp }
   volumes:
-    - { name: backup, emptyDir: {} }
+    - { name: backups, persistentVolumeClaim: { claimName: accounts-backups } }
     - { name: data, persistentVolumeClaim: { claimName: data-accounts-1 } }
+    - { name: tmp, emptyDir: {} }

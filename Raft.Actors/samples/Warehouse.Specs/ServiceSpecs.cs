@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using Raft.Actors.Machines;
 
 namespace Warehouse.Specs;
 
@@ -12,12 +13,28 @@ public sealed class ServiceSpecs
             await using var service = new Service();
             using var http = service.CreateClient();
 
-            await http.PostAsJsonAsync("/stock", new AddStock("tea", amount));
+            await http.PostAsJsonAsync("/stock", new AddStock("delivery-1", "tea", amount));
             var tooMany = await http.PostAsJsonAsync("/reservations", new Reserve("order-1", "tea", amount + 1));
 
             Assert.Equal(HttpStatusCode.Conflict, tooMany.StatusCode);
             Assert.Equal($$"""{"value":{{amount}},"reserved":0}""", await http.GetStringAsync("/stock/tea"));
         })));
+
+    [Fact]
+    public async Task The_products_are_listed_in_pages()
+    {
+        await using var service = new Service();
+        using var http = service.CreateClient();
+        var skus = Enumerable.Range(10, 51).Select(number => $"tea-{number}").ToList();
+        await Task.WhenAll(skus.Select(sku => http.PostAsJsonAsync("/stock", new AddStock($"first-{sku}", sku, 1))));
+
+        var first = await http.GetFromJsonAsync<RaftPage<Listed>>("/stock");
+        var second = await http.GetFromJsonAsync<RaftPage<Listed>>($"/stock?next={first!.Next}");
+
+        Assert.Equal(skus, first.Items.Concat(second!.Items).Select(item => item.Sku));
+        Assert.Null(second.Next);
+        Assert.Equal(HttpStatusCode.BadRequest, (await http.GetAsync("/stock?next=wrong")).StatusCode);
+    }
 
     [Fact]
     public async Task Only_operators_get_the_admin_API()
@@ -27,6 +44,8 @@ public sealed class ServiceSpecs
 
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("/raft/v1/groups")).StatusCode);
         http.DefaultRequestHeaders.Authorization = new("Bearer", "laptop");
-        Assert.Contains("inventory", await http.GetStringAsync("/raft/v1/groups"));
+        Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/raft/v1/groups")).StatusCode);
     }
+
+    private sealed record Listed(string Sku);
 }

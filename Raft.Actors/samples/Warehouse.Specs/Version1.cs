@@ -3,7 +3,7 @@ using Raft.Actors.Machines;
 // Inventory.cs as it was released first. The specs upgrade a cluster from it to version 2.
 namespace Warehouse.Version1;
 
-[RaftType("add-stock")] public sealed record AddStock(string Sku, int Amount) : IRaftCommand<long>;
+[RaftType("add-stock")] public sealed record AddStock(string Delivery, string Sku, int Amount) : IRaftCommand<long>;
 [RaftType("reserve")] public sealed record Reserve(string Order, string Sku, int Amount) : IRaftCommand<long>;
 [RaftType("ship")] public sealed record Ship(string Order) : IRaftCommand<long>;
 [RaftType("expire")] public sealed record Expire(string Order) : IRaftCommand;
@@ -40,11 +40,7 @@ public sealed class Inventory : RaftMachine<Stock>
             Add(sku, amount);
         });
         Query((StockOf query) => State.Free.GetValueOrDefault(query.Sku));
-        Effect(async (PickUp parcel, RaftEffectRun run) =>
-        {
-            await carrier.Book(run.Id, parcel.Order, run.Cancel);
-            return null;
-        });
+        Effect((PickUp parcel, RaftEffectRun run) => carrier.Book(run.Id, parcel.Order, run.Cancel));
     }
 
     private static long Positive(int number) =>

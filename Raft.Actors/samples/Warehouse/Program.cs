@@ -6,21 +6,29 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Warehouse;
 
+// The data and the backups are stored under this name, so choose it before the first deployment.
+const string Group = "inventory";
+
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddRaftGroup<Inventory>("inventory", builder.Configuration.GetSection("raft"));
+builder.Services.AddRaftGroup<Inventory>(Group, builder.Configuration.GetSection("raft"));
 builder.Services.AddSingleton<ICarrier, PrintingCarrier>();
 builder.Services.AddSingleton<StockWatcher>().AddHostedService(all => all.GetRequiredService<StockWatcher>());
-builder.Services.AddHealthChecks().AddRaftLeader("inventory");
+builder.Services.AddHealthChecks().AddRaftLeader(Group);
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
 builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
 builder.AddTelemetry();
-// During an upgrade an old node must refuse a request with a new member, and not ignore the member.
-builder.Services.ConfigureHttpJsonOptions(
-    json => json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow);
+builder.Services.ConfigureHttpJsonOptions(json =>
+{
+    // During an upgrade an old node must refuse a request with a new member, and not ignore the member.
+    json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
+    json.SerializerOptions.RespectRequiredConstructorParameters = true;
+    json.SerializerOptions.RespectNullableAnnotations = true;
+});
+// A machine outlives every scope, so it must not take a scoped service. By default only Development checks that.
+builder.Host.UseDefaultServiceProvider(services => services.ValidateScopes = services.ValidateOnBuild = true);
 
 var app = builder.Build();
-foreach (var tag in (string[])["live", "ready", "leader"])
-    app.MapHealthChecks($"/health/{tag}", new() { Predicate = check => check.Tags.Contains(tag) });
+app.MapHealth("live", "ready", "leader");
 app.MapPost("/stock", Execute<AddStock>);
 app.MapPost("/reservations", Execute<Reserve>);
 app.MapPost("/shipments", Execute<Ship>);
@@ -41,10 +49,26 @@ app.MapGet("/stock/{sku}", async (string sku, IRaftClient<Inventory> inventory) 
         return Results.Problem($"{none.Outcome}", statusCode: 503);
     }
 });
+app.MapGet("/stock", async (string? next, IRaftClient<Inventory> inventory) =>
+{
+    try
+    {
+        var page = await inventory.Read(new ListProducts(next));
+        return Results.Ok(page.Select(item => new { Sku = item.Key, item.Value.Free, item.Value.Reserved }));
+    }
+    catch (InvalidPageTokenException wrong)
+    {
+        return Results.Problem(wrong.Message, statusCode: 400);
+    }
+    catch (RaftRequestException none)
+    {
+        return Results.Problem($"{none.Outcome}", statusCode: 503);
+    }
+});
 app.MapGet("/sold-out", (StockWatcher watcher) => watcher.SoldOut);
 app.MapGet("/leader", (RaftGroup group) => new { Leader = group.Leadership.Leader?.Value });
 app.MapRaft("/raft").RequireAuthorization("operators");
-app.Run();
+app.RunOrExplain();
 
 static async Task<IResult> Execute<T>(T command, IRaftClient<Inventory> inventory)
     where T : IRaftCommand<long>

@@ -6,7 +6,8 @@ namespace Warehouse.Version2;
 
 // Version 2 has added PackSize. The commands of version 1 in the log get its default.
 [RaftType("add-stock")]
-public sealed record AddStock(string Sku, int Amount, [Since(2)] int PackSize = 1) : IRaftCommand<long>;
+public sealed record AddStock(string Delivery, string Sku, int Amount, [Since(2)] int PackSize = 1)
+    : IRaftCommand<long>;
 
 [RaftType("reserve")] public sealed record Reserve(string Order, string Sku, int Amount) : IRaftCommand<long>;
 [RaftType("ship")] public sealed record Ship(string Order) : IRaftCommand<long>;
@@ -44,11 +45,7 @@ public sealed class Inventory : RaftMachine<Stock>
             Add(sku, amount);
         });
         Query((StockOf query) => State.Free.GetValueOrDefault(query.Sku));
-        Effect(async (PickUp parcel, RaftEffectRun run) =>
-        {
-            await carrier.Book(run.Id, parcel.Order, run.Cancel);
-            return null;
-        });
+        Effect((PickUp parcel, RaftEffectRun run) => carrier.Book(run.Id, parcel.Order, run.Cancel));
     }
 
     private static long Positive(int number) =>

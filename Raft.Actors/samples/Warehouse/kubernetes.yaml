@@ -2,9 +2,27 @@
 #
 # 1. Build the image, push it to your registry, and write its name below. Use the Dockerfile of the template, or:
 #      dotnet publish --target:PublishContainer --property:ContainerRepository=warehouse --property:ContainerImageTag=1
-# 2. kubectl create secret generic warehouse-raft --from-literal=secret="$(openssl rand -hex 32)" \
-#      --from-literal=operator-token="$(openssl rand -hex 32)"
-# 3. kubectl apply --filename kubernetes.yaml
+# 2. Create the nodes' certificates and secrets. Keep this folder safe and out of your repository: it has the CA's key.
+#      raft init --with-certificates --out ~/warehouse-secrets --nodes \
+#        node-1=warehouse-1.warehouse-nodes,node-2=warehouse-2.warehouse-nodes,node-3=warehouse-3.warehouse-nodes
+#      cd ~/warehouse-secrets
+#      kubectl create secret generic warehouse-raft --from-file=secret \
+#        --from-literal=operator-token="$(cat admin.token)"
+#      kubectl create secret generic warehouse-tls \
+#        $(printf -- '--from-file=%s ' certificates/ca.pem certificates/node-*)
+#      cd -
+# 3. Choose a storage class for the claim warehouse-backups below, and start the pods.
+#      kubectl apply --filename kubernetes.yaml
+# 4. Found the cluster, once. Until then the pods run but are not ready, so the tunnel goes to a pod. Never put this
+#    step into a Job or a hook: it would found an empty cluster whenever the volumes are lost.
+#      kubectl port-forward pod/warehouse-1 8080
+#      raft bootstrap --nodes http://localhost:8080/raft --token-file ~/warehouse-secrets/admin.token
+#
+# The dashboard warns before a certificate expires. Then run raft init --renew NODE --out ~/warehouse-secrets, and
+# replace the secret warehouse-tls. The nodes need no restart.
+#
+# Do not apply a change or restart the pods while one is down, which raft status reports as no-spare-voter. A rollout
+# ignores the disruption budget, so it would stop a second pod, and the third alone cannot serve.
 apiVersion: v1
 kind: Service
 metadata:
@@ -26,6 +44,18 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: http }
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: warehouse
+spec:
+  # Only the nodes may reach the peers' port.
+  podSelector: { matchLabels: { app: warehouse } }
+  ingress:
+    - ports: [{ port: http }]
+    - ports: [{ port: peers }]
+      from: [{ podSelector: { matchLabels: { app: warehouse } } }]
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -34,6 +64,17 @@ spec:
   # Two of three nodes are a majority.
   maxUnavailable: 1
   selector: { matchLabels: { app: warehouse } }
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: warehouse-backups
+spec:
+  # Whichever node leads writes the backups, so all share this volume. Add the storageClassName of a shared file system,
+  # such as NFS, in which the user 1654 can write. On a single machine, as with kind, write ReadWriteOnce instead.
+  accessModes: [ReadWriteMany]
+  # Room for the 24 backups that are kept, the next one, and the copy that restore.yaml makes.
+  resources: { requests: { storage: 5Gi } }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -51,7 +92,12 @@ spec:
       labels: { app: warehouse }
     spec:
       terminationGracePeriodSeconds: 60
-      securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654
+        runAsGroup: 1654
+        fsGroup: 1654
+        seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -66,10 +112,19 @@ spec:
             - --raft:members:node-1=warehouse-1.warehouse-nodes:9101
             - --raft:members:node-2=warehouse-2.warehouse-nodes:9101
             - --raft:members:node-3=warehouse-3.warehouse-nodes:9101
-            # The pod's name may not resolve yet when it starts.
-            - --raft:hocon=akka.remote.dot-netty.tcp{hostname="0.0.0.0",public-hostname="warehouse-$(INDEX).warehouse-nodes"}
+            # Twice maxStateSize of appsettings.json. The heap needs 512 MiB + 2.5 times that state, and .NET gives it
+            # three quarters of the memory limit below. Change all three together.
+            - --raft:stateShare=200MiB
             - --raft:dataFolder=/data
             - --raft:secret:file=/secret/secret
+            # All addresses, because the pod's name may not resolve yet when it starts.
+            - --raft:peers:host=*
+            - --raft:peers:tls:certificate=/tls/node-$(INDEX).pem
+            - --raft:peers:tls:key=/tls/node-$(INDEX).key
+            - --raft:peers:tls:authority=/tls/ca.pem
+            - --raft:backup:folder=/backups
+            - --raft:backup:every=1h
+            - --raft:backup:keep=24
           env:
             - name: INDEX
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
@@ -98,10 +153,14 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: secret, mountPath: /secret, readOnly: true }
+            - { name: tls, mountPath: /tls, readOnly: true }
+            - { name: backups, mountPath: /backups }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: tmp, emptyDir: {} }
         - { name: secret, secret: { secretName: warehouse-raft, defaultMode: 0440 } }
+        - { name: tls, secret: { secretName: warehouse-tls, defaultMode: 0440 } }
+        - { name: backups, persistentVolumeClaim: { claimName: warehouse-backups } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

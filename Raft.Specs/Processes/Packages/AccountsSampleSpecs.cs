@@ -196,6 +196,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
             $"--urls=http://127.0.0.1:{_ports[member].Http}", "--host=127.0.0.1", "--environment=Production",
             $"--seeds={string.Join(',', _ports[..Voters].Select(port => $"127.0.0.1:{port.Akka}"))}",
             "--operatorToken=my-token", "--raft:snapshot:everyEntries=300", "--raft:autopilot:bootstrapExpect=3",
+            "--raft:founders=all",
             .. member < Voters ? [$"--raft:dataFolder={_folder.Path}/data/{member}"] : Array.Empty<string>(),
         ]);
 

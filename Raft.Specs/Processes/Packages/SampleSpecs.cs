@@ -152,8 +152,12 @@ public sealed class SampleSpecs : IDisposable
         return Assert.Single(counts.Distinct());
     }
 
-    private Task<(HttpStatusCode Code, long Count)> Add(int node, string sku, int packSize) => Send(
-        node, HttpMethod.Post, "stock", packSize == 1 ? new { sku, amount = 1 } : new { sku, amount = 1, packSize });
+    private Task<(HttpStatusCode Code, long Count)> Add(int node, string sku, int packSize)
+    {
+        var body = new { delivery = $"{Guid.NewGuid()}", sku, amount = 1 };
+        return Send(
+            node, HttpMethod.Post, "stock", packSize == 1 ? body : new { body.delivery, sku, body.amount, packSize });
+    }
 
     /// <summary>The code is 404 if the process does not listen, and 504 if the connection breaks.</summary>
     private async Task<(HttpStatusCode Code, long Count)> Send(int node, HttpMethod method, string path, object? body)

@@ -72,7 +72,7 @@ public sealed partial class TemplateSpecs : IDisposable
             var body = new { sku = "tea", reference = "gift", amount = 12 };
             using var written = await (group == "journal"
                 ? http.PostAsJsonAsync(Url(write), new { body.reference, body.amount })
-                : http.PostAsJsonAsync(Url(write), new { body.sku, body.amount }));
+                : http.PostAsJsonAsync(Url(write), new { delivery = body.reference, body.sku, body.amount }));
             written.EnsureSuccessStatusCode();
             await Until("the library's telemetry arrives", () => collector.Paths.Count == 2);
 

@@ -17,11 +17,12 @@ public sealed partial class DeployedFilesSpecs : IDisposable
 
     private static readonly Dictionary<string, string> KubernetesPaths = new(StringComparer.Ordinal)
     {
-        ["Service"] = "api/v1/namespaces/default/services",
-        ["Pod"] = "api/v1/namespaces/default/pods",
-        ["PersistentVolumeClaim"] = "api/v1/namespaces/default/persistentvolumeclaims",
-        ["PodDisruptionBudget"] = "apis/policy/v1/namespaces/default/poddisruptionbudgets",
-        ["StatefulSet"] = "apis/apps/v1/namespaces/default/statefulsets",
+        ["Service"] = "api/v1/namespaces/strict/services",
+        ["Pod"] = "api/v1/namespaces/strict/pods",
+        ["PersistentVolumeClaim"] = "api/v1/namespaces/strict/persistentvolumeclaims",
+        ["PodDisruptionBudget"] = "apis/policy/v1/namespaces/strict/poddisruptionbudgets",
+        ["NetworkPolicy"] = "apis/networking.k8s.io/v1/namespaces/strict/networkpolicies",
+        ["StatefulSet"] = "apis/apps/v1/namespaces/strict/statefulsets",
     };
 
     private readonly TempFolder _folder = TempFolder.Create("deployed");
@@ -68,10 +69,14 @@ public sealed partial class DeployedFilesSpecs : IDisposable
     }
 
     [ProgramFact("kube-apiserver", "etcd")]
-    public async Task Kubernetes_accepts_every_object_and_clients_have_their_own_service()
+    public async Task Kubernetes_accepts_every_object_as_restricted_and_clients_have_their_own_service()
     {
         var objects = Kubernetes().Split("\n---\n");
         await using var server = await KubernetesServer.Start(_folder);
+        await server.Send(HttpMethod.Post, "api/v1/namespaces", """
+            { "metadata": { "name": "strict", "labels": {
+              "pod-security.kubernetes.io/enforce": "restricted", "pod-security.kubernetes.io/warn": "restricted" } } }
+            """);
 
         var created = new List<JsonElement>();
         foreach (var one in objects)
@@ -88,13 +93,18 @@ public sealed partial class DeployedFilesSpecs : IDisposable
 
         foreach (var sample in (string[])["Warehouse", "Accounts"])
         {
+            created.Clear();
             foreach (var one in OfSample(sample).Split("\n---\n"))
                 created.Add(await server.TryCreate(KubernetesPaths[Kind().Match(one).Groups[1].Value], one));
-            Assert.True(created[^4].GetProperty("spec").GetProperty("publishNotReadyAddresses").GetBoolean());
+            Assert.True(created[0].GetProperty("spec").GetProperty("publishNotReadyAddresses").GetBoolean());
             Assert.Equal("Parallel", created[^1].GetProperty("spec").GetProperty("podManagementPolicy").GetString());
             foreach (var one in OfSample(sample, "restore.yaml").Split("\n---\n"))
                 await server.TryCreate(KubernetesPaths[Kind().Match(one).Groups[1].Value], one);
+            await server.TryCreate(KubernetesPaths["Pod"], OfSample(sample, "recover.yaml"));
         }
+
+        foreach (var one in Kubernetes("restore.yaml").Split("\n---\n"))
+            await server.TryCreate(KubernetesPaths[Kind().Match(one).Groups[1].Value], one);
     }
 
     [Theory]
@@ -112,8 +122,14 @@ public sealed partial class DeployedFilesSpecs : IDisposable
         SettingsSection.Read(given.GetSection("raft"), options);
 
         Assert.Equal(("node-2", "/data"), (options.Node, options.DataFolder));
-        var host = given["host"] ?? options.ToConfig().GetString("akka.remote.dot-netty.tcp.public-hostname");
-        Assert.Contains($"{host}:", given["seeds"] ?? options.Members["node-2"], StringComparison.Ordinal);
+        var host = given["host"] ?? options.Members["node-2"].Split(':')[0];
+        Assert.Contains($"node-2={host},", InitCommand().Match(text).Value, StringComparison.Ordinal);
+        if (given["seeds"] is { } seeds)
+            Assert.Contains($"{host}:", seeds, StringComparison.Ordinal);
+        Assert.Null(given["raft:hocon"]);       // it would replace that of the application
+        Assert.Equal("none", given["raft:founders"]);
+        Assert.Equal("/tls/node-2.pem", given["raft:peers:tls:certificate"]);
+        Assert.Contains($"name: backups, mountPath: {given["raft:backup:folder"]} ", text, StringComparison.Ordinal);
         Assert.Contains($"serviceName: {host.Split('.')[1]}\n", text, StringComparison.Ordinal);
         Assert.All(Regex.Matches(text, @"/health/(\w+)"), path => Assert.Contains($"\"{path.Groups[1]}\"", program));
     }
@@ -125,18 +141,34 @@ public sealed partial class DeployedFilesSpecs : IDisposable
     {
         var nodes = OfSample(sample).Replace("$(INDEX)", "1", StringComparison.Ordinal);
         var restore = OfSample(sample, "restore.yaml");
-        string[] line =
-        [
-            .. Regex.Matches(restore.Split("args:")[1].Split("env:")[0], "- (.+)").Select(one => one.Groups[1].Value),
-        ];
+        var settings = Regex.Matches(nodes, "- --(raft:(?:node|members|autopilot).+)")
+            .Select(one => $"--set={one.Groups[1]}").Append("--set=raft:founders=none").ToList();
 
-        Assert.Empty(Raft.Host.Cli.CommandLine.Root().Parse(line).Errors);
-        Assert.Equal(
-            Regex.Matches(nodes, "- --(raft:(?:node|members|autopilot).+)").Select(one => $"--set={one.Groups[1]}"),
-            line.Where(word => word.StartsWith("--set=", StringComparison.Ordinal)));
-        Assert.Contains(Regex.Match(nodes, @"storage: \w+").Value, restore, StringComparison.Ordinal);
+        Assert.NotEmpty(CommandLines(restore));
+        Assert.All(CommandLines(restore), line =>
+        {
+            Assert.Empty(Raft.Host.Cli.CommandLine.Root().Parse(line).Errors);
+            Assert.Empty(settings.Except(line));
+        });
+        Assert.All(settings, one => Assert.Contains(one, OfSample(sample, "recover.yaml"), StringComparison.Ordinal));
+        Assert.Contains(Regex.Matches(nodes, @"storage: \w+")[^1].Value, restore, StringComparison.Ordinal);
         var claim = $"claimName: data-{Regex.Match(nodes, @"app: (\w+)").Groups[1]}-1 ";
         Assert.Contains(claim, restore, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Warehouse")]
+    [InlineData("Accounts")]
+    [InlineData(null)]
+    public void A_restore_is_checked_with_the_same_arguments_before_any_volume_is_deleted(string? sample)
+    {
+        var text = sample is null ? Kubernetes("restore.yaml") : OfSample(sample, "restore.yaml");
+        var pods = text.Split("\n---\n").Where(one => Kind().Match(one).Groups[1].Value == "Pod").ToList();
+
+        Assert.Equal(CommandLines(pods[1]).Select(line => line.Append("--dry-run").ToArray()), CommandLines(pods[0]));
+        Assert.DoesNotContain("claimName: data-", pods[0], StringComparison.Ordinal);
+        Assert.Matches(@"wait pod/\w+-verify .*Succeeded &&\n(.*&&\n)*.*delete persistentvolumeclaim", text);
+        Assert.DoesNotMatch("delete persistentvolumeclaim.*backups", text);
     }
 
     [Fact]
@@ -165,11 +197,17 @@ public sealed partial class DeployedFilesSpecs : IDisposable
             ["raft-0.raft", "raft-clients", "localhost"], name => Assert.True(certificate.MatchesHostname(name)));
     }
 
-    private static string Kubernetes() =>
-        File.ReadAllText(Path.Combine(Hocon, "kubernetes", "raft.yaml")).ReplaceLineEndings("\n");
+    private static string Kubernetes(string file = "raft.yaml") =>
+        File.ReadAllText(Path.Combine(Hocon, "kubernetes", file)).ReplaceLineEndings("\n");
 
     private static string OfSample(string name, string file = "kubernetes.yaml") =>
         File.ReadAllText(Path.Combine(Samples, name, file)).ReplaceLineEndings("\n");
+
+    private static List<string[]> CommandLines(string manifest) =>
+    [
+        .. manifest.Split("args:").Skip(1).Select(rest =>
+            Regex.Matches(rest.Split(":\n")[0], "- (.+)").Select(word => word.Groups[1].Value).ToArray()),
+    ];
 
     private static string? NameOf(JsonElement one) => one.GetProperty("metadata").GetProperty("name").GetString();
 

@@ -162,6 +162,8 @@ internal sealed class KubernetesServer : IAsyncDisposable
             new Uri($"{path}?dryRun=All&fieldValidation=Strict", UriKind.Relative), body);
         var text = await answer.Content.ReadAsStringAsync();
         Assert.True(answer.StatusCode == HttpStatusCode.Created, text);
+        // A StatefulSet whose pods would be refused gets only a warning.
+        Assert.DoesNotContain("PodSecurity", $"{answer.Headers}", StringComparison.Ordinal);
         return JsonDocument.Parse(text).RootElement;
     }
 

@@ -48,8 +48,8 @@ public sealed partial class DeploymentSpecs
         var text = Read(file);
         var line = Start().Match(text) is { Success: true } start
             ? start.Groups[1].Value.Split(' ')
-            : [.. Regex.Matches(text.Split("args:")[1].Split("env:")[0], "- "
-                + "(.+)").Select(found => found.Groups[1].Value)];
+            : [.. Regex.Matches(text.Split("args:")[1].Split(":\n")[0], "- (.+)")
+                .Select(found => found.Groups[1].Value)];
 
         Assert.Empty(CommandLine.Root().Parse(line).Errors);
     }

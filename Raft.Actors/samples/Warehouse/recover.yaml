@@ -1,0 +1,36 @@
+# Continues from the one volume that is left when two are lost for good. Writes that had not reached it are lost.
+# These steps are for warehouse-1 as the survivor. For another one, change raft:node, the claim at the end of this file,
+# and the claims in step 3. No pod is ready meanwhile, so reach a dashboard with kubectl port-forward pod/NAME 8080.
+#
+# 1. Stop the nodes, and start this pod. It needs the same image as restore.yaml.
+#      kubectl scale statefulset warehouse --replicas 0
+#      kubectl wait pod --selector app=warehouse --for=delete --timeout=2m
+#      kubectl apply --filename recover.yaml
+# 2. Recover the group, whose name is in Program.cs. The command shows what the volume has, and asks before it writes.
+#      kubectl exec -it warehouse-recover -- raft recover --group=GROUP --data=/data \
+#        --set=raft:founders=none --set=raft:node=node-1 \
+#        --set=raft:members:node-1=warehouse-1.warehouse-nodes:9101 \
+#        --set=raft:members:node-2=warehouse-2.warehouse-nodes:9101 \
+#        --set=raft:members:node-3=warehouse-3.warehouse-nodes:9101
+# 3. When that has succeeded, start the nodes, the other two with new volumes. They need no raft bootstrap.
+#      kubectl delete pod warehouse-recover
+#      kubectl delete persistentvolumeclaim --ignore-not-found data-warehouse-2 data-warehouse-3
+#      kubectl scale statefulset warehouse --replicas 3
+apiVersion: v1
+kind: Pod
+metadata:
+  name: warehouse-recover
+spec:
+  restartPolicy: Never
+  terminationGracePeriodSeconds: 1
+  securityContext:
+    { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
+  containers:
+    - name: recover
+      image: raft-host:0.6.0
+      command: [sleep, infinity]
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+      volumeMounts:
+        - { name: data, mountPath: /data }
+  volumes:
+    - { name: data, persistentVolumeClaim: { claimName: data-warehouse-1 } }
