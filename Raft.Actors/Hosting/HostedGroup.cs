@@ -16,7 +16,7 @@ namespace Raft.Actors.Hosting;
 /// <summary>This process's node of a group, in an actor system that belongs to a .NET host.</summary>
 /// <param name="name">The group's name.</param>
 /// <param name="options">The options of the node.</param>
-/// <param name="services">Returns the services of the host.</param>
+/// <param name="services">Returns the services of the host, or null for the node of a journal.</param>
 /// <param name="machine">Creates the state machine.</param>
 /// <param name="journal">See <see cref="NodeRecipe.Journal"/>.</param>
 internal sealed class HostedGroup(
@@ -98,7 +98,7 @@ internal sealed class HostedGroup(
             && settings.Consensus.IdlePause == TimeSpan.Zero)
             settings = settings with { Consensus = settings.Consensus with { IdlePause = TimeSpan.FromSeconds(2) } };
         settings = settings with { BackupTarget = HostedBackupTarget.Of(services(system), system) };
-        if (services(system).GetService<IHostEnvironment>()?.IsDevelopment() == true)
+        if (services(system)?.GetService<IHostEnvironment>()?.IsDevelopment() == true)
             settings = settings with { IsDevelopment = true };
         RemotingAdvice.Give(system);
         CheckPort(system);
