@@ -25,7 +25,7 @@ set "ASSEMBLY=%HERE%%PROJECT%\bin\Release\net10.0\%PROJECT:\=.%.dll"
 if /i "%~2"=="--help" goto help_verb
 if /i "%VERB%"=="build" goto build_verb
 if /i "%VERB%"=="publish" (
-  echo raft: the native program is for Linux. On this system use the JIT build: see Raft.Host/docs/operate.md 1>&2
+  echo raft: the native program is for Linux. On this system use the JIT build: see Raft.Host/docs/install.md 1>&2
   exit /b 3
 )
 if /i "%VERB%"=="format" goto format_verb

@@ -6,7 +6,7 @@ cd "$here/../.."
 
 fail() { printf 'raft: %s\n' "$*" >&2; exit 3; }
 
-[ "$(uname -s)" = Linux ] || fail 'the native program is for Linux. On this system use the JIT build: see Raft.Host/docs/operate.md'
+[ "$(uname -s)" = Linux ] || fail 'the native program is for Linux. On this system use the JIT build: see Raft.Host/docs/install.md'
 command -v clang >/dev/null 2>&1 || command -v gcc >/dev/null 2>&1 ||
     fail 'the native build needs a linker: install clang or gcc'
 

@@ -14,7 +14,7 @@ public sealed class LostEverywhereSpecs : IAsyncLifetime
 
     public Task DisposeAsync() => _node.DisposeAsync();
 
-    /// <summary>The message names a section of operate.md. This is its second way.</summary>
+    /// <summary>The message names a section of repairs.md. This is its second way.</summary>
     [Fact]
     public async Task A_single_node_serves_clients_after_the_repair_that_its_own_message_names()
     {
@@ -28,7 +28,7 @@ public sealed class LostEverywhereSpecs : IAsyncLifetime
         File.WriteAllBytes(_node.Journal, journal);
         File.WriteAllBytes(_node.Journal + "-wal", log);
         _node.Start();
-        Assert.Contains("operate.md, \"A damaged disk\"", await _node.ReasonOfEnd());
+        Assert.Contains("repairs.md, \"A damaged disk\"", await _node.ReasonOfEnd());
         await _node.Stop();
 
         _node.Rows("PRAGMA wal_checkpoint(TRUNCATE)");

@@ -64,9 +64,10 @@ public sealed class WorkerSpecs : IDisposable
               </ItemGroup>
             </Project>
             """);
-        var (readme, lease) = (EmbeddingSpecs.Document("README.md"), EmbeddingSpecs.Document("docs/lease.md"));
-        await _folder.Write("Sample.cs", readme.Split("```csharp\n")[2].Split("```")[0]);
-        await _folder.Write("Hosted.cs", readme.Split("```csharp\n")[1].Split("```")[0]);
+        var worker = EmbeddingSpecs.Document("docs/hosting.md").Split("## A whole worker service\n")[1];
+        var lease = EmbeddingSpecs.Document("docs/lease.md");
+        await _folder.Write("Sample.cs", worker.Split("```csharp\n")[2].Split("```")[0]);
+        await _folder.Write("Hosted.cs", worker.Split("```csharp\n")[1].Split("```")[0]);
         await _folder.Write("Exclusive.cs", lease.Split("```csharp\n")[1].Split("```")[0]);
         await _folder.Write("Program.cs", """
             using Akka.Actor;

@@ -138,7 +138,7 @@ tests:
           - exp_labels: { severity: critical, job: raft, group: kv }
             exp_annotations:
               summary: "The nodes of kv belong to different clusters"
-              action: "Delete no data folder. Run raft status, choose the side to keep, and stop the other one: see Two histories in operate.md."
+              action: "Delete no data folder. Run raft status, choose the side to keep, and stop the other one: see Two histories in repairs.md."
 
   - name: All nodes stop after a minute
     interval: 5s

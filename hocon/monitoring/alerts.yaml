@@ -42,7 +42,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The nodes of {{ $labels.group }} belong to different clusters"
-          action: "Delete no data folder. Run raft status, choose the side to keep, and stop the other one: see Two histories in operate.md."
+          action: "Delete no data folder. Run raft status, choose the side to keep, and stop the other one: see Two histories in repairs.md."
 
       - alert: RaftStateFull
         expr: max by (job, group) (raft_state_full) > 0

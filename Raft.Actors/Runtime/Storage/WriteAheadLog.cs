@@ -34,7 +34,7 @@ internal static class WriteAheadLog
             $"{file.FullName} is damaged at byte {position}, and all writes from there on would be lost. Check the "
             + "disk. Then remove this node from the cluster, and add it again with an empty data folder. If no other "
             + "node has the data, copy the folder before you open a file in it with any program: the database can have "
-            + "newer pages than the log before the damage. operate.md, \"A damaged disk\", says how to keep the most");
+            + "newer pages than the log before the damage. repairs.md, \"A damaged disk\", says how to keep the most");
     }
 
     /// <summary>Finds a damaged frame before durable transactions.</summary>

@@ -67,7 +67,7 @@ public sealed class WholeProcessSpecs(ITestOutputHelper output)
         var hosts = new GroupHosts(3, hocon: $$"""
             akka.remote.dot-netty.tcp.transport-class = "{{typeof(RaftTcpTransport).FullName}}, Raft.Actors"
             akka.remote.use-dispatcher = raft.group-dispatcher
-            # Akka.Remote's own heartbeats need the pool: see "Threads" in hosting.md.
+            # Akka.Remote's own heartbeats need the pool: see "Threads" in actor-system.md.
             akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 120s
             raft.election-timeout { min = 5s, max = 5500ms }
             """);

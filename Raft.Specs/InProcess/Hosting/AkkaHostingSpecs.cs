@@ -34,10 +34,10 @@ public sealed class AkkaHostingSpecs : IDisposable
     }
 
     [Fact]
-    public async Task The_service_in_the_README_is_compiled_here_and_serves_until_the_host_stops()
+    public async Task The_service_in_the_manual_is_compiled_here_and_serves_until_the_host_stops()
     {
         Assert.Contains(
-            $"```csharp\n{EmbeddingSpecs.Text("Hosted.cs")}```\n", EmbeddingSpecs.Document("README.md"),
+            $"```csharp\n{EmbeddingSpecs.Text("Hosted.cs")}```\n", EmbeddingSpecs.Document("docs/hosting.md"),
             StringComparison.Ordinal);
         using var host = Hosted.Build(
         [

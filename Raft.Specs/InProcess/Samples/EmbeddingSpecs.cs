@@ -54,7 +54,7 @@ public sealed class EmbeddingSpecs : IDisposable
     [Fact]
     public async Task The_sample_without_a_host_runs_with_the_configuration_in_the_manual()
     {
-        var hocon = Document("docs/hosting.md").Split("```hocon\n")[1].Split("```")[0];
+        var hocon = Document("docs/actor-system.md").Split("```hocon\n")[1].Split("```")[0];
 
         Assert.Equal(
             4, await Embedded.Run(hocon.Replace("Data Source=", $"Data Source={_folder}/", StringComparison.Ordinal)));
@@ -66,7 +66,7 @@ public sealed class EmbeddingSpecs : IDisposable
     public async Task The_containers_in_the_document_are_compiled_here_and_work()
     {
         Assert.Contains(
-            $"```csharp\n{Text("SharedState.cs")}```\n", Document("docs/containers.md"), StringComparison.Ordinal);
+            $"```csharp\n{Text("SharedState.cs")}```\n", Document("docs/collections.md"), StringComparison.Ordinal);
         var system = ActorSystem.Create("theirs", Theirs("own") + $"raft {{ {Node("a")} }}");
 
         var seen = await SharedState.Run(system);

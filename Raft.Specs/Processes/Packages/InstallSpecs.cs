@@ -27,7 +27,7 @@ public sealed class InstallSpecs : IDisposable
               </PropertyGroup>
             </Project>
             """);
-        var manual = EmbeddingSpecs.Document("docs/hosting.md");
+        var manual = EmbeddingSpecs.Document("docs/actor-system.md");
         await _folder.Write("Sample.cs", EmbeddingSpecs.Text("Sample.cs"));
         await _folder.Write("bank.conf", manual.Split("```hocon\n")[1].Split("```")[0]);
         await _folder.Write(

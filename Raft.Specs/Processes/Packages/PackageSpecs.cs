@@ -65,7 +65,7 @@ public sealed class PackageSpecs : IDisposable
 
         Assert.Equal(["lib/net10.0/Raft.TestKit.dll"], NamesIn(package).Where(name => name.EndsWith(".dll")));
         var readme = TextOf(package, "README.md");
-        Assert.Contains($"]({repository}/blob/v{version}/Raft.Actors/README.md#", readme, StringComparison.Ordinal);
+        Assert.Contains($"]({repository}/blob/v{version}/README.md#", readme, StringComparison.Ordinal);
         Assert.DoesNotMatch(RelativeLink, readme);
         Assert.Contains(
             $"<dependency id=\"RaftAkka.Actors\" version=\"[{version}]\"",

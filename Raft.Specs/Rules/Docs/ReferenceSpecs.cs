@@ -37,14 +37,14 @@ public sealed class ReferenceSpecs
         var version = typeof(CommandLine).Assembly.GetName().Version!.ToString(3);
 
         Assert.Contains(
-            Rows("Raft.Host/docs/upgrade.md"),
+            Rows("Raft.Actors/docs/upgrade.md"),
             row => row.StartsWith($"| {version} | {RaftCodec.RecordVersion} |", StringComparison.Ordinal));
     }
 
     [Fact]
     public void The_table_of_versions_has_the_level_and_the_commit_of_each_release() =>
         Assert.All(Released.Release.All, release => Assert.Contains(
-            Rows("Raft.Host/docs/upgrade.md"),
+            Rows("Raft.Actors/docs/upgrade.md"),
             row => row.StartsWith($"| {release.Version} |", StringComparison.Ordinal)
                 && row.EndsWith($"| {release.Level} | `{release.Commit}` |", StringComparison.Ordinal)));
 

@@ -13,7 +13,8 @@ public sealed class SiteSpecs
         var site = SitePages.Of(
             new Dictionary<string, string>
             {
-                ["README.md"] = "# Home\n## The manual\n**Start:** [A\nguide](a/b.md#top) · [Web](https://a.b/c.md)",
+                ["README.md"] = "# Home",
+                [SitePages.Index] = "## Start\n* [A\nguide](../../a/b.md)\n* [Web](https://a.b/c.md)",
                 ["a/b.md"] = "[home](../README.md#top) [code](c/D.cs) [page](b.md) ![picture](e.png) [gone](F.cs)",
                 [SitePages.Types] = "",
             },
@@ -24,19 +25,20 @@ public sealed class SiteSpecs
             site["a/b.md"]);
         Assert.Contains("csharp\nclass D;\n", site["source/a/c/D.cs.md"], StringComparison.Ordinal);
         Assert.EndsWith(
-            "- name: \"Start\"\n  expanded: true\n  items:\n  - name: \"A guide\"\n    href: ../a/b.md#top\n",
+            "- name: \"Start\"\n  expanded: true\n  items:\n  - name: \"A guide\"\n    href: ../a/b.md\n",
             site["manual/toc.yml"], StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Each_of_the_ten_types_has_an_example_and_each_guide_is_in_the_sidebar()
+    public void Each_type_of_the_first_day_has_an_example_and_each_guide_is_in_the_sidebar()
     {
         var pages = Document.All().ToDictionary(page => page.Path, page => page.Text);
 
         var site = SitePages.Of(pages, _ => "");
 
-        Assert.Equal(10, site.Keys.Count(path => path.StartsWith("examples/", StringComparison.Ordinal)));
+        Assert.Equal(15, site.Keys.Count(path => path.StartsWith("examples/", StringComparison.Ordinal)));
         TidySpecs.Nothing(pages.Keys.Where(path => path.Contains("/docs/", StringComparison.Ordinal)
+            && !pages[path].StartsWith("# Moved\n", StringComparison.Ordinal)
             && !site["manual/toc.yml"].Contains(path, StringComparison.Ordinal)));
     }
 
@@ -50,6 +52,7 @@ public sealed class SiteSpecs
         var site = Path.Combine(Repository.Root, "artifacts", "site");
         Assert.Contains("api/Raft.Actors.RaftGroup.html", await File.ReadAllTextAsync($"{site}/index.json"));
         Assert.Contains("MapGet", await File.ReadAllTextAsync($"{site}/api/Raft.Actors.RaftGroup.html"));
+        Assert.Contains("OnGivenUp", await File.ReadAllTextAsync($"{site}/api/Raft.Actors.Machines.RaftMachine.html"));
         Assert.Empty(Directory.GetFiles($"{site}/api", "Raft.Host.*"));
     }
 }

@@ -15,7 +15,7 @@ public sealed partial class TutorialSpecs : IDisposable
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task The_sample_of_the_README_can_be_pasted_and_keeps_its_sum()
+    public async Task The_sample_of_the_README_can_be_pasted_and_keeps_its_bookings()
     {
         var blocks = Blocks("README.md");
         var run = blocks.Single(block => block.Text.StartsWith("dotnet run", StringComparison.Ordinal))
@@ -23,15 +23,17 @@ public sealed partial class TutorialSpecs : IDisposable
         await Install("Raft.Actors");
 
         // The data is beside the project, so the project must not be the temporary folder itself.
-        var project = Directory.CreateDirectory(Path.Combine(_folder.Path, "Sum")).FullName;
+        var project = Directory.CreateDirectory(Path.Combine(_folder.Path, "Seats")).FullName;
         Task<string> Dotnet(params string[] arguments) => PackedBuild.Dotnet(project, arguments);
 
         await Dotnet("new", "web");
         await Dotnet("add", "package", "RaftAkka.Actors");
-        await _folder.Write("Sum/Program.cs", blocks.Single(block => block.Kind == "csharp").Text);
+        await _folder.Write("Seats/Program.cs", blocks.Single(block => block.Kind == "csharp").Text);
 
-        Assert.Contains("The sum is 4", await Dotnet(["run", .. run]), StringComparison.Ordinal);
-        Assert.Contains("The sum is 8", await Dotnet(["run", "--no-build", .. run]), StringComparison.Ordinal);
+        Assert.Contains("96 seats are free", await Dotnet(["run", .. run]), StringComparison.Ordinal);
+        var second = await Dotnet(["run", "--no-build", .. run]);
+        Assert.Contains("92 seats are free", second, StringComparison.Ordinal);
+        Assert.DoesNotContain("info:", second, StringComparison.Ordinal);
     }
 
     [ShellTheory]

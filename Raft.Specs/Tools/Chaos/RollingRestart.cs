@@ -4,7 +4,7 @@ using Raft.Specs.Processes;
 namespace Raft.Specs.Chaos;
 
 /// <summary>
-/// Restarts the nodes of a cluster one by one while clients read and write, as operate.md describes. No request may
+/// Restarts the nodes of a cluster one by one while clients read and write, as runbook.md describes. No request may
 /// fail.
 /// </summary>
 /// <param name="rounds">How often each node is restarted.</param>

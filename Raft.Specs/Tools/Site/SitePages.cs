@@ -13,6 +13,9 @@ internal static partial class SitePages
     /// <summary>The start page of the API reference.</summary>
     public const string Types = "Raft.Actors/docs/types.md";
 
+    /// <summary>The list of all pages of the manual.</summary>
+    public const string Index = "Raft.Actors/docs/README.md";
+
     private const string Readme = "README.md", Home = "index.md";
 
     /// <summary>The texts for DocFX by their paths.</summary>
@@ -21,7 +24,7 @@ internal static partial class SitePages
     public static Dictionary<string, string> Of(
         IReadOnlyDictionary<string, string> pages, Func<string, string?> read)
     {
-        var site = new Dictionary<string, string> { ["manual/toc.yml"] = Sidebar(pages[Readme]) };
+        var site = new Dictionary<string, string> { ["manual/toc.yml"] = Sidebar(pages[Index]) };
         foreach (var (path, text) in pages)
             site[path == Readme ? Home : path] = Link().Replace(text, link => Moved(path, link)) + "\n";
         foreach (Match type in TypeSection().Matches(site[Types]))
@@ -54,15 +57,15 @@ internal static partial class SitePages
     public static IEnumerable<string> ImagesOf(string path, string text) => Link().Matches(text)
         .Where(link => link.Groups["image"].Success).Select(link => Resolve(path, link.Groups["file"].Value));
 
-    /// <summary>The README's index is the sidebar: each bold word begins a group of the links that follow it.</summary>
-    private static string Sidebar(string readme)
+    /// <summary>The manual's index is the sidebar: each heading begins a group of the links that follow it.</summary>
+    private static string Sidebar(string index)
     {
-        var toc = new StringBuilder($"- name: Overview\n  href: ../{Home}\n");
-        foreach (Match entry in IndexEntry().Matches(readme.Split("\n## The manual\n")[1].Split("\n## ")[0]))
+        var toc = new StringBuilder($"- name: Overview\n  href: ../{Home}\n- name: Contents\n  href: ../{Index}\n");
+        foreach (Match entry in IndexEntry().Matches(index))
         {
             var name = JsonSerializer.Serialize(entry.Groups["name"].Value.Replace('\n', ' ').Replace("`", ""));
             toc.Append(entry.Groups["page"] is { Success: true } page
-                ? $"  - name: {name}\n    href: ../{page}\n"
+                ? $"  - name: {name}\n    href: ../{Resolve(Index, page.Value)}\n"
                 : $"- name: {name}\n  expanded: true\n  items:\n");
         }
 
@@ -84,7 +87,7 @@ internal static partial class SitePages
     [GeneratedRegex(@"(?<image>!)?(?<text>\[[^\[\]]*\])\((?<file>[^):#\s]+)(?<anchor>#[^)\s]*)?\)")]
     private static partial Regex Link();
 
-    [GeneratedRegex(@"\*\*(?<name>[^*:]+):?\*\*|\[(?<name>[^\[\]]+)\]\((?<page>[^):#\s]+\.md(#[^)\s]*)?)\)")]
+    [GeneratedRegex(@"(?m)^## (?<name>.+)|^\* \[(?<name>[^\[\]]+)\]\((?<page>[^):#\s]+\.md)\)")]
     private static partial Regex IndexEntry();
 
     [GeneratedRegex(@"<!-- api: (\S+) -->")]

@@ -117,7 +117,7 @@ public sealed class GuestSpecs : IDisposable
     [Fact]
     public void Each_changed_setting_is_in_the_log_and_in_the_manual()
     {
-        var manual = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "docs", "hosting.md"));
+        var manual = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "docs", "actor-system.md"));
         var own = ConfigurationFactory.ParseString($"{Tcp}.connection-timeout = 9s");
 
         var all = SystemDefaults.RemoteChanges(RaftSettings.DefaultConfig()).ToList();

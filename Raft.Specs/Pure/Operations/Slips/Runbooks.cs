@@ -2,7 +2,7 @@ using static Raft.Specs.Pure.Operations.Slip;
 
 namespace Raft.Specs.Pure.Operations;
 
-/// <summary>The runbooks of operate.md, upgrade.md and migrate.md, step by step.</summary>
+/// <summary>The procedures of runbook.md, upgrade.md and migrate.md, step by step.</summary>
 internal static class Runbooks
 {
     private const string Restart = "restart", Restore = "restore", Replace = "replace a disk", Recover = "recover";
@@ -159,7 +159,7 @@ internal static class Runbooks
     ];
 
     /// <summary>
-    /// The slips after which the nodes may have no evidence that anything is wrong. operate.md lists them, with what
+    /// The slips after which the nodes may have no evidence that anything is wrong. repairs.md lists them, with what
     /// the operator can check instead.
     /// </summary>
     public static IReadOnlySet<SlipCase> Unnoticeable { get; } = new HashSet<SlipCase>(AllEmpty)

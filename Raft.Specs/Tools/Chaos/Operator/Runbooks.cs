@@ -7,7 +7,7 @@ namespace Raft.Specs.Chaos.Operator;
 /// <summary>A backup, and the writes that were acknowledged before it.</summary>
 internal sealed record SavedBackup(string File, Dictionary<string, string> Owed);
 
-/// <summary>The runbooks of <c>operate.md</c>, for any use.</summary>
+/// <summary>The procedures of <c>runbook.md</c>, for any use.</summary>
 internal sealed class Runbooks(OperatedCluster cluster, OperatorLoad load)
 {
     /// <summary>The names of the steps.</summary>
