@@ -12,7 +12,7 @@ namespace Raft.Specs.Docs;
 /// </summary>
 public sealed class PublicApiSpecs
 {
-    /// <summary>The files in <c>InProcess/Samples/</c> with the code of the documents. A release freezes them.</summary>
+    /// <summary>The files in <c>InProcess/Samples/</c> that the documents quote. A release freezes them.</summary>
     internal static readonly string[] Samples =
     [
         "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
