@@ -17,7 +17,7 @@ public sealed class SettingsWordSpecs
         Assert.Equal(
             (Founders.All, true, false),
             (settings.Consensus.Founders, settings.HoldsEffects, settings.IgnoresOtherData));
-        Assert.Equal(With("").MemoryBytes, settings.MemoryBytes);
+        Assert.Equal(With("").Memory, settings.Memory);
     }
 
     [Theory]
