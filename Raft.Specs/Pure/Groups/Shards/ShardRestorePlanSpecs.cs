@@ -1,73 +1,16 @@
-using Raft.Actors.Client;
 using Raft.Actors.Consensus;
-using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Pure.Operations;
 
-/// <summary>The rules for the file of a set, for missing shards, and for the members of a restored shard.</summary>
-public sealed class SetRuleSpecs
+/// <summary>Who takes part in the online restore of a shard, and when it must not begin.</summary>
+public sealed class ShardRestorePlanSpecs
 {
     private static readonly NodeId A = new("a"), B = new("b"), C = new("c"), D = new("d");
 
     private static readonly ClusterConfiguration Four = ClusterConfiguration.Create(
         [new(A, "a:1"), new(B, "b:1", Priority: 2, Incarnation: 7), new(C, "c:1"), new(D, "d:1")], [A, B, C]);
-
-    [Theory]
-    [InlineData("bank-12", "bank", 11)]
-    [InlineData("a-1-2", "a-1", 1)]
-    [InlineData("bank", null, null)]
-    [InlineData("bank-", null, null)]
-    [InlineData("bank-0", null, null)]
-    [InlineData("bank-01", null, null)]
-    [InlineData("-1", null, null)]
-    public void The_name_of_a_shard_has_its_set_and_its_number(string group, string? set, int? index) =>
-        Assert.Equal((set, index), (ShardPlace.Of(group)?.Name, ShardPlace.Of(group)?.Index));
-
-    [Fact]
-    public void Many_shards_are_named_in_a_short_text()
-    {
-        Assert.Equal("p-1 to p-3, p-9, p-10", ShardPlace.Names(["p-10", "p-2", "p-1", "p-3", "p-9"]));
-        Assert.EndsWith(
-            "p-24 and 488 more", ShardPlace.Names(Enumerable.Range(1, 500).Select(number => $"p-{2 * number}")));
-    }
-
-    [Fact]
-    public void An_empty_shard_beside_shards_that_were_never_restored_may_be_founded()
-    {
-        var used = new StoredNode("raft-p-1-a", "a");
-
-        Assert.Null(ShardDoubt.Of("p", 2, A, [used]));
-        Assert.Contains("lacks p-2", ShardDoubt.Of("p", 2, A, [used with { Epoch = 1L << 48 }]));
-        Assert.Contains("lacks p-1, p-2", ShardDoubt.Of("p", 2, B, [used with { Epoch = 1L << 48 }]));
-    }
-
-    [Fact]
-    public void Any_change_to_the_file_of_a_set_is_refused()
-    {
-        var shell = new SetShell(1);
-        for (var host = 0; host < SetShell.Hosts; host++)
-            shell.Start(host);
-        shell.Work(isPromised: true);
-        var (file, random) = (SetShell.Pack(shell.Backups()), new Random(1));
-        Check(file);
-
-        for (var round = 0; round < 500; round++)
-        {
-            var (at, flipped) = (random.Next(SetBackup.FirstLine.Length, file.Length), file.ToArray());
-            flipped[at] ^= (byte)(1 << random.Next(8));
-            byte[][] changed = [flipped, file[..at], [.. file[..at], .. file[(at + 1)..]], [.. file, .. file[at..]]];
-            Assert.All(changed, one => Assert.Throws<InvalidDataException>(() => Check(one)));
-        }
-
-        static void Check(byte[] bytes)
-        {
-            var set = SetBackup.Open(new MemoryStream(bytes));
-            foreach (var part in set.Parts)
-                set.Read(part).Dispose();
-        }
-    }
 
     [Fact]
     public void A_restored_shard_keeps_the_roles_and_priorities_of_the_longest_log_but_not_the_disks()
@@ -99,38 +42,6 @@ public sealed class SetRuleSpecs
 
         string Refusal(NodeId self, params NodeId[] without) =>
             Assert.Throws<InvalidDataException>(() => ShardRestorePlan.Of(self, reports, without)).Message;
-    }
-
-    [Fact]
-    public void A_replaced_voter_stays_until_the_new_one_has_caught_up()
-    {
-        var next = new Member(new NodeId("e"), "e:1", Priority: 2);
-
-        var begun = Reconfiguration.Begin(Four, Replace(Four));
-
-        Assert.Equal([A, B, C], begun.Voters);
-        Assert.Equal([A, B, C, next.Node], begun.Target!);
-        Assert.Equal(begun, Reconfiguration.Begin(begun, Replace(begun)));
-        // The operator gives up, because the new one never starts.
-        Assert.Equal([A, B, C], Reconfiguration.Without(begun, next.Node)!.Voters);
-
-        var joined = ClusterConfiguration.Create(
-            begun.Members.Values.Select(member => member with { Incarnation = 7 }), begun.Target!);
-        Assert.Equal([A, C, next.Node], Replace(joined).Voters);
-
-        ChangeMembership Replace(ClusterConfiguration now) =>
-            Reconfiguration.Replace(now, B, next, votes: true, hasData: true);
-    }
-
-    [Fact]
-    public void A_replaced_member_stays_until_a_new_learner_has_shown_its_data()
-    {
-        var (learner, heard) = (Four.Members[D], Reconfiguration.Identify(Four, _ => 7, _ => default)!);
-
-        Assert.Equal(D, Reconfiguration.Replace(heard, B, learner, votes: false, hasData: false).ChangedNode);
-        Assert.Equal(B, Reconfiguration.Replace(heard, B, learner, votes: false, hasData: true).ChangedNode);
-        // Its data may be that of another history.
-        Assert.Equal(D, Reconfiguration.Replace(Four, B, learner, votes: false, hasData: true).ChangedNode);
     }
 
     [Theory]
