@@ -75,10 +75,7 @@ internal sealed class RaftGuardian : UntypedActor, IWithTimers
             case NodeServices services: StartNode(_setup with { Services = _services = services }); break;
             case NodeFailed failed: _failure ??= failed; break;
             case Terminated ended when ended.ActorRef.Equals(_node): Report(); break;
-            case StopAnnounced or PrepareStop or GroupSeen:
-            case CampaignNow or StepDownNow or BootstrapGroup or Suspend or Resume or DiscardState:
-                _node.Tell(message);
-                break;
+            case Signal or Suspend or Resume or DiscardState: _node.Tell(message); break;
             case StopNode when _setup.Link.Started.IsCompletedSuccessfully:
                 _node.Tell(message);
                 Timers.StartSingleTimer(nameof(ReadyToStop), ReadyToStop.Instance, LastMarkLimit);

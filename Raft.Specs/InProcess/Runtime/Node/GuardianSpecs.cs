@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Specs.Processes.Scenarios;
 using Raft.Testing.VirtualTime;
@@ -26,6 +28,18 @@ public sealed class GuardianSpecs : NodeSpecs
         Assert.Contains(node.LogLines, l => l.Contains("Raft node n1 of group specs stopped"));
         Assert.Empty(cluster.Audit.Agreement.Agreed);
         Assert.Contains(words, Assert.IsType<CommandAnswer.NotCommitted>(cluster.Answer(answer)).Reason);
+    }
+
+    [Fact]
+    public void The_strangers_that_autopilot_reports_reach_the_node()
+    {
+        using var cluster = Cluster(1);
+        var node = cluster.ElectNode();
+
+        node.Group.Node.Tell(new StrangersSeen([new("n7")]), ActorRefs.NoSender);
+        cluster.Run(Second);
+
+        Assert.True(node.Status()!.Serving.Has(Hindrances.Outnumbered));
     }
 
     [Fact]
