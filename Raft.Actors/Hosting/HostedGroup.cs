@@ -42,6 +42,9 @@ internal sealed class HostedGroup(
     /// <summary>The group's place if it is a shard, or null.</summary>
     public Driver.ShardPlace? Shard { get; init; }
 
+    /// <summary>Where a shard waits for the others of its set, or null.</summary>
+    public ReplayBarrier? Barrier { get; init; }
+
     /// <summary>For a shard whose typed machine has been created: its requests, for any client.</summary>
     public Func<RaftClient, TypedRequests>? Requests { get; private set; }
 
@@ -76,9 +79,11 @@ internal sealed class HostedGroup(
     private RaftGroup Start(ActorSystem system)
     {
         var (settings, config) = Shard is null ? Prepare(system) : OfShards.GetValue(options, _ => Prepare(system));
-        return RaftGroups.Get(system).Start(new NodeRecipe(
+        var group = RaftGroups.Get(system).Start(new NodeRecipe(
             name, settings, () => Create(system), config, Shard, options.TransferTimeout,
-            Release: () => Replace(null, system), Journal: journal));
+            Adjust: Barrier is null ? null : Barrier.AddTo, Release: () => Replace(null, system), Journal: journal));
+        _ = Barrier?.Watch(group);
+        return group;
     }
 
     /// <summary>Reads and checks the settings.</summary>

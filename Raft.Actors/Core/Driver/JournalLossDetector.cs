@@ -21,8 +21,8 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     private bool _isSaving;
     private Action? _afterNext;                 // waits for the next mark
 
-    /// <summary>The mark that <see cref="FindLoss"/> has read, or null.</summary>
-    public HighWaterMark? Found => _found;
+    /// <summary>The mark that <see cref="FindLoss"/> has read, also if it is of another epoch; or null.</summary>
+    public HighWaterMark? Stored { get; private set; }
 
     /// <summary>The time to save the mark, or <see cref="TimeSpan.MaxValue"/> if it is up to date.</summary>
     public TimeSpan DueAt =>
@@ -60,7 +60,8 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     /// </summary>
     public HighWaterMark? FindLoss()
     {
-        if (images.LoadMark() is not { } mark || !BelongsTo(mark, node.Ledger))
+        Stored = images.LoadMark();
+        if (Stored is not { } mark || !BelongsTo(mark, node.Ledger))
             return null;
         _found = mark;
         if (mark.Position <= node.Position)

@@ -10,6 +10,9 @@ internal sealed partial class NodeDriver
     private string? _doubt;
     private Func<string?>? _hostDoubt;
 
+    /// <summary>Gets the last step of the start, and runs it on the node's thread when the process allows it.</summary>
+    public Action<Action> BeforeFirstRole { get; set; } = next => next();
+
     /// <summary>Recovery: applies the snapshot that replaces the events up to <paramref name="position"/>.</summary>
     public void Recover(LedgerSnapshot snapshot, long position)
     {
@@ -86,7 +89,7 @@ internal sealed partial class NodeDriver
         // Skip the check during a repair: the node is about to drop its log, so its stored members may be outdated.
         if (!_repair.IsPending && MemberListCheck.Warning(Settings, Ledger.Configuration) is { } difference)
             Warn(difference, null);
-        Replay.Start(_repair.IsPending ? null : _mark.Found, RestoreLostVote);
+        Replay.Start(_repair.IsPending ? null : _mark.Stored, RestoreLostVote);
     }
 
     /// <summary>If the journal lost a term or a vote, this writes them again before the node gets a role.</summary>
@@ -97,7 +100,7 @@ internal sealed partial class NodeDriver
         if (_start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)
             Write(lost);
         else
-            BecomeFollower();
+            BeforeFirstRole(BecomeFollower);
     }
 
     /// <summary>Starts the node as a follower. The role is not durable.</summary>

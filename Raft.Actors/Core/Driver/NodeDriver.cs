@@ -181,7 +181,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         {
             foreach (var happened in _unsaved)
                 Ledger.Apply(happened);
-            BecomeFollower();
+            BeforeFirstRole(BecomeFollower);
             return;
         }
 

@@ -49,6 +49,9 @@ internal sealed record NodeSetup
     /// <summary>The node writes nothing before this completes, and stops if it fails.</summary>
     public Task Permit { get; init; } = Task.CompletedTask;
 
+    /// <summary>Called when the node could take a role. It waits for the task, and stops if that fails.</summary>
+    public Func<Task> WhenAllReplayed { get; init; } = () => Task.CompletedTask;
+
     /// <summary>Lists the data of the group that stopped nodes have in folders beside the node's own.</summary>
     public Func<IEnumerable<StoredNode>> DataBeside { get; init; } = () => [];
 

@@ -184,6 +184,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             _setup.Group, Me, stored?.Folder ?? $"the plug-in {JournalPluginId}", _driver.Ledger);
         Context.GetLogger().Info("{0}", opened);
         Context.System.EventStream.Publish(opened);
+        _driver.BeforeFirstRole = next => After(_setup.WhenAllReplayed(), next);
         _driver.Start(
             _setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs,
             () => FolderDoubt.Of(

@@ -17,6 +17,7 @@ public sealed class HostedReplaySpecs : IAsyncLifetime
 {
     private readonly TempFolder _folder = TempFolder.Create("replay");
     private readonly int _port = FreePort.Next();
+    private RaftGroupsExtension? _groups;       // of the last host
 
     public Task InitializeAsync() => Run(10, "stop", async (cafe, shards) =>
     {
@@ -37,6 +38,7 @@ public sealed class HostedReplaySpecs : IAsyncLifetime
     {
         var refusal = await Assert.ThrowsAnyAsync<Exception>(() => Run(12, "stop", (_, _) => Task.CompletedTask));
         Assert.Matches("replay-differs.*entries 1 to .*delete the data folder", refusal.Message);
+        Assert.Equal([false, false], _groups!.All.Select(shard => shard.Link.Started.IsCompleted));
 
         await Run(10, "stop", async (cafe, _) => Assert.Equal(50, await cafe.Read(new Cafe.Takings())));
 
@@ -77,6 +79,7 @@ public sealed class HostedReplaySpecs : IAsyncLifetime
         });
         builder.Services.AddSingleton(new Price(price)).AddAkka("shop", akka => akka
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
+            .WithActors((system, _) => _groups = RaftGroups.Get(system))
             .WithRaftShards<PricedCafe>("cafe", 2, builder.Configuration.GetSection("raft"), _ => "till"));
         using var host = builder.Build();
         try

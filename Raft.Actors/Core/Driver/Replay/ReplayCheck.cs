@@ -25,7 +25,11 @@ internal sealed class ReplayCheck(ReplayWitness witness, Applier applier)
     /// <param name="latest">The latest snapshot, also the empty one with which a repair begins; or null.</param>
     public static ReplayWitness? WitnessIn(HighWaterMark? mark, Ledger ledger, LedgerSnapshot? latest)
     {
-        if (mark?.Witness is not { } stored || !JournalLossDetector.BelongsTo(mark, ledger))
+        if (mark?.Witness is not { } stored)
+            return null;
+        // A recovery begins a new epoch, but keeps the log before it.
+        var isBeforeRecovery = mark.Incarnation == ledger.Bootstrap?.Incarnation && stored.Index < ledger.EpochStart;
+        if (!isBeforeRecovery && !JournalLossDetector.BelongsTo(mark, ledger))
             return null;
         var isReplaced = latest is { Snapshot.Index: 0 }
             || (latest is { IsFromLeader: true } && latest.Snapshot.Index != stored.RestoredAt);

@@ -12,6 +12,9 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
 {
     private const string InDevelopment = " In development, you can also delete the data folder.";
 
+    private const string WayOut = " If no release starts on this data, start the right one with "
+        + "raft.replay.on-change = report, and reset this node (raft reset) while one with the right state leads.";
+
     private ReplayCheck? _check;                // until its result is known
     private ReplayWitness? _witness;
     private ReplayDifference? _difference;
@@ -24,7 +27,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     public Symptom? Symptom => _difference is null ? null : new(
         ProblemCode.ReplayDiffers, node.Settings.Node, $"The past has changed: {_difference}.")
     {
-        Advice = Advice,
+        Advice = Advice + DevelopmentHint,
     };
 
     /// <summary>Whether a snapshot would replace entries whose difference is not stored yet.</summary>
@@ -36,10 +39,12 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
 
     private bool IsInSnapshot => kept.Index >= _difference?.First;
 
-    private string Advice => (IsInSnapshot || _witness is { IsDisputed: true }
+    private string DevelopmentHint => node.Settings.IsDevelopment ? InDevelopment : "";
+
+    private string Advice => IsInSnapshot || _witness is { IsDisputed: true }
         ? "A rollback cannot correct this node. If another one has the right state, let it lead, and reset this one "
             + "(raft reset). Otherwise restore a backup, or accept the change by raising raft.replay.generation."
-        : Remedies.RollBack) + (node.Settings.IsDevelopment ? InDevelopment : "");
+        : Remedies.RollBack;
 
     /// <summary>Begins the check, when the node has restored its snapshot.</summary>
     /// <param name="mark">The stored mark; null if there is none, or if the node has given up its state.</param>
@@ -158,7 +163,8 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         _difference = found;
         thread.Stop(
             $"this release would change the past ({ProblemCode.ReplayDiffers.Name()}): {found}. The node has served "
-            + $"nothing, and its data is intact. {Advice.TrimEnd('.')}", new ReplayRefusedException(null));
+            + $"nothing, and its data is intact. {Advice}{WayOut}{DevelopmentHint}".TrimEnd('.'),
+            new ReplayRefusedException(null));
     }
 
     private void Conclude(ReplayCheck check, ReplayDifference? found)
@@ -179,7 +185,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
 
     private void Warn() => thread.Warn(
         $"The past has changed ({ProblemCode.ReplayDiffers.Name()}): {_difference}. The node serves the changed state. "
-        + Advice.TrimEnd('.'), null);
+        + (Advice + DevelopmentHint).TrimEnd('.'), null);
 
     /// <summary>A leader's snapshot is another node's past, of which this one knows nothing.</summary>
     private void ForgetIfReplaced()

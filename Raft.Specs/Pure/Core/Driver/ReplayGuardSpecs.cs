@@ -1,5 +1,6 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -85,6 +86,26 @@ public sealed class ReplayGuardSpecs
         Restart(10);
         Write();
         Assert.Equal(_leader.Machine.StateHash, _node.Machine.StateHash);
+    }
+
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(12, false)]
+    public void The_start_after_a_recovery_is_checked_too(byte price, bool starts)
+    {
+        var ledger = _node.Replica.Ledger;
+        foreach (var node in _cluster.All)
+            node.Crash();
+        _node.Disk.Write(
+            RecoveryEvents.Of(ledger, _node.Id, new([.. ledger.Configuration.Members.Values]), "", default));
+        _cluster.Adjusts = settings => settings with { OnReplayChange = ReplayChangeAction.Stop };
+        _cluster.OnStop = reason => reason.Contains("replay-differs", StringComparison.Ordinal);
+        _release.Price = price;
+
+        _cluster.Restart(_node);
+        _cluster.Run(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(starts, _node.IsUp);
     }
 
     [Fact]
