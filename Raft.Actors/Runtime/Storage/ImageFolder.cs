@@ -24,7 +24,7 @@ internal sealed class ImageFolder(
     private const string Header = ".header";
 
     // The nodes of one plug-in share its disk.
-    private static readonly ConditionalWeakTable<IActorRef, FreeSpace> Disks = [];
+    private static readonly ConditionalWeakTable<IActorRef, DiskSpace> Disks = [];
 
     private readonly IActorRef _store = store;
     private readonly string _owner = owner;

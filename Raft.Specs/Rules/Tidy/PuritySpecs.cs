@@ -63,13 +63,14 @@ public sealed class PuritySpecs
     [InlineData("Groups/Autopilot/AutopilotDriver.cs")]
     [InlineData("Groups/Bootstrap/FoundingCheck.cs")]
     [InlineData("Groups/Bootstrap/FoundingOrder.cs")]
-    [InlineData("Groups/Shards/RestoreLoss.cs")]
+    [InlineData("Groups/Shards/Restore/RestoreLoss.cs")]
     [InlineData("Groups/Backups/BackupRotation.cs")]
     [InlineData("Groups/Backups/BackupSchedule.cs")]
     [InlineData("Groups/Shards/ShardDoubt.cs")]
-    [InlineData("Groups/Shards/ReplicaSteps.cs")]
-    [InlineData("Groups/Shards/ShardRestoreDriver.cs")]
-    [InlineData("Groups/Shards/ShardRestorePlan.cs")]
+    [InlineData("Groups/Shards/LeaderTurns.cs")]
+    [InlineData("Groups/Shards/Restore/ReplicaSteps.cs")]
+    [InlineData("Groups/Shards/Restore/ShardRestoreDriver.cs")]
+    [InlineData("Groups/Shards/Restore/ShardRestorePlan.cs")]
     public void The_decisions_of_a_feature_in_a_later_wing_are_pure(string path) =>
         Nothing(Offences(CompiledCode.Library.In(path), Impure));
 

@@ -4,7 +4,7 @@ namespace Raft.Actors.Storage;
 
 /// <summary>The free space beside a file. Another thread measures it, because a disk that hangs blocks that.</summary>
 /// <param name="file">The file.</param>
-internal sealed class FreeSpace(string file)
+internal sealed class DiskSpace(string file)
 {
     private const long IntervalMs = 2000, Unknown = -1;
 
