@@ -97,6 +97,10 @@ internal readonly record struct Serving(Hindrances Hindrances)
     /// <summary>Whether its state says nothing about the group's, not even who may use it.</summary>
     public bool LacksData => Has(Hindrances.Incomplete | Hindrances.OtherDisk);
 
+    /// <summary>Whether it waits for the order and knows no member with data, or has just got the order.</summary>
+    public bool IsUnfounded =>
+        Has(Hindrances.BeingFounded) || (Has(Hindrances.AwaitsOrder) && !Has(Hindrances.AwaitsHistory));
+
     /// <summary>Whether it has one of these hindrances.</summary>
     public bool Has(Hindrances any) => (Hindrances & any) != 0;
 }

@@ -61,9 +61,7 @@ internal static class LocalGroups
 
     private static bool HasHistory(RaftGroup group) => group.Link.History is { Epoch: not null };
 
-    private static bool IsUnfounded(RaftGroup group) => group.Link is { IsSuspended: false, Serving: var serving }
-        && (serving.Has(Hindrances.BeingFounded)
-            || (serving.Has(Hindrances.AwaitsOrder) && !serving.Has(Hindrances.AwaitsHistory)));
+    private static bool IsUnfounded(RaftGroup group) => group.Link is { IsSuspended: false, Serving.IsUnfounded: true };
 
     private static KnownGroup WithClusterMembers(KnownGroup known, RaftGroup group, AutopilotSettings autopilot)
     {

@@ -31,7 +31,7 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
 
     /// <summary>Whether it is no member: it is not added yet, or it is removed or deleted.</summary>
     public bool IsElsewhere => Link.IsDeleted
-        || (!Stopped.IsFaulted && (Link.Members?.IsMember(Id) == false || (IsEmptyShard && Link.IsLeftOut)));
+        || (!Stopped.IsFaulted && (IsUnlisted || (IsEmptyShard && Link.IsLeftOut)));
 
     /// <summary>
     /// Whether it only holds the place of a shard that runs on other hosts. Its process is then a client like one
@@ -54,6 +54,9 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
         { IsCompleted: true } => "this node has stopped",
         _ => null,
     };
+
+    // Under autopilot, a group that waits for the order has no members yet, here or anywhere else.
+    private bool IsUnlisted => Link.Members?.IsMember(Id) == false && !Link.Serving.IsUnfounded;
 }
 
 /// <summary>The requests that a client may send to other members while the node of its process cannot serve.</summary>

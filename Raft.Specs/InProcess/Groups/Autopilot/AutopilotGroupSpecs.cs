@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
@@ -18,6 +20,8 @@ namespace Raft.Specs.Library.Autopilot;
 /// </summary>
 public sealed class AutopilotGroupSpecs : IAsyncLifetime
 {
+    private const string Alone = "raft.autopilot.bootstrap-expect = 1";
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
     private readonly TempFolder _folder = TempFolder.Create("autopilot");
@@ -54,6 +58,42 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task Two_histories_without_a_common_member_raise_the_alarm()
+    {
+        var port = FreePort.Next();
+        Start("n1", _seed, Alone);
+        Start("n2", port, $"{Alone}\nakka.cluster.seed-nodes = [\"akka.tcp://shop@127.0.0.1:{port}\"]");
+        await Task.WhenAll(Write("n1", "ana"), Write("n2", "bob"));
+        await _systems["n2"].Terminate();
+        _systems.Remove("n2");
+        _groups.Remove("n2");
+
+        Start("n2", port);
+
+        var status = await Wait.For(
+            "the alarm", () => _groups["n1"].Client.Status(MaxWait), one => one.OtherHistories is not null);
+        Assert.Equal([new NodeId("n2")], status.OtherHistories);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_new_set_beside_a_group_with_data_is_degraded_and_asks_for_the_order()
+    {
+        Start("n1", _seed, $"{Alone}\nraft.founders = none");
+        var groups = RaftGroups.Get(_systems["n1"]);
+        await Wait.Until("it waits", () => $"{_groups["n1"].Autopilot}".Contains("objects", StringComparison.Ordinal));
+        await RaftBootstrap.Run(groups, timeout: MaxWait);
+
+        var shards = groups.StartShards("bank", 2, () => new KeyValueMachine());
+        await Wait.Until("they wait", () => shards.All(shard => shard.Link.Serving.IsUnfounded));
+
+        var health = await Wait.For(
+            "it is degraded", () => ShardsHealth.Ready(shards), one => one.Status == HealthStatus.Degraded);
+        Assert.Contains("raft bootstrap", health.Description);
+    }
+
+    [Fact]
     public async Task Autopilot_runs_immediately_on_a_new_leader()
     {
         var system = ActorSystem.Create("shop", ConfigOf("n1", 0));
@@ -86,9 +126,9 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
         Assert.Equal(key, wrong.Key);
     }
 
-    private void Start(string name, int port = 0)
+    private void Start(string name, int port = 0, string settings = "")
     {
-        var config = ConfigOf(name, port);
+        var config = ConfigurationFactory.ParseString(settings).WithFallback(ConfigOf(name, port));
         var system = ActorSystem.Create("shop", config);
         _systems.Add(name, system);
         _groups.Add(name, RaftGroups.For(system).Start(
