@@ -15,6 +15,9 @@ internal sealed class FoundingCheck(
     IReadOnlyList<KnownGroup> groups, IReadOnlyCollection<string> only,
     Dictionary<KnownNode, NodeStatus> statuses, Dictionary<KnownNode, HostData> data)
 {
+    /// <summary>The beginning of the command with which a refusal can end.</summary>
+    public const string OrderForSome = "raft bootstrap --only ";
+
     private const int MostNamed = 5, MostInCommand = 50;
 
     /// <summary>The groups to found.</summary>
@@ -87,7 +90,7 @@ internal sealed class FoundingCheck(
             ? $"{finding} There is nothing to found. If a node does not serve, raft status says why."
             : $"{finding} No data of {Some(unfounded)} was found. If there ever was any, check the data folders, or "
                 + "restore a backup. Only for what a release has added, or an interrupted order has left: "
-                + $"raft bootstrap --only {string.Join(',', unfounded.Take(MostInCommand))}";
+                + $"{OrderForSome}{string.Join(',', unfounded.Take(MostInCommand))}";
     }
 
     private string? DataOfSet(string name) =>
@@ -110,13 +113,23 @@ internal sealed class FoundingCheck(
         { Founding.ClusterId: var id } when id != group.ClusterId =>
             $"{node} has the cluster id {id}, and this node has {group.ClusterId}. Correct raft.cluster-id.",
         { Founding.Stage: FoundingStage.Doubts, Doubt: var doubt } => $"{node} objects to a new {group.Name}: {doubt}.",
+        // Such a node votes and follows, and learns the members from the leader.
+        _ when OnlyJoins(node) && !group.Listed.Members.IsEmpty && !group.Nodes.All(OnlyJoins) => null,
         { Founding.Stage: var stage, Configuration: var stored }
             when stage != FoundingStage.Empty || !FoundingReport.HaveSameMembers(stored, group.Listed) =>
             $"The member lists of {group.Name} differ: {node} has stored "
             + $"[{string.Join(", ", KnownNode.AllOf(group.Name, stored))}]. Give all nodes the same raft.members, "
-            + "without raft.join. A folder keeps the list of its first start, so use that list, or a new folder.",
+            + $"without raft.join. A folder keeps the list of a group's first start. {HowToChangeList()}",
         _ => null,
     };
+
+    private bool OnlyJoins(KnownNode node) =>
+        statuses.GetValueOrDefault(node) is { Configuration.Members.IsEmpty: true } status
+        && status.Serving.Has(Hindrances.AwaitsAdding);
+
+    private string HowToChangeList() => data.Values.Any(host => host.Groups.Count > 0)
+        ? "If that list is wrong, give the new group another name. Keep the folders: they have other groups' data."
+        : "If that list is wrong, use a new folder.";
 
     private string? UnlistedHost()
     {

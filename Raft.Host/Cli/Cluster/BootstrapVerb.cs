@@ -46,7 +46,7 @@ internal sealed class BootstrapVerb : ClientVerb
         using var cluster = Cluster(line, BootstrapApi.LongestTimeout);
         var (node, check) = await Check(line, cluster, cancel);
         if (!check.Ok)
-            return Fail(line, check);
+            return Fail(line, WithOptions(line, check));
         var plan = check.Read(AdminJson.Bodies.BootstrapResult);
         var groups = string.Join(", ", plan.Groups);
         foreach (var host in plan.Hosts)
@@ -68,6 +68,15 @@ internal sealed class BootstrapVerb : ClientVerb
         WriteError(line, $"{groups} will begin without data. If there ever was any, restore a backup instead");
         if (OfflineOptions.Ask(line, "Type yes to continue") != "yes")
             throw new UsageException("nothing was founded: type yes, or use --yes");
+    }
+
+    /// <summary>Completes the command at the end of a refusal, so that it reaches the same cluster.</summary>
+    private HttpAnswer WithOptions(ParseResult line, HttpAnswer refusal)
+    {
+        if (!refusal.Problem.Detail.Contains(FoundingCheck.OrderForSome, StringComparison.Ordinal))
+            return refusal;
+        var options = (GivenNodes(line) is { } nodes ? $" --nodes {nodes}" : "") + GivenAccess(line);
+        return refusal with { Problem = refusal.Problem with { Detail = refusal.Problem.Detail + options } };
     }
 
     /// <summary>Returns the first process that can take the order, and the result of its dry run.</summary>

@@ -51,7 +51,7 @@ public sealed class BootstrapSpecs : IAsyncLifetime, IAsyncDisposable
 
         var plain = await Bootstrap();
         Assert.Equal(1, plain.Code);
-        Assert.EndsWith("raft bootstrap --only bank,journal\n", plain.Error);
+        Assert.EndsWith($"raft bootstrap --only bank,journal --nodes {_shop.Root()} --token TOKEN\n", plain.Error);
         var named = await Bootstrap("--only", "bank,journal", "--yes");
         Assert.Equal((0, "founded bank, journal\n"), (named.Code, named.Output));
         Assert.Contains($"has data of orders in {_shop.Data(2)}", named.Error);

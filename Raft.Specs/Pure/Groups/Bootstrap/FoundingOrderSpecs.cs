@@ -111,6 +111,30 @@ public sealed class FoundingOrderSpecs
         hosts.AssertAllWait();
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Members_that_first_started_with_join_take_part_in_the_founding(int joiners)
+    {
+        var hosts = new Hosts();
+        hosts.Order.Give();
+        hosts.AddShopAnew(joiners);
+
+        Assert.True(hosts.Order.Give(["shop"]));
+
+        hosts.AssertFounded();
+    }
+
+    [Fact]
+    public void A_wrong_member_list_is_no_reason_to_give_up_a_folder_with_data()
+    {
+        var hosts = new Hosts();
+        hosts.Order.Give();
+        hosts.AddShopAnew(joiners: 3);
+
+        Assert.Contains("give the new group another name. Keep the folders", hosts.Refusal("shop"));
+    }
+
     [Fact]
     public void A_lost_shard_is_founded_only_under_its_own_name()
     {
@@ -183,6 +207,15 @@ public sealed class FoundingOrderSpecs
         {
             Nodes.ForEach(node => node.Start());
             Run(200);
+        }
+
+        /// <summary>Starts the single group empty, with <c>raft.join</c> on some hosts.</summary>
+        public void AddShopAnew(int joiners)
+        {
+            NodesOf(Sites[0]).ForEach(node => node.Wipe());
+            foreach (var node in NodesOf(Sites[0]).TakeLast(joiners))
+                node.File = ClusterConfiguration.Empty;
+            Start();
         }
 
         public void Run(int ms) => Sites.ForEach(site => site.Cluster.Run(Site.Ms(ms)));
