@@ -91,6 +91,9 @@ internal sealed class BootstrapVerb : ClientVerb
                 break;
         }
 
+        // A dry run changes nothing, even if its response is lost.
+        if (last.Answer is { Problem: { Outcome: "unknown" } lost })
+            last.Answer = last.Answer with { Problem = lost with { Outcome = "notCommitted" } };
         return last;
     }
 
