@@ -72,7 +72,7 @@ internal sealed class BackupActor(RaftGroup group) : UntypedActor, IWithTimers
     private void NextRound()
     {
         Timers.StartSingleTimer(nameof(RoundEnded), RoundEnded.Instance, _schedule.Round);
-        var serves = group.Link.Serving.IsReady && !group.Own.CannotServe;
+        var serves = group.Link.Serving.IsReady && !group.Own.IsOut;
         if (serves)
         {
             _schedule.Serves(Now);

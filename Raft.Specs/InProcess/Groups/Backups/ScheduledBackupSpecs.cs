@@ -6,6 +6,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Http;
 using Raft.Specs.Embedding.Problems;
 using Raft.Testing;
+using Fault = Raft.Testing.VirtualTime.Fault;
 
 namespace Raft.Specs.Embedding.Backups;
 
@@ -87,6 +88,21 @@ public sealed class ScheduledBackupSpecs : IDisposable
         Assert.Single(Files);
         Assert.All(ward.Running, node => Assert.Contains(
             node.Group().Problems(), problem => problem.Code == ProblemCode.BackupOverdue));
+    }
+
+    [Fact]
+    public void A_slow_disk_does_not_stop_the_backups()
+    {
+        using var ward = new Ward("slow");
+        ward.Start(nodes: 1, hocon: Hocon);
+        ward.Pass(20);
+        ward.Cluster.World.Disk.Faults.Rule = (_, _) => Fault.Slow(TimeSpan.FromSeconds(1.2));
+
+        for (var end = ward.Cluster.Now + TimeSpan.FromSeconds(75); ward.Cluster.Now < end;)
+            ward.Count();
+
+        Assert.True(ward.Leader.Group().Own.CannotServe);
+        Assert.Equal(2, Files.Length);
     }
 
     [Fact]
