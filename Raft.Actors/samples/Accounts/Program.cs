@@ -71,7 +71,8 @@ var checks = builder.Services.AddHealthChecks().AddRaftServing(Journal).AddRaftL
 if (hasDisk)
     checks.AddRaftServing(lease.Group).AddCheck("akka-cluster", clusterCheck, tags: ["live"]);
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
-builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
+builder.Services.AddAuthorizationBuilder()
+    .AddPolicy("operators", policy => policy.AddAuthenticationSchemes("token").RequireRole("operator"));
 builder.AddTelemetry();
 
 var app = builder.Build();

@@ -2,6 +2,9 @@
 # All writes after the backup are lost. The volume with the backups is kept. Both pods below need the image of the raft
 # command, which hocon/docker/Dockerfile of RaftAkka builds. Build it before you need it, and write its name there.
 #
+# Step 3 deletes the data of every group. If you add one, such as the group keys of PersistKeysToRaft, give each pod
+# below another init container for it, like the last container but with that group and its backup.
+#
 # 1. Choose a backup of each group. The nodes can go on running. For a file from elsewhere, use kubectl cp.
 #      kubectl apply --filename restore.yaml --selector step=verify
 #      kubectl exec accounts-verify --container choose -- ls /backups

@@ -15,7 +15,8 @@ builder.Services.AddSingleton<ICarrier, PrintingCarrier>();
 builder.Services.AddSingleton<StockWatcher>().AddHostedService(all => all.GetRequiredService<StockWatcher>());
 builder.Services.AddHealthChecks().AddRaftLeader(Group);
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
-builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
+builder.Services.AddAuthorizationBuilder()
+    .AddPolicy("operators", policy => policy.AddAuthenticationSchemes("token").RequireRole("operator"));
 builder.AddTelemetry();
 builder.Services.ConfigureHttpJsonOptions(json =>
 {
