@@ -58,7 +58,7 @@ internal sealed class DroppedSenders(INodeState node, Func<TimeSpan> memory)
                 _members.Clear();               // some of them are former members
             _latest = _members[member] = dropped;
         }
-        else if (node.Serving.Has(Hindrances.AwaitsAdding))
+        else if (node.Serving.Has(Hindrances.AwaitsAdding) || node.Ledger.Configuration.Members.IsEmpty)
             _latest = dropped;                  // it does not know the leader that adds it
     }
 

@@ -93,6 +93,20 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
         Assert.Contains("raft bootstrap", health.Description);
     }
 
+    [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    [InlineData("raft.cluster-id = other", "wrong-cluster")]
+    [InlineData("raft.secret.text = abcdefghijklmnopqrstuvwxyzABCDEFGHIJ", "wrong-secret")]
+    public async Task A_newcomer_names_the_setting_that_keeps_it_out(string slip, string code)
+    {
+        Start("n1", _seed, Alone);
+        await Write("n1", "ana");
+
+        Start("n2", settings: slip);
+
+        await Wait.Until(code, () => _groups["n2"].Problems().Any(problem => problem.Code.Name() == code));
+    }
+
     [Fact]
     public async Task Autopilot_runs_immediately_on_a_new_leader()
     {
