@@ -65,11 +65,14 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         return Lead(own, now) with { Lost = Lost(own) };
     }
 
-    /// <summary>The nodes that answer, and vote in another history than this node's.</summary>
-    public IReadOnlyList<NodeId> Strangers(NodeStatus own) => own.Configuration.Members.IsEmpty ? [] :
+    /// <summary>
+    /// The nodes that answer, and vote in another history than this node's. An empty disk has no history, even if it
+    /// has stored the members of its settings.
+    /// </summary>
+    public IReadOnlyList<NodeId> Strangers(NodeStatus own) => own.LastIndex == 0 ? [] :
     [
         .. ClusterMembers.Nodes.Where(n => n.Name is { } name && n.Address != address && n.IsOfOtherHistory(own)
-            && n.Answer!.Configuration.IsVoter(name)).Select(n => n.Name!.Value),
+            && n.Answer!.LastIndex > 0 && n.Answer.Configuration.IsVoter(name)).Select(n => n.Name!.Value),
     ];
 
     private AutopilotDecision Lead(NodeStatus own, TimeSpan now)

@@ -62,6 +62,21 @@ public sealed class AutopilotDecisionSpecs
         Assert.Equal("former:1", RunAutopilotFor(seconds: 10, answering: 3, silentMs: 0).Lost);
     }
 
+    [Theory]
+    [InlineData(5, 5, 1)]
+    [InlineData(5, 0, 0)]
+    [InlineData(0, 5, 0)]
+    public void Only_nodes_with_data_can_be_of_two_histories(long ownEntries, long otherEntries, int strangers)
+    {
+        var own = AutopilotGroup.Leading(_nodes[..3], voters: 3, _ => 0) with { LastIndex = ownEntries };
+        var members = own.Configuration.In(own.Configuration.Epoch + 1);
+        _driver.ClusterMembers.Update(_nodes[1].Address, "", isUp: true);
+        _driver.ClusterMembers.RecordAnswer(
+            _nodes[1].Address, own with { Node = _nodes[1].Name, LastIndex = otherEntries, Configuration = members });
+
+        Assert.Equal(strangers, _driver.Strangers(own).Count);
+    }
+
     [Fact]
     public void The_metrics_show_the_state_and_the_commands_of_autopilot()
     {
