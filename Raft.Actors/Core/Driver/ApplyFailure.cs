@@ -10,7 +10,7 @@ namespace Raft.Actors.Driver;
 internal static class ApplyFailure
 {
     /// <summary>The reason for which the node stops.</summary>
-    public static string Explain(LogEntry entry, Exception broken, Applier applier)
+    public static string Explain(LogEntry entry, Exception broken, Applier applier, bool wasApplied = false)
     {
         var problem = $"the state machine cannot apply entry {entry.Index}: {broken.Message.TrimEnd('.')}";
         return broken switch
@@ -23,6 +23,8 @@ internal static class ApplyFailure
             InvalidDataException when applier.IsRehearsed => problem,
             _ when applier.IsRehearsed =>
                 $"{problem}. The command has succeeded on its leader. {IStateMachine.WhyNotRepeatable}",
+            _ when wasApplied => $"{problem}. This node has applied the entry before, so do not skip it. Roll back, or "
+                + "fix the state machine",
             _ => $"{problem}. Fix the state machine. Only if no node can apply the entry, you can instead stop all "
                 + $"nodes and skip it on each: raft recover --skip {entry.Index}",
         };

@@ -41,7 +41,7 @@ internal sealed class TurnOutput(
                 if (DamagedFileException.In(broken) is { } damage)
                     node.Discard(damage.Message);
                 else
-                    node.Stop(ApplyFailure.Explain(entry, broken, node.Applier), broken);
+                    node.Stop(node.Replay.Explain(entry, broken), broken);
                 return false;
             }
 

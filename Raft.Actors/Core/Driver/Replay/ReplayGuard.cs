@@ -75,6 +75,10 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
             Watch(entry);
     }
 
+    /// <summary>The reason to stop, when the state machine has thrown on an entry.</summary>
+    public string Explain(LogEntry entry, Exception broken) =>
+        ApplyFailure.Explain(entry, broken, Applier, wasApplied: entry.Index <= _check?.Witness.Index);
+
     /// <summary>The witness for the next mark, or null. It is the same object until it has changed.</summary>
     public ReplayWitness? Witness()
     {
@@ -139,7 +143,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
                 thread.DiscardState(damage.Message);
             else if (failure is not null)
                 thread.Stop(
-                    ApplyFailure.Explain(log[Math.Min(Applier.Hashes.Last.Index + 1, log.LastIndex)], failure, Applier)
+                    Explain(log[Math.Min(Applier.Hashes.Last.Index + 1, log.LastIndex)], failure)
                         + (node.Settings.IsDevelopment ? $".{InDevelopment.TrimEnd('.')}" : ""),
                     new ReplayRefusedException(failure));
             else if (found is not null)

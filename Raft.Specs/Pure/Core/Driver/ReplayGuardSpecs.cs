@@ -108,6 +108,24 @@ public sealed class ReplayGuardSpecs
         Assert.Equal(starts, _node.IsUp);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_release_that_throws_on_an_applied_entry_gets_no_advice_to_skip_it(bool stops)
+    {
+        var (action, reasons) = (stops ? ReplayChangeAction.Stop : ReplayChangeAction.Report, new List<string>());
+        _cluster.Adjusts = settings => settings with { OnReplayChange = action };
+        _cluster.OnStop = reason =>
+        {
+            reasons.Add(reason);
+            return true;
+        };
+
+        Restart(price: 0);
+
+        Assert.Contains("applied the entry before, so do not skip it", reasons[0]);
+    }
+
     [Fact]
     public void A_witness_says_nothing_about_a_snapshot_that_a_leader_has_sent_since()
     {
@@ -203,7 +221,7 @@ public sealed class ReplayGuardSpecs
 
         public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
         {
-            StateHash += Price;
+            StateHash += Price > 0 ? Price : throw new InvalidDataException("no price");
             return new[] { Reply };
         }
 
