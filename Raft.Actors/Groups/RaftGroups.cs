@@ -190,7 +190,8 @@ public sealed class RaftGroupsExtension : IExtension
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
         var shards = ShardPlace.All(name, count).ToList();
         shards.ForEach(shard => CheckIsFree(shard.Group));
-        return shards.ConvertAll(shard => Start(new NodeRecipe(shard.Group, settings, machine, Shard: shard)));
+        var barrier = new ReplayBarrier(count, Timing.SystemTime.Of(_system));
+        return shards.ConvertAll(shard => Start(new NodeRecipe(shard.Group, settings, machine, Shard: shard), barrier));
     }
 
     /// <summary>
@@ -241,7 +242,9 @@ public sealed class RaftGroupsExtension : IExtension
         DeleteReplica(group, settings, null, cancel);
 
     /// <summary>Starts a node, as <see cref="Start(string, RaftSettings, Func{IStateMachine})"/> does.</summary>
-    internal RaftGroup Start(NodeRecipe recipe)
+    /// <param name="recipe">The node's recipe.</param>
+    /// <param name="barrier">Only for this start, so that an earlier refusal does not stop a restored shard.</param>
+    internal RaftGroup Start(NodeRecipe recipe, ReplayBarrier? barrier = null)
     {
         var (name, settings) = (recipe.Group, recipe.Settings);
         CheckIsFree(name);
@@ -256,11 +259,13 @@ public sealed class RaftGroupsExtension : IExtension
         var setup = _doubts.AddTo(_launcher.SetupOf(recipe, autopilot));
         if (recipe.Shard is { } shard)
             setup = setup with { Permit = PermitOf(shard, settings) };
+        setup = barrier?.AddTo(setup) ?? setup;
         lock (_starts)
         {
             CheckIsFree(name);
             var group = _launcher.Start(recipe, setup, Latest(name), NeighboursOf(recipe.Shard, settings));
             _groups[name] = group;
+            _ = barrier?.Watch(group);
             if (recipe.Shard is not null)
                 _ = Keeper;                     // from now on it takes the orders of other hosts
             if (autopilot is not null)

@@ -79,11 +79,10 @@ internal sealed class HostedGroup(
     private RaftGroup Start(ActorSystem system)
     {
         var (settings, config) = Shard is null ? Prepare(system) : OfShards.GetValue(options, _ => Prepare(system));
-        var group = RaftGroups.Get(system).Start(new NodeRecipe(
+        var recipe = new NodeRecipe(
             name, settings, () => Create(system), config, Shard, options.TransferTimeout,
-            Adjust: Barrier is null ? null : Barrier.AddTo, Release: () => Replace(null, system), Journal: journal));
-        _ = Barrier?.Watch(group);
-        return group;
+            Release: () => Replace(null, system), Journal: journal);
+        return RaftGroups.Get(system).Start(recipe, Barrier);
     }
 
     /// <summary>Reads and checks the settings.</summary>

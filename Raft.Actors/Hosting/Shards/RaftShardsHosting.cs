@@ -38,7 +38,7 @@ public static class RaftShardsHosting
         var options = new RaftGroupOptions();
         SettingsSection.Read(settings, options);
         configure?.Invoke(options);
-        var barrier = new ReplayBarrier(count);
+        var barrier = new ReplayBarrier(count, TimeProvider.System);
         var nodes = ShardPlace.All(name, count).Select(
             shard => new HostedGroup(shard.Group, options, RaftAkkaHosting.ServicesOf, MachineServices.Create<TMachine>)
             {

@@ -1,16 +1,18 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
+using Raft.Actors.Timing;
 
-namespace Raft.Actors.Hosting;
+namespace Raft.Actors;
 
 /// <summary>
 /// Keeps the shards of a host from taking a role until each has checked its replay. Otherwise a release that one shard
 /// refuses would apply new commands in the others, and these could then refuse the rollback. It is thread-safe.
 /// </summary>
 /// <param name="count">The number of shards.</param>
-internal sealed class ReplayBarrier(int count)
+/// <param name="time">The time of their actor system.</param>
+internal sealed class ReplayBarrier(int count, TimeProvider time)
 {
-    private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<bool> _open = time.NewSource<bool>();
     private readonly HashSet<string> _arrived = [];
 
     /// <summary>Makes a shard wait for the others, if a changed past would stop them.</summary>
@@ -28,12 +30,12 @@ internal sealed class ReplayBarrier(int count)
             _ = Arrive(shard.Name);
     }
 
-    private Task Arrive(string shard)
+    private Task<bool> Arrive(string shard)
     {
         lock (_arrived)
         {
             if (_arrived.Add(shard) && _arrived.Count == count)
-                _open.TrySetResult();
+                _open.TrySetResult(true);
         }
 
         return _open.Task;
