@@ -4,7 +4,6 @@ using Raft.Actors.Configuration;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
 using Raft.Host.Output;
-using Raft.Host.Security;
 using Spectre.Console;
 
 namespace Raft.Host.Cli;
