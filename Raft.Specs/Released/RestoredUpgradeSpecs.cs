@@ -4,7 +4,7 @@ using Raft.Specs.Processes;
 namespace Raft.Specs.Released;
 
 /// <summary>A store that the last release has restored goes through an upgrade and another restore.</summary>
-[Trait(SpecRun.Trait, SpecRun.All)]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class RestoredUpgradeSpecs : IAsyncLifetime
 {
     private MixedCluster _cluster = null!;
