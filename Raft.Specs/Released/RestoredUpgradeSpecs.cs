@@ -3,7 +3,7 @@ using Raft.Specs.Processes;
 
 namespace Raft.Specs.Released;
 
-/// <summary>A store that the last release has restored goes through an upgrade and another restore.</summary>
+/// <summary>A store that version 0.4.0 has restored goes through an upgrade and another restore.</summary>
 [Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class RestoredUpgradeSpecs : IAsyncLifetime
 {
