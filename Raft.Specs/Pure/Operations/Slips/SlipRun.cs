@@ -121,8 +121,12 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
             return (SlipOutcome.Noticed, problem);
         if (running.Find(node => IsReady(node) && !HasWrites(node)) is { } lacking)
             return (silent, $"{lacking.Id} is ready, and lacks the acknowledged {shell.Promised}");
-        return running.Count < shell.Members.Count
-            ? (SlipOutcome.Noticed, "a node does not run")
+        if (running.Count < shell.Members.Count)
+            return (SlipOutcome.Noticed, "a node does not run");
+        // A node cannot know that it has missed its removal. raft status sees it, because it asks all nodes.
+        var problems = new GroupProblems(null).Of([.. running.Select(node => node.Status)]);
+        return problems.FirstOrDefault(one => one.Code == ProblemCode.MemberRemoved) is { } removed
+            ? (SlipOutcome.Noticed, removed.Symptom.Sentence)
             : (SlipOutcome.Failed,
                 $"no node names the cause: {string.Join(" ", running.Select(node => node.Status.Problem()))}");
 
