@@ -259,7 +259,7 @@ internal sealed class InvariantChecker(SimulatedCluster cluster, Agreement agree
     {
         if (node.Disks > 1 || node.Disk.HasLostEvents)
             return true;                        // the entry may have been on the disk that was lost
-        if (node.Disk.LastIndex < entry.Index || !node.IsUp)
+        if (node.Disk.LastIndex < entry.Index || node.Role is null)
             return node.Disk.LastIndex >= entry.Index;
         var log = node.Replica.Ledger.Log;
         return entry.Index <= log.BaseIndex || log.TermAt(entry.Index) == entry.Term;
