@@ -17,6 +17,7 @@ public sealed class ForeignResponseSpecs : HttpFixture
     private static readonly string[] Reads =
     [
         "get a", "show", "watch", "members", "log", "promote node-1", "backup FILE", "user list", "quota list",
+        "bootstrap",                            // it begins with a dry run
     ];
 
     private static readonly string[] Writes =
