@@ -33,12 +33,17 @@ internal static class PureSpecs
         ? spec.GetCustomAttributes<DataAttribute>().SelectMany(rows => rows.GetData(spec)).Select(row => row ?? [null])
         : [[]];
 
+    // As xunit does, for example from the int of a literal to a byte.
+    private static object? Converted(object? argument, ParameterInfo to) => to.ParameterType.IsPrimitive
+        ? Convert.ChangeType(argument, to.ParameterType, System.Globalization.CultureInfo.InvariantCulture)
+        : argument;
+
     private static string? Failure(MethodInfo spec, object?[] arguments)
     {
         try
         {
             using var owned = Activator.CreateInstance(spec.DeclaringType!) is var specs ? specs as IDisposable : null;
-            (spec.Invoke(specs, arguments) as Task)?.GetAwaiter().GetResult();
+            (spec.Invoke(specs, [.. arguments.Zip(spec.GetParameters(), Converted)]) as Task)?.GetAwaiter().GetResult();
             return null;
         }
         catch (Exception failed) when (failed is not OutOfMemoryException)

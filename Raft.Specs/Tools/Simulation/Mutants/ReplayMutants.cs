@@ -6,7 +6,8 @@ namespace Raft.Specs.Simulation.Mutants;
 /// <summary>Bugs that let a release change the past in silence, or that raise a false alarm.</summary>
 internal static class ReplayMutants
 {
-    public static IEnumerable<Mutant> All => Bugs.Select(bug => bug with { Spec = nameof(ReplayGuardSpecs) });
+    public static IEnumerable<Mutant> All =>
+        Bugs.Select(bug => bug with { IsForSpecs = true, Spec = nameof(ReplayGuardSpecs) });
 
     private static Mutant[] Bugs =>
     [
