@@ -38,8 +38,9 @@ public sealed class GroupCommandSpecs
 
         var status = await Wait.For(
             "the leader misses n2", () => Run(shop, "status"), result => result.Error.Contains("[member-silent] n2"));
-        var command = status.Error.Split('\n').Single(line => line.Contains(" remove n2 ")).Split(' ');
-        var removed = await Cli.Run([.. command.SkipWhile(word => word != "remove"), "--token", "admin"]);
+        var command = status.Error.Split('\n').Single(line => line.Contains(" remove n2 "))
+            .Replace("--token TOKEN", "--token admin", StringComparison.Ordinal).Split(' ');
+        var removed = await Cli.Run([.. command.SkipWhile(word => word != "remove")]);
 
         Assert.Equal(0, status.Code);
         Assert.Contains("critical [no-spare-voter]", status.Error, StringComparison.Ordinal);
