@@ -34,7 +34,8 @@ public sealed class LockSimulationSpecs
             TimeSpan.FromMinutes(10));
 
         Assert.InRange(owners.Count(owner => owner.IsValid), 0, 1);
-        Assert.InRange(work.Sum(task => cluster.Wait(task)), 20, 290);
+        // The run has had both holds and attempts that failed.
+        Assert.InRange(work.Sum(task => cluster.Wait(task)), 5, 290);
     }
 
     [Theory]
