@@ -53,8 +53,11 @@ public sealed class ShardCountSpecs
         var odd = cluster.Nodes[2];
         cluster.Wait(cluster.Start(() => Write(cluster.Nodes[0].Group("p-1").Client, 7)));
 
-        Assert.IsType<CommandAnswer.NotCommitted>(
+        // Its replica stays empty, so it passes the request on to a member.
+        var refused = Assert.IsType<CommandAnswer.Refused>(
             cluster.Wait(odd.Group("p-1").Client.Execute(new byte[4], TimeSpan.FromSeconds(5))));
+        Assert.Contains("2 shards", refused.Reason);
+        cluster.Advance(TimeSpan.FromSeconds(5));
         Assert.Contains(cluster.Log, line => line.Contains($"ignores node-3, which has {wrong} shards of p"));
 
         cluster.Restart(odd, node => Start(node, 2));
