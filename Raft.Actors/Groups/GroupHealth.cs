@@ -30,8 +30,11 @@ internal static class GroupHealth
     public static void Export(RaftGroupsExtension groups, ActorSystem system) =>
         Systems.AddOrUpdate(groups, system);
 
-    /// <summary>The problems, the most severe first.</summary>
-    public static IReadOnlyList<GroupProblem> Problems(this RaftGroup group) => group.Judge.Of(group.KnownStatus());
+    /// <summary>The problems, the most severe first. A placed shard on other hosts has those that they report.</summary>
+    public static IReadOnlyList<GroupProblem> Problems(this RaftGroup group) =>
+        group.Own.Sight is { IsElsewhere: true } sight
+            ? group.Judge.Of(group.Link.Health.Placement, sight.Entry?.Members ?? ClusterConfiguration.Empty)
+            : group.Judge.Of(group.KnownStatus());
 
     /// <summary>The last status that the node has shown, with what has happened since.</summary>
     public static NodeStatus KnownStatus(this RaftGroup group)
@@ -68,7 +71,7 @@ internal static class GroupHealth
 
     private static IEnumerable<Measurement<long>> Measure() =>
         from one in Groups
-        where !(one.Link.Shard is not null && one.Own.IsElsewhere) && !one.Link.IsDeleted
+        where one.Own.Sight is not null || (!(one.Link.Shard is not null && one.Own.IsElsewhere) && !one.Link.IsDeleted)
         from problem in one.Problems()
         select new Measurement<long>(
             1, new("group", one.Name), new("node", one.Settings.Node.Value), new("code", problem.Code.Name()),

@@ -99,6 +99,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Factory = FactoryOf(setup.Group, settings, setup.Machine),
             Work = last?.Link.Work ?? new(),
             Shard = setup.Settings.Shard,
+            Sight = setup.Settings.Sight,
             Release = recipe.Release,
             Health = new(time) { Certificates = recipe.Certificates ?? certificates },
             ListData = ListData,

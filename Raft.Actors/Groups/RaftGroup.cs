@@ -31,7 +31,10 @@ public sealed class RaftGroup : IClientSource
         Journal = recipe.Journal?.Invoke(this);
         ShutdownTransferLimit = recipe.TransferLimit ?? TimeSpan.Zero;
         Recipe = recipe.Shard is null ? null : recipe;
-        _leadership = new Lazy<Leadership>(() => new Leadership(system, Name, Settings.Node, Node, Link.Role));
+        _leadership = new Lazy<Leadership>(() => new Leadership(system, Name, Settings.Node, Node, Link.Role)
+        {
+            Next = Link.Sight is null ? null : NextLeadership,
+        });
         Nodes.Add(Node, this);
     }
 
@@ -94,6 +97,9 @@ public sealed class RaftGroup : IClientSource
 
     /// <summary>The settings of autopilot; null if it is off.</summary>
     internal Actors.Autopilot.AutopilotSettings? AutopilotSettings { get; set; }
+
+    /// <summary>The placement of its set, or null.</summary>
+    internal Placement.PlacedSet? Placed => RaftGroups.Get(System).PlacementOf(Link.Shard?.Name);
 
     /// <summary>What the node shows to this process.</summary>
     internal Actors.Node.NodeLink Link => Own.Link;
@@ -194,6 +200,14 @@ public sealed class RaftGroup : IClientSource
         if (_handOver is { } earlier)
             await earlier.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await HandOver(timeout, cancel).ConfigureAwait(false);
+    }
+
+    private async Task<Leadership?> NextLeadership(CancellationToken cancel)
+    {
+        await Link.Stopped.WaitAsync(cancel).ConfigureAwait(false);
+        return Link.IsReleased
+            ? (await RaftGroups.Get(System).WhenStarted(Name, cancel).ConfigureAwait(false)).Leadership
+            : null;
     }
 
     private async Task<TransferResult?> HandOver(TimeSpan timeout, CancellationToken cancel)

@@ -8,6 +8,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
+using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
@@ -48,6 +49,7 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PlacedSet> _placed = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TaskCompletionSource<RaftGroup>> _starts = new(StringComparer.Ordinal);
 
     internal RaftGroupsExtension(ExtendedActorSystem system)
@@ -98,6 +100,9 @@ public sealed class RaftGroupsExtension : IExtension
     /// <summary>The last node of each shard with a common name, in their order.</summary>
     internal List<RaftGroup> ShardsOf(string name) =>
         [.. All.Where(group => group.Link.Shard?.Name == name).OrderBy(group => group.Link.Shard!.Index)];
+
+    /// <summary>The placement of a set; null if it has none, or has not started.</summary>
+    internal PlacedSet? PlacementOf(string? set) => set is null ? null : _placed.GetValueOrDefault(set);
 
     /// <summary>The way of a typed client to a group that has been started.</summary>
     internal ClientRoute RouteTo(string group)
@@ -256,19 +261,25 @@ public sealed class RaftGroupsExtension : IExtension
             Shard = recipe.Shard ?? Latest(name)?.Link.Shard,
             TransferLimit = recipe.TransferLimit ?? (autopilot is null ? TimeSpan.Zero : StopLimit),
         };
-        var setup = _doubts.AddTo(_launcher.SetupOf(recipe, autopilot));
+        var setup = _launcher.SetupOf(recipe, autopilot);
         if (recipe.Shard is { } shard)
             setup = setup with { Permit = PermitOf(shard, settings) };
         setup = barrier?.AddTo(setup) ?? setup;
         lock (_starts)
         {
             CheckIsFree(name);
+            var placed = recipe.Shard is { } any && settings.Replicas > 0
+                ? _placed.GetOrAdd(any.Name, _ => new(_system, any, settings, autopilot))
+                : null;
+            setup = _doubts.AddTo(placed?.AddTo(setup) ?? setup);
             var group = _launcher.Start(recipe, setup, Latest(name), NeighboursOf(recipe.Shard, settings));
             _groups[name] = group;
             _ = barrier?.Watch(group);
             if (recipe.Shard is not null)
                 _ = Keeper;                     // from now on it takes the orders of other hosts
-            if (autopilot is not null)
+            if (placed is not null)
+                group.AutopilotSettings = placed.Autopilot;
+            else if (autopilot is not null)
                 _launcher.StartAutopilot(group, autopilot);
             Backups.BackupActor.StartFor(group);
             if (_starts.Remove(name, out var awaited))
@@ -299,7 +310,7 @@ public sealed class RaftGroupsExtension : IExtension
             throw new InvalidOperationException($"the replica of the group {group} is being deleted");
     }
 
-    private Task PermitOf(ShardPlace shard, NodeSettings settings) =>
+    private Task PermitOf(ShardPlace shard, RaftSettings settings) =>
         _groups.Values.Where(group => !group.Stopped.IsCompleted).Select(group => group.Link.Shard)
             .FirstOrDefault(other => other?.Name == shard.Name && other.Differs(shard.Count)) is { } running
             ? throw ShardCounts.Refusal(shard, running.Count)

@@ -29,6 +29,9 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>The schedule for backups.</summary>
     internal BackupSettings Backups { get; init; }
 
+    /// <summary>The number of hosts that hold each shard of a set, or 0 without placement.</summary>
+    internal int Replicas { get; init; }
+
     /// <summary>Whether the node leaves all effects pending while it leads.</summary>
     internal bool HoldsEffects { get; init; }
 
@@ -62,6 +65,10 @@ public sealed record RaftSettings : NodeSettings
                 "node", $"it is not one of raft.members, which are {string.Join(", ", members.Select(m => m.Node))}");
         var listed = members.Count == 0 ? ClusterConfiguration.Empty : ClusterConfiguration.Of(members);
         var joins = members.Count == 0 || read.Switch("join");
+        var replicas = read.Count("autopilot.replicas", 0, 9);
+        if (replicas > 0 && replicas % 2 == 0)
+            throw read.Bad(
+                "autopilot.replicas", "it must be odd: an even number tolerates no more failures than one replica less");
         return new RaftSettings
         {
             Node = node,
@@ -69,6 +76,7 @@ public sealed record RaftSettings : NodeSettings
             InitialConfiguration = joins ? ClusterConfiguration.Empty : listed,
             MembersToJoin = joins ? listed : ClusterConfiguration.Empty,
             HasAutopilot = read.Switch("autopilot.enabled"),
+            Replicas = replicas,
             IgnoresOtherData = read.Switch("ignore-other-data"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),

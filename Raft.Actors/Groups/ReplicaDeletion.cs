@@ -50,6 +50,20 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         return tombstone;
     }
 
+    /// <summary>
+    /// Asks a group whether it has removed a stopped replica. Returns the reason to keep that or null, and the members
+    /// if a majority has answered.
+    /// </summary>
+    public static async Task<(string? Objection, ClusterConfiguration? Members)> Ask(
+        RaftClient client, RemovalProof proof, TimeSpan timeout, CancellationToken cancel)
+    {
+        var read = await client.Barrier(timeout, cancel).ConfigureAwait(false);
+        if (read is not ReadAnswer.Value confirmed)
+            return ($"no majority has confirmed its removal: {read}", null);
+        var status = await client.Submit(RemoteNodes.AnyStatus, timeout, cancel).ConfigureAwait(false);
+        return (proof.Objection(confirmed.AppliedIndex, status), status.Configuration);
+    }
+
     /// <summary>Waits until the stopped node writes no more files.</summary>
     public async Task AwaitEnd(BackgroundWork? work, CancellationToken cancel)
     {
@@ -93,14 +107,11 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         var client = through ?? own!;
         if (client.Group != group)
             throw Refusal($"the client belongs to the group {client.Group}");
-        var read = await client.Barrier(timeout, cancel).ConfigureAwait(false);
-        if (read is not ReadAnswer.Value confirmed)
-            throw Refusal($"no majority has confirmed its removal: {read}. Pass a client of the present members");
-        var status = await client.Submit(RemoteNodes.AnyStatus, timeout, cancel).ConfigureAwait(false);
         var proof = new RemovalProof(settings.Node, HistoryIdentity.TextOf(_ledger), _ledger.DataEpoch);
-        if (proof.Objection(confirmed.AppliedIndex, status) is { } objection)
-            throw Refusal(objection);
-        return status.Configuration;
+        var (objection, members) = await Ask(client, proof, timeout, cancel).ConfigureAwait(false);
+        return objection is null
+            ? members!
+            : throw Refusal(members is null ? $"{objection}. Pass a client of the present members" : objection);
     }
 
     private RaftClient ConnectToMembers()

@@ -109,6 +109,7 @@ public sealed class Ledger
             case VoteCast cast: Apply(cast); break;
             case EntriesAppended appended: Apply(appended); break;
             case NodeBootstrapped bootstrap: Apply(bootstrap); break;
+            case ReplicaPlaced: Bootstrap = Bootstrap! with { IsPlaced = true }; break;
             case RecoveryForced forced: Move(forced.Configuration); break;
             case EntrySkipped skipped: Log.Skip(skipped.Index); break;
             case LedgerSnapshot snapshot: Apply(snapshot); break;

@@ -72,7 +72,11 @@ internal sealed partial class NodeDriver
     }
 
     private NodeBootstrapped NewDisk(long incarnation) =>
-        new(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration) { StartIndex = 0 };
+        new(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration)
+        {
+            StartIndex = 0,
+            IsPlaced = Settings.Sight is not null,
+        };
 
     /// <summary>Continues the start, when the snapshot is restored.</summary>
     private void Continue(StartingPoint start)
@@ -99,6 +103,8 @@ internal sealed partial class NodeDriver
             return;
         if (_start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)
             Write(lost);
+        else if (Settings.Sight is not null && !Ledger.Bootstrap!.IsPlaced && _start.Lost is null && !_repair.IsPending)
+            Write([new ReplicaPlaced()]);
         else
             BeforeFirstRole(BecomeFollower);
     }
@@ -130,6 +136,7 @@ internal sealed partial class NodeDriver
         replica.Founding.HostDoubt = _hostDoubt;
         replica.Founding.Doubt = _doubt;
         replica.Founding.HasAutopilot = Settings.HasAutopilot;
+        replica.Founding.Sight = replica.Levels.Sight = Settings.Sight;
         _scrubber.Rest();
         Role = new Follower(replica, now);
         _output.UpdateMembers();

@@ -33,6 +33,9 @@ public record NodeSettings
     /// <summary>The group's place if it is a shard, or null.</summary>
     internal ShardPlace? Shard { get; init; }
 
+    /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
+    internal Func<ShardSight>? Sight { get; init; }
+
     /// <summary>The feature level of the library. The simulation lowers it for a node of an earlier version.</summary>
     internal int LibraryLevel { get; init; } = FeatureLevel.KnownLibrary;
 

@@ -116,6 +116,9 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>The scheduled backups as the node's process knows them, or null if it has no schedule.</summary>
     internal BackupReport? Backups { get; init; }
 
+    /// <summary>From a host of a placed set that does not serve this shard: the members that do, or null.</summary>
+    internal ClusterConfiguration? Referral { get; init; }
+
     /// <summary>The node's own address in its settings, or null if they have none.</summary>
     internal string? ListedAddress { get; init; }
 

@@ -28,6 +28,12 @@ public sealed record NodeBootstrapped(
     /// After a restore: the <see cref="PositionBase.Jump"/>, where version 0.4.0 writes and expects it; otherwise 0.
     /// </summary>
     internal long FirstPosition { get; init; }
+
+    /// <summary>
+    /// Whether the node belongs to a placed set. Earlier versions cannot read such a record. They would take the empty
+    /// node of a shard that runs on other hosts for a new shard.
+    /// </summary>
+    internal bool IsPlaced { get; init; }
 }
 
 /// <summary>The node's term has increased. The node has not voted in the new term yet.</summary>

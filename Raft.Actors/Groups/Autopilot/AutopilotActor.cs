@@ -112,11 +112,10 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
         if (member.Status != MemberStatus.Removed)
         {
             _members[place] = member;
-            var zone = member.Roles.Order(StringComparer.Ordinal)
-                .FirstOrDefault(role => role.StartsWith(_settings.ZonePrefix, StringComparison.Ordinal));
+            var zone = _settings.ZoneAmong(member.Roles);
             // WeaklyUp: some member of the cluster is unreachable, so new members do not become Up. The group does not
             // wait for this.
-            _driver.ClusterMembers.Update(place, zone ?? "", member.Status is MemberStatus.Up or MemberStatus.WeaklyUp);
+            _driver.ClusterMembers.Update(place, zone, member.Status is MemberStatus.Up or MemberStatus.WeaklyUp);
         }
         else if (_members.TryGetValue(place, out var latest) && latest.Equals(member))
         {
@@ -159,7 +158,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
             _node.Tell(new GroupSeen(_driver.SeesGroup));
         var decision = _driver.Decide(status, Now);
         _report(decision.Reason);
-        _metrics.Show(decision);
+        _metrics.Show(decision.State);
         if (decision.Lost is { } lost)
             Down(_members[lost]);
         if (decision.State == AutopilotState.NeedsOperator && !_needsOperator)

@@ -28,7 +28,7 @@ internal sealed class AutopilotMetrics
         Living[this] = true;
     }
 
-    public void Show(AutopilotDecision decision) => _state = decision.State;
+    public void Show(AutopilotState state) => _state = state;
 
     public void Ordered(AutopilotAction action) => Orders.Add(1, [.. _tags, new("action", action.ToString())]);
 

@@ -58,6 +58,10 @@ internal sealed record AutopilotSettings
     /// <summary>The interval at which autopilot checks the members.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The zone of a member of Akka.Cluster with these roles, or an empty text.</summary>
+    public string ZoneAmong(IEnumerable<string> roles) => roles.Order(StringComparer.Ordinal)
+        .FirstOrDefault(role => role.StartsWith(ZonePrefix, StringComparison.Ordinal)) ?? "";
+
     /// <summary>
     /// Reads <c>raft.autopilot</c> from the configuration of an actor system. Returns null if it is off.
     /// </summary>

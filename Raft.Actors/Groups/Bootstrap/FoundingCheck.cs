@@ -101,7 +101,13 @@ internal sealed class FoundingCheck(
 
     private string? WhyNotNew(KnownGroup group) => HolderOf(group) is { } holder
         ? $"The group {group.Name} is not new: {holder} has data of it. If it does not serve, raft status says why."
-        : group.Obstacle ?? group.Nodes.Select(node => WhyNotEmpty(group, node)).OfType<string>().FirstOrDefault();
+        : group.Obstacle ?? WhyNamed(group)
+            ?? group.Nodes.Select(node => WhyNotEmpty(group, node)).OfType<string>().FirstOrDefault();
+
+    private string? WhyNamed(KnownGroup group) => group.HasExisted && !only.Contains(group.Name)
+        ? $"The shard {group.Name} has had data, which no host has now. Restore it. Only to give that data up, and "
+            + $"begin empty: {OrderForSome}{group.Name}"
+        : null;
 
     private string? WhyNotEmpty(KnownGroup group, KnownNode node) => statuses.GetValueOrDefault(node) switch
     {

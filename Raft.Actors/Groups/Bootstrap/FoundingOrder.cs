@@ -86,6 +86,11 @@ internal sealed class FoundingOrder(IReadOnlyList<KnownGroup> groups, IReadOnlyC
             yield return round;
             var statuses = round.AnswersOf<NodeStatus>();
             var unfinished = nodes.FindAll(node => WhyNotDone(statuses.GetValueOrDefault(node)) is not null);
+            // Most nodes of a placed shard stay empty. Those never vote, so its leader alone can tell.
+            var done = nodes.Except(unfinished).Where(node => statuses[node].Role == NodeRole.Leader)
+                .Select(node => node.Group).Intersect(chosen.Where(group => group.IsPlaced).Select(group => group.Name))
+                .ToHashSet();
+            unfinished.RemoveAll(node => done.Contains(node.Group));
             // A silent node is the likely reason why the others wait.
             if (unfinished.MinBy(statuses.ContainsKey) is { } first)
                 Awaited = (first, WhyNotDone(statuses.GetValueOrDefault(first))!);

@@ -1,3 +1,4 @@
+using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors;
@@ -12,8 +13,27 @@ internal sealed record KnownGroup(string Name, string? Set, string ClusterId, IR
     /// <summary>The members that each empty disk must have stored. Under autopilot there are none.</summary>
     public ClusterConfiguration Listed { get; init; } = ClusterConfiguration.Empty;
 
+    /// <summary>Whether it is a shard of a placed set, so that only some of the nodes become members.</summary>
+    public bool IsPlaced { get; init; }
+
+    /// <summary>Whether the hosts remember a history of it, even if none has its data.</summary>
+    public bool HasExisted { get; init; }
+
     /// <summary>Why this process cannot found it now and what to do, as sentences; or null.</summary>
     public string? Obstacle { get; init; }
+
+    /// <summary>A placed shard. Any host may have it, also one that Akka.Cluster has removed or does not know.</summary>
+    public static KnownGroup Of(SetView set, ShardView shard)
+    {
+        var name = set.NameOf(shard);
+        var nodes = set.Hosts.Where(host => host.IsLive).Select(host => new KnownNode(name, host.Node, host.Entry.Address));
+        return new(name, set.Settings.Set, set.Settings.ClusterId, [.. nodes])
+        {
+            IsPlaced = true,
+            HasExisted = shard.Entry is not null,
+            Obstacle = HistoryRules.WhyNotNew(set, shard) is { } why ? $"The shard {name} may not be new: {why}." : null,
+        };
+    }
 }
 
 /// <summary>A node of a <see cref="KnownGroup"/>.</summary>

@@ -12,8 +12,10 @@ internal static class LocalGroups
     public static KnownGroup Describe(RaftGroup group)
     {
         var known = new KnownGroup(group.Name, group.Link.Shard?.Name, group.Settings.ClusterId, []);
-        if (group.Own.EndedBecause is { } ended)
+        if (group.Own.EndedBecause is { } ended && !group.Link.IsReleased)
             return known with { Obstacle = $"The group {group.Name} does not run here, because {ended.TrimEnd('.')}." };
+        if (group.Placed is { } placed)
+            return WithPlacedHosts(known, group, placed);
         if (HasHistory(group) && group.Link.Members is { } members && members.IsMember(group.Settings.Node))
             return known with { Nodes = KnownNode.AllOf(group.Name, members) };
         if (group.AutopilotSettings is { } autopilot)
@@ -72,6 +74,14 @@ internal static class LocalGroups
             AutopilotActor.PlaceOf(member.Address))).Distinct().ToList();
         var joined = members.Select(member => AutopilotActor.PlaceOf(member.Address)).ToHashSet();
         return known with { Nodes = nodes, Obstacle = WhoIsMissing(autopilot, joined, nodes) };
+    }
+
+    private static KnownGroup WithPlacedHosts(KnownGroup known, RaftGroup group, Placement.PlacedSet placed)
+    {
+        if (placed.Latest?.View is not { } set)
+            return known with { Obstacle = $"This host is still starting {group.Name}. Try again." };
+        var shard = KnownGroup.Of(set, set.Shards[group.Link.Shard!.Index]);
+        return shard with { Obstacle = shard.Obstacle ?? WithClusterMembers(known, group, placed.Autopilot).Obstacle };
     }
 
     private static string? WhoIsMissing(AutopilotSettings autopilot, HashSet<string> joined, List<KnownNode> nodes)

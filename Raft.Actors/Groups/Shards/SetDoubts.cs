@@ -38,7 +38,8 @@ internal sealed class SetDoubts(ActorSystem system, Func<string, bool> isStarted
             _ => new SetFolder(system, shard, settings));
         return setup with
         {
-            SetDoubt = () => set.RestoreDoubt.Value,
+            // A placed host has only some shards, and its record says which ones are missing.
+            SetDoubt = () => settings.Sight is null ? set.RestoreDoubt.Value : null,
             HostDoubt = () => HostDoubtOf(shard.Name, set),
             WasAdded = set.MarkJoined,
         };

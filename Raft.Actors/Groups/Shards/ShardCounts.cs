@@ -10,7 +10,7 @@ namespace Raft.Actors;
 
 /// <summary>
 /// Checks a disk once for all shards of a set. It stores their number before the first of them writes anything, and
-/// refuses another number.
+/// refuses another number, and a placed folder without placement.
 /// </summary>
 internal sealed class ShardCounts(ActorSystem system)
 {
@@ -25,7 +25,7 @@ internal sealed class ShardCounts(ActorSystem system)
     /// virtual time.
     /// </summary>
     /// <exception cref="RaftConfigException">The disk has another number.</exception>
-    public Task Permit(ShardPlace shard, NodeSettings settings)
+    public Task Permit(ShardPlace shard, RaftSettings settings)
     {
         var key = (settings.JournalPluginId, RaftNode.NameOnDisk(shard.Name, settings.Node));
         Task check;
@@ -41,10 +41,12 @@ internal sealed class ShardCounts(ActorSystem system)
         return check.Exception?.InnerException is RaftConfigException refused ? throw refused : check;
     }
 
-    private async Task Check(ShardPlace shard, NodeSettings settings)
+    private async Task Check(ShardPlace shard, RaftSettings settings)
     {
         StoredNodes.Of(system.Settings.Config, settings)
             ?.RequireJournal(RaftNode.NameOnDisk(shard.Group, settings.Node));
+        if (settings.Replicas == 0)
+            await new Placement.StoredPlacement(system, settings, shard.Name).RequireUnplaced().ConfigureAwait(false);
         var number = new StoredShardCount(system, settings, shard.Name);
         var stored = await number.Read().ConfigureAwait(false);
         if (stored == shard.Count)

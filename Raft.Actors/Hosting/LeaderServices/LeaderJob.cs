@@ -18,7 +18,7 @@ internal sealed class LeaderJob(RaftGroup group, string name, Func<RaftLeaderCon
     private int _pauseSeconds;
 
     /// <summary>Ends when the token is cancelled or the node stops, and the last run has ended.</summary>
-    public Task Run(CancellationToken stop) => group.Leadership.RunWhileLeader(Lead, stop);
+    public Task Run(CancellationToken stop) => group.Leadership.RunOnThisNode(Lead, stop);
 
     private async Task Lead(CancellationToken lost)
     {

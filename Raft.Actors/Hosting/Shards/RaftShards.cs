@@ -25,7 +25,8 @@ public sealed class RaftShards
 
     /// <summary>
     /// Passes each command and query to the shard of its key, and each subscription to all nodes of this process.
-    /// A request that is open when this process's node stops can fail. Later ones go to other members.
+    /// A placed set refuses subscriptions. A request that is open when this process's node stops can fail. Later ones
+    /// go to other members.
     /// </summary>
     public IActorRef Router { get; }
 

@@ -103,7 +103,11 @@ public static class RaftShardsHosting
         var refused = starts.Find(
             start => start.Exception?.InnerException is { InnerException: Driver.ReplayRefusedException });
         if (refused is not null)
+        {
+            await (nodes[0].Group!.Placed?.TellRefusal() ?? Task.CompletedTask).ConfigureAwait(false);
             await refused.ConfigureAwait(false);
+        }
+
         if (nodes.TrueForAll(node => node.Group!.Stopped.IsCompleted))
             await all.ConfigureAwait(false);
     }

@@ -17,6 +17,10 @@ internal sealed class ShardRouter(RaftShards shards) : UntypedActor
         switch (message)
         {
             case Status: Unhandled(message); break;     // two actors must not send failures to and fro
+            case SubscribeToChanges or SubscribeToLeadership when shards.Groups[0].Placed is not null:
+                Refuse(new InvalidOperationException(
+                    $"a subscription would cover only the shards on this host. {Leadership.FollowTheLeader}"));
+                break;
             case SubscribeToChanges or SubscribeToLeadership or UnsubscribeFromGroup: Broadcast(message); break;
             default: Route(message, TypedRequests.ContentOf(message)); break;
         }

@@ -31,8 +31,16 @@ internal static class ShardsHealth
 
     private static async Task<HealthCheckResult> Ready(RaftGroup shard) =>
         !shard.Own.IsElsewhere ? NodeChecks.Ready(shard)
+        : shard.Own.Sight is { } placed && (placed.IsServed || placed.Entry is not null || shard.Problems().Count > 0)
+            ? OfOtherHosts(shard, placed.IsServed)
         : await ServingHealth.ReachesMajority(shard).ConfigureAwait(false) ? HealthCheckResult.Healthy()
         : HealthCheckResult.Unhealthy("this host is no member, and reaches none that has a leader");
+
+    /// <summary>The health of a placed shard, from the reports of its hosts. This sends no message.</summary>
+    private static HealthCheckResult OfOtherHosts(RaftGroup shard, bool isServed) =>
+        shard.Problems() is [var worst, ..]
+            ? new(isServed ? HealthStatus.Degraded : HealthStatus.Unhealthy, worst.Text(withDetail: true))
+            : isServed ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy("no host reports a leader");
 
     /// <summary>Whether a starting host waits for a node that has never been ready.</summary>
     /// <param name="serving">What keeps the node from serving.</param>

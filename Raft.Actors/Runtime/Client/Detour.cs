@@ -77,6 +77,9 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
     {
         var before = (Member, IsUnproven);
         ReadHistory();
+        // A replica that has moved away would keep the requests until it notices that it has no leader.
+        if (Chosen is not null && Own!.Sight?.Entry is { Members: var placed } && !placed.IsMember(Chosen.Node))
+            (Chosen, _askAt) = (null, TimeSpan.MinValue);
         if (!GoesAround)
             (Chosen, _heard) = (null, null);
         else if (asks && now >= _askAt && (IsUnproven || Own!.HasOthers))
@@ -96,7 +99,8 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
             && name == MemberSearch<NodeId>.HistoryOf(status))
             _search.Expect(name);
         var (before, isChosen) = (Chosen, Member == status.Node);
-        var fitness = _search.Judge(status, status.Node, [.. status.Configuration.Members.Keys], Own!.IsGuest);
+        var follows = Own!.IsGuest && Own.Sight?.Entry is null;
+        var fitness = _search.Judge(status, status.Node, [.. status.Configuration.Members.Keys], follows);
         if (fitness != Fitness.Foreign)
             _peers.UpdateMembers(status.Configuration);
         if (!IsUnproven && !Own.IsOut && IsNoFaster(status))
@@ -136,7 +140,9 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         if ((Own is null ? "this process has no node of the group" : Own.EndedBecause) is { } reason)
             return Requests.Refusal(call, mayLeave ? $"no other member serves, and {reason}" : reason);
         if (IsUnproven && call.Request is ClientCommand or OpenSession)
-            return Requests.Refusal(call, "this node has started again, and has not joined its group yet");
+            return Requests.Refusal(call, Own!.Sight is { IsElsewhere: true }
+                ? "the shard is on other hosts, and none of them serves now"
+                : "this node has started again, and has not joined its group yet");
         Own!.Actor.Tell(call, gateway);
         return null;
     }
@@ -157,13 +163,23 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
 
     private void ReadHistory()
     {
-        if (Own?.Link.History is not { Epoch: { } epoch } known || ReferenceEquals(known, _seen))
-            return;
-        var name = HistoryIdentity.NameOf(known.Id, epoch);
-        if (name != History)
+        if (Own?.Sight is { IsElsewhere: true, Entry: { History: not 0 } placed })
+        {
+            Expect(HistoryIdentity.NameOf(placed.History, placed.Members.Epoch));
+            (_seen, IsUnproven) = (null, true);
+        }
+        else if (Own?.Link.History is { Epoch: { } epoch } known && !ReferenceEquals(known, _seen))
+        {
+            Expect(HistoryIdentity.NameOf(known.Id, epoch));
+            (_seen, IsUnproven) = (known, false);
+        }
+    }
+
+    private void Expect(long history)
+    {
+        if (history != History)
             (Chosen, _heard) = (null, null);
-        _search.Expect(name);
-        (_seen, IsUnproven) = (known, false);
+        _search.Expect(history);
     }
 
     private void Ask(TimeSpan now, OwnNode own)

@@ -13,6 +13,10 @@ namespace Raft.Actors.Client;
 /// </summary>
 public sealed class Leadership
 {
+    /// <summary>The advice for work that would cover only the shards that a placed host has for now.</summary>
+    internal const string FollowTheLeader = "In a placed set, do that work on each shard's leader, with "
+        + "AddRaftLeaderService or RunWhileLeader";
+
     private readonly IActorRef _watch = ActorRefs.Nobody;
     private readonly CancellationToken _ended;      // cancelled when the node has stopped
     private readonly TimeProvider _time;
@@ -51,6 +55,12 @@ public sealed class Leadership
     /// <summary>The name of the group.</summary>
     internal string Group => _now.Group;
 
+    /// <summary>
+    /// In a placed set: waits for the node that follows this one after its shard has moved, and returns its leadership.
+    /// After any other stop that is null.
+    /// </summary>
+    internal Func<CancellationToken, Task<Leadership?>>? Next { get; init; }
+
     /// <summary>Sends the node's role to one actor as soon as it is known, and each change of it.</summary>
     internal void Follow(IActorRef actor) => _watch.Tell(new Follower(actor), ActorRefs.NoSender);
 
@@ -79,6 +89,7 @@ public sealed class Leadership
     /// <returns>Dispose of it to end the calls.</returns>
     public IDisposable OnChange(Action<NodeId?> hook)
     {
+        RefuseIfPlaced();
         var change = new ChangeHook(this, hook);
         _watch.Tell(change, ActorRefs.NoSender);
         return change;
@@ -95,9 +106,23 @@ public sealed class Leadership
     /// <param name="stop">Cancels the work, and ends this method.</param>
     /// <returns>
     /// Completes when the work ends by itself, when <paramref name="stop"/> is cancelled, or when the node stops. It
-    /// fails with the exception of the work, which is also logged.
+    /// fails with the exception of the work, which is also logged. In a placed set it goes on when the shard moves
+    /// away, because the shard can return.
     /// </returns>
     public async Task RunWhileLeader(Func<CancellationToken, Task> work, CancellationToken stop = default)
+    {
+        try
+        {
+            for (var node = this; node is not null && !await node.RunOnThisNode(work, stop).ConfigureAwait(false);)
+                node = node.Next is { } next ? await next(stop).ConfigureAwait(false) : null;
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+        }
+    }
+
+    /// <summary>The part of <see cref="RunWhileLeader"/> for one node. Returns whether the work has ended.</summary>
+    internal async Task<bool> RunOnThisNode(Func<CancellationToken, Task> work, CancellationToken stop)
     {
         try
         {
@@ -109,7 +134,7 @@ public sealed class Leadership
                 using var stopped = stop.UnsafeRegister(_ => Cancel(lost), null);
                 using var deposed = leading.UnsafeRegister(_ => Cancel(lost), null);
                 if (await IsDone(work(lost.Token), lost.Token).ConfigureAwait(false))
-                    return;
+                    return true;
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -122,6 +147,8 @@ public sealed class Leadership
                 + "it running, catch the exception in the job", _now.Group, failed.Message);
             throw;
         }
+
+        return false;
     }
 
     /// <summary>Waits until this node is the leader.</summary>
@@ -230,8 +257,15 @@ public sealed class Leadership
         }
     }
 
+    private void RefuseIfPlaced()
+    {
+        if (Next is not null)
+            throw new InvalidOperationException($"A hook would end unnoticed when {Group} moves. {FollowTheLeader}");
+    }
+
     private Hook Register(Hook hook)
     {
+        RefuseIfPlaced();
         if (_ended.IsCancellationRequested && !hook.IsLeaders)
             hook.Call(Term);                        // the actor has stopped too
         _watch.Tell(hook, ActorRefs.NoSender);

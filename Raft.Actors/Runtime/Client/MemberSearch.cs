@@ -28,6 +28,7 @@ internal sealed class MemberSearch<TPlace>
 {
     private List<TPlace> _members = [];
     private List<TPlace> _rumours = [];
+    private List<TPlace> _referred = [];
     private long _start;
 
     /// <summary>The name of the group's history, or 0. Nodes of another one refuse a request that has it.</summary>
@@ -41,7 +42,11 @@ internal sealed class MemberSearch<TPlace>
         long.TryParse(status.History, NumberStyles.HexNumber, null, out var history) ? history : 0;
 
     /// <summary>The nodes to try while none is known to serve.</summary>
-    public IEnumerable<TPlace> Candidates(IEnumerable<TPlace> seeds) => seeds.Union(_members).Union(_rumours);
+    public IEnumerable<TPlace> Candidates(IEnumerable<TPlace> seeds) =>
+        _referred.Union(seeds).Union(_members).Union(_rumours);
+
+    /// <summary>Takes the members from a host of a placed set that is none of them.</summary>
+    public void Refer(List<TPlace> members) => _referred = members;
 
     /// <summary>Sets the history, for a client that knows it from a node of its own.</summary>
     public void Expect(long history)
@@ -61,7 +66,7 @@ internal sealed class MemberSearch<TPlace>
     {
         var history = HistoryOf(status);
         var isOurs = History == 0 ? follows
-            : history == History || (follows && (_members.Count == 0 || _members.Contains(from))
+            : history == History || (follows && (_members.Count == 0 || _members.Concat(_referred).Contains(from))
                 && (history == 0 || HasReplacedGroup(status, members)));
         if (!isOurs)
             return Fitness.Foreign;

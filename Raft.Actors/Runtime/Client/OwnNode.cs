@@ -21,7 +21,10 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     public bool CannotServe => IsOut || Link.Health.Disk.DelaysRequests;
 
     /// <summary>Whether it would not serve however long a request waited.</summary>
-    public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false;
+    public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false || Sight is { IsElsewhere: true };
+
+    /// <summary>What its host knows of a shard of a placed set, once that is founded. Otherwise null.</summary>
+    public Consensus.ShardSight? Sight => Link.Sight?.Invoke() is { IsSetFounded: true } sight ? sight : null;
 
     /// <summary>
     /// Whether it is a replica of a shard that has no log and finds no leader. Its members are only those of the host's
@@ -29,9 +32,12 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     /// </summary>
     public bool IsEmptyShard => Link is { Shard: not null, Members: not null, LastTerm: 0, CannotServe: true };
 
-    /// <summary>Whether it is no member: it is not added yet, or it is removed or deleted.</summary>
-    public bool IsElsewhere => Link.IsDeleted
-        || (!Stopped.IsFaulted && (IsUnlisted || (IsEmptyShard && Link.IsLeftOut)));
+    /// <summary>
+    /// Whether it is no member: it is not added yet, or it is removed or deleted. In a placed set a replica counts only
+    /// from when it votes.
+    /// </summary>
+    public bool IsElsewhere => Sight?.IsElsewhere ?? (Link.IsDeleted
+        || (!Stopped.IsFaulted && (IsUnlisted || (IsEmptyShard && Link.IsLeftOut))));
 
     /// <summary>
     /// Whether it only holds the place of a shard that runs on other hosts. Its process is then a client like one
@@ -41,7 +47,9 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
         Link.Shard is not null && (IsElsewhere || ((Stopped.IsCompleted || IsEmptyShard) && Link.History is null));
 
     /// <summary>The configurations with the nodes that may serve in its place. The most reliable one is last.</summary>
-    public IEnumerable<ClusterConfiguration> Known => Neighbours.Append(Link.Members ?? ClusterConfiguration.Empty);
+    public IEnumerable<ClusterConfiguration> Known => Sight?.Entry is { } placed
+        ? [Link.Members ?? ClusterConfiguration.Empty, placed.Members]
+        : Neighbours.Append(Link.Members ?? ClusterConfiguration.Empty);
 
     /// <summary>Whether it knows another node, and can tell whether that one belongs to its group.</summary>
     public bool HasOthers =>

@@ -50,6 +50,13 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
 
     private Fitness Judge(NodeStatus status, Address from)
     {
+        if (status.Referral is { } elsewhere)
+        {
+            var voters = elsewhere.Voters.Remove(status.Node).Select(voter => AddressOf(elsewhere.Members[voter], from));
+            _search.Refer([.. voters.OfType<Address>()]);
+            return Fitness.Stalled;
+        }
+
         var members = status.Configuration.Members.Values
             .Select(member => member.Node == status.Node ? from : AddressOf(member, from)).OfType<Address>();
         var fitness = _search.Judge(status, from, [.. members], follows: true);

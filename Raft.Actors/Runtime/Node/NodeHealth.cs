@@ -21,6 +21,22 @@ internal sealed class NodeHealth(TimeProvider time)
     private volatile ShownBackups? _backups;
     private ImmutableDictionary<object, Symptom[]> _reported = ImmutableDictionary<object, Symptom[]>.Empty;
     private volatile string? _servedBy;
+    private volatile Driver.ReplicaFacts? _facts;
+    private volatile Symptom[] _placement = [];
+
+    /// <summary>In a placed set: the facts as of the status that was shown last. Otherwise null.</summary>
+    public Driver.ReplicaFacts? Facts
+    {
+        get => _facts;
+        set => _facts = value;
+    }
+
+    /// <summary>What placement has found wrong with the node's shard.</summary>
+    public Symptom[] Placement
+    {
+        get => _placement;
+        set => _placement = value;
+    }
 
     /// <summary>Why the last snapshot could not replace the log, or null.</summary>
     public string? SnapshotProblem
@@ -110,6 +126,8 @@ internal sealed class NodeHealth(TimeProvider time)
             yield return slow;
         foreach (var reported in Volatile.Read(ref _reported).Values.SelectMany(symptoms => symptoms))
             yield return reported;
+        foreach (var placed in Placement)
+            yield return placed;
         if (cannotServe && ServedBy is { } other)
             yield return new(ProblemCode.FailedOver, node, $"The requests of this process go through {other}.");
         var now = time.GetUtcNow();

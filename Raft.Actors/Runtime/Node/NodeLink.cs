@@ -5,6 +5,9 @@ namespace Raft.Actors.Node;
 /// <summary>The identity of a history, and its epoch unless the node's disk is empty.</summary>
 internal sealed record KnownHistory(long Id, long? Epoch);
 
+/// <summary>The feature levels of a release, and its <see cref="Protocol.PeerEnvelope.Classes"/>.</summary>
+internal sealed record KnownRelease(Protocol.FeatureLevel Levels, IReadOnlyList<int>? Classes);
+
 /// <summary>What a node shows to the other threads of its process. Reading it sends no message.</summary>
 /// <param name="time">The time of the actor system.</param>
 internal sealed class NodeLink(TimeProvider time)
@@ -17,6 +20,7 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile Protocol.Hindrances _hindrances = Protocol.Serving.Starting.Hindrances;
     private volatile bool _isDeleted;
     private volatile bool _isLeftOut;
+    private volatile bool _isReleased;
     private volatile bool _hasEnded;
     private volatile KnownHistory? _history;
     private volatile INodeObserver? _observer;
@@ -34,6 +38,19 @@ internal sealed class NodeLink(TimeProvider time)
 
     /// <summary>The group's place if it is a shard, or null.</summary>
     public Driver.ShardPlace? Shard { get; init; }
+
+    /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
+    public Func<Consensus.ShardSight>? Sight { get; init; }
+
+    /// <summary>In a placed set: the feature levels and the classes of the state machine, once it is created.</summary>
+    public KnownRelease? Levels { get; private set; }
+
+    /// <summary>Whether placement stops the node, because its shard has moved. Another node then follows it.</summary>
+    public bool IsReleased
+    {
+        get => _isReleased;
+        set => _isReleased = value;
+    }
 
     /// <summary>The members that the node has known last, or null before it has read its disk.</summary>
     public Protocol.ClusterConfiguration? Members
@@ -143,6 +160,10 @@ internal sealed class NodeLink(TimeProvider time)
     public IStateMachine Create()
     {
         var machine = Factory!();
+        if (Sight is not null)
+            Levels = new(
+                new(machine.Level, Protocol.FeatureLevel.KnownLibrary),
+                Driver.Succession.ClassesOf(machine.Abilities.Succession));
         Json = (machine as IObjectMachine)?.Bytes.Json;
         Show(machine);
         return machine;

@@ -97,7 +97,10 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
     {
         var delay = _driver.Role.Replica.Crowd.HeartbeatDelay(setup.Settings.Consensus);
         (_shown, _statusDueAt) = (_driver.Serving, _driver.Now + StatusInterval + delay);
-        _link.Health.Show(NodeReport.Status(_driver));
+        var status = NodeReport.Status(_driver);
+        _link.Health.Show(status);
+        if (_link.Sight is not null)
+            _link.Health.Facts = ReplicaFacts.Of(_driver, status);
         if (_shown.IsReady)
             (_link.Health.ServedBy, _link.Health.HasCaughtUp) = (null, true);
     }
@@ -105,7 +108,8 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
     private void Publish()
     {
         var replica = _driver.Role.Replica;
-        if (_shown != _driver.Serving || _driver.Now >= _statusDueAt)
+        var hasNewMembers = !ReferenceEquals(_members, replica.Ledger.Configuration);
+        if (hasNewMembers || _shown != _driver.Serving || _driver.Now >= _statusDueAt)
             ShowStatus();
         _link.Serving = _driver.Serving;
         _link.LastTerm = replica.Ledger.Log.LastTerm;
@@ -114,7 +118,7 @@ internal sealed class NodeOutlet(NodeSetup setup, IActorContext actor, Action<Ro
             _link.History = replica.Ledger.History is { } own ? new(own.Id, replica.Ledger.DataEpoch)
                 : replica.Founding is { KnowsHistory: true, HeardHistory: not 0 and var heard } ? new(heard, null)
                 : null;
-        if (!ReferenceEquals(_members, replica.Ledger.Configuration))
+        if (hasNewMembers)
         {
             _link.Members = _members = replica.Ledger.Configuration;
             _events.Publish(new ConfigurationChanged(setup.Group, replica.Self, _members));

@@ -35,6 +35,9 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     /// <summary>This node's <see cref="Received.Classes"/>.</summary>
     public IReadOnlyList<int>? Classes { get; set; }
 
+    /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
+    public Func<ShardSight>? Sight { get; set; }
+
     /// <summary>Records the feature levels that a peer reports in a message.</summary>
     public void Heard(Received received)
     {
@@ -70,17 +73,18 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     /// Whether a node knows a level, and means the same by it as this one. After a successor was withdrawn, its level
     /// activates a class in one release, and nothing or an added command in the next.
     /// </summary>
-    public bool Knows(NodeId node, FeatureLevel level)
-    {
-        if (!_classes.TryGetValue(node, out var reported))
-            return Of(node).Covers(level);
-        var (mine, theirs) = (Classes ?? OneClass, reported ?? OneClass);
-        // One of the releases may have deleted its oldest classes.
-        var from = Math.Max(OfLog.Machine + 1, Math.Max(mine[0], theirs[0]));
-        return Of(node).Covers(level) && mine.Where(IsPassed).SequenceEqual(theirs.Where(IsPassed));
+    public bool Knows(NodeId node, FeatureLevel level) =>
+        Of(node).Covers(level) && (!_classes.TryGetValue(node, out var reported) || MeansTheSame(reported, level));
 
-        bool IsPassed(int begin) => begin >= from && begin <= level.Machine;
-    }
+    /// <summary>
+    /// The hosts of a placed set that are no members, and do not know a level. They hold it back like members, because
+    /// a shard may move to them, and because a rollout is not complete without them.
+    /// </summary>
+    public IEnumerable<NodeId> HostsBehind(FeatureLevel level) =>
+        from host in Sight?.Invoke().Hosts ?? []
+        where !ledger.Configuration.IsMember(host.Node)
+            && (host.IsRefused || !host.Levels.Covers(level) || !MeansTheSame(host.Classes, level))
+        select host.Node;
 
     /// <summary>A new level for the log, with the successor that it activates in this release.</summary>
     public FeatureLevel WithClass(FeatureLevel level) => level.And(default(FeatureLevel) with
@@ -155,11 +159,22 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         [
             .. ledger.Configuration.Members.Keys.Where(member => !Knows(member, missing) && !IsUnstarted(member)
                 && (HasAnswered(member) || missing != new FeatureLevel(0, FeatureLevel.Records))),
+            .. missing.Machine > 0 ? HostsBehind(missing) : [],
         ];
     }
 
-    private bool HasAnswered(NodeId member) =>
-        member == self || _heard.ContainsKey(member) || ledger.Configuration.Members[member].Incarnation != 0;
+    private bool MeansTheSame(IReadOnlyList<int>? reported, FeatureLevel level)
+    {
+        var (mine, theirs) = (Classes ?? OneClass, reported ?? OneClass);
+        // One of the releases may have deleted its oldest classes.
+        var from = Math.Max(OfLog.Machine + 1, Math.Max(mine[0], theirs[0]));
+        return mine.Where(IsPassed).SequenceEqual(theirs.Where(IsPassed));
+
+        bool IsPassed(int begin) => begin >= from && begin <= level.Machine;
+    }
+
+    private bool HasAnswered(NodeId node) => node == self || _heard.ContainsKey(node)
+        || ledger.Configuration.Members.GetValueOrDefault(node) is not { Incarnation: 0 };
 
     // Whether a node is a learner that has never run. Its unknown version does not block a new level: if it turns out
     // to be too old, it is treated like any old node that is added later.

@@ -83,7 +83,10 @@ internal sealed class Founding(Replica replica)
     public bool HasAutopilot { get; set; }
 
     /// <summary>Whether autopilot has found the group on another member of Akka.Cluster.</summary>
-    public bool IsGroupSeen { get; set; }
+    public bool IsGroupSeen { get => field || Sight?.Invoke().IsSetFounded == true; set; }
+
+    /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
+    public Func<ShardSight>? Sight { get; set; }
 
     /// <summary>Whether only the lack of an operator's order makes this node object to a founding.</summary>
     public bool AwaitsOrder => NeedsOrder && _allowedUntil is null && Doubt is null && (IsOpen || HasAutopilot);
@@ -169,6 +172,8 @@ internal sealed class Founding(Replica replica)
     public bool Objects(Received received, Turn turn)
     {
         Expire(turn.Now);
+        if (Sight is not null && replica.Ledger.IsEmpty)
+            return !Sight().Invites(replica.Self, received);
         if (OwnObjection is null || received.Message is AppendEntries { LeaderCommit: > 0 } or InstallSnapshot
             || (HasHistory(received) && received.Message is not RequestVote { AsksLogEnd: true }))
             return false;

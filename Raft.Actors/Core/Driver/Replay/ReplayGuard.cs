@@ -30,6 +30,9 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         Advice = Advice + DevelopmentHint,
     };
 
+    /// <summary>Whether the replay since the start has not been compared with the node's past yet.</summary>
+    public bool IsPending => _check is not null;
+
     /// <summary>Whether a snapshot would replace entries whose difference is not stored yet.</summary>
     public bool HoldsSnapshots => _isUnsaved || (_check is { ComparesState: true } && IsHashSlow);
 

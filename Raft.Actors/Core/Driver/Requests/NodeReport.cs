@@ -37,6 +37,9 @@ internal static class NodeReport
             Founding = FoundingReport.Of(node),
             Symptoms = [.. NodeSymptoms.Of(node), .. outside ?? []],
             ListedAddress = node.Settings.ListedMembers.Members.GetValueOrDefault(node.Settings.Node)?.Address,
+            Referral = node.Settings.Sight?.Invoke() is { IsElsewhere: true, Entry: { History: not 0 } shard }
+                ? shard.Members
+                : null,
             Divergence = node.Comparison.Divergence,
             History = HistoryIdentity.TextOf(ledger),
             OtherHistories = node.Gate.Strangers,

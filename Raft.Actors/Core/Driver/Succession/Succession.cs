@@ -51,7 +51,7 @@ internal sealed class Succession : ICaller
     public int StoredVersion => Newest > 1 ? _machine.VersionAt(_latest()?.Snapshot.Configuration.Level ?? 0) : 0;
 
     /// <summary>See <see cref="PeerEnvelope.Classes"/>.</summary>
-    public IReadOnlyList<int>? Classes => Newest > 1 ? [.. _machine.Known.Select(_machine.LevelOf)] : null;
+    public IReadOnlyList<int>? Classes => ClassesOf(_machine);
 
     /// <summary>
     /// Whether a restart would replay commands without a record of their effects. That lasts until the log has the
@@ -69,6 +69,10 @@ internal sealed class Succession : ICaller
     private Ledger Ledger => _node.Ledger;
 
     private int LogLevel => Ledger.Configuration.Level;
+
+    /// <summary>The <see cref="Classes"/> of a state machine, which may have no versions.</summary>
+    public static IReadOnlyList<int>? ClassesOf(ISuccession? machine) =>
+        machine?.Known[^1] > 1 ? [.. machine.Known.Select(machine.LevelOf)] : null;
 
     /// <summary>
     /// The last index that must not be replayed once the log has reached the given entry; or 0. Two kinds of entries
@@ -216,6 +220,7 @@ internal sealed class Succession : ICaller
     [
         .. Ledger.Configuration.Members.Keys
             .Where(member => !_node.Role.Replica.Levels.Knows(member, _activation.LevelOf(Newest))),
+        .. _node.Role.Replica.Levels.HostsBehind(_activation.LevelOf(Newest)),
     ];
 
     private void ActivateIfDue()

@@ -27,6 +27,10 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         return Sorted(SymptomsOf(status).Select(remedies.For));
     }
 
+    /// <summary>The problems that a host without a node of the group has heard of.</summary>
+    public IReadOnlyList<GroupProblem> Of(IEnumerable<Symptom> symptoms, ClusterConfiguration members) =>
+        Sorted(symptoms.Select(new Remedies(Group, members).For));
+
     /// <summary>The problems of the whole group, the most severe first.</summary>
     /// <param name="answers">The status of each node that has answered. There is at least one.</param>
     public IReadOnlyList<GroupProblem> Of(IReadOnlyList<NodeStatus> answers)

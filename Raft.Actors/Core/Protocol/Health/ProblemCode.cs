@@ -17,6 +17,7 @@ internal enum ProblemCode
     WrongCluster,
     NotFounded,
     MemberNotAdded,
+    ShardMissing,
     NoLeader,
     Outnumbered,
     AwaitsVoters,
@@ -26,8 +27,11 @@ internal enum ProblemCode
     ReleaseDiffers,
     Diverged,
     MemberTooOld,
+    ZoneSilent,
     MemberSilent,
     NoSpareVoter,
+    TooFewReplicas,
+    PlacementBlocked,
     Starting,
     DiskSlow,
     MemberLagging,
@@ -70,7 +74,7 @@ internal static class ProblemCodes
         or ProblemCode.WrongSecret or ProblemCode.WrongCluster
         or ProblemCode.DiskLost or ProblemCode.NotFounded or ProblemCode.NoLeader or ProblemCode.Outnumbered
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
-        or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers
+        or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.ShardMissing or ProblemCode.ZoneSilent
         or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused;
 
     /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>

@@ -58,6 +58,13 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "start all members, and give the order:", Bootstrap),
         ProblemCode.MemberNotAdded => (
             $"Check its name and address. {NoMajority} Otherwise add it through another node{InCode}:", Add(node)),
+        ProblemCode.ShardMissing => (
+            "Start the hosts that have it, and check their volumes. Only if its data is lost, restore it:",
+            "restore FILE"),
+        ProblemCode.ZoneSilent => (
+            "Bring the zone back. If it is gone for good, give up each of its hosts with raft remove.", null),
+        ProblemCode.TooFewReplicas => ("Start another host, or give one more memory or disk space.", null),
+        ProblemCode.PlacementBlocked => ("Placement goes on by itself when that is corrected.", null),
         ProblemCode.WrongSecret => (
             "Give all nodes the same raft.secret, and restart those that you have changed. Remove no member.", null),
         ProblemCode.WrongCluster => (

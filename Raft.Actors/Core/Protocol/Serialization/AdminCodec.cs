@@ -18,6 +18,7 @@ internal static class AdminCodec
         Format.Message<GetStateHash>("MG", (to, get) => to.Number(1, get.Index), ReadGetHash),
         Format.Message<StateHash>("MX", Write, ReadHash),
         .. ShardCodec.Formats,
+        .. PlacementCodec.Formats,
         .. FoundingCodec.Formats,
     ];
 

@@ -47,11 +47,12 @@ internal static class EventCodec
         LogCodec.Write(to, 4, bootstrap.Configuration);
         to.NumberOrNull(5, bootstrap.StartIndex);
         to.Number(40, bootstrap.FirstPosition);
+        to.Number(41, bootstrap.IsPlaced ? 1 : 0);
     }
 
     private static NodeBootstrapped ReadNodeBootstrapped(WireReader from)
     {
-        var clusterId = "";
+        var (clusterId, isPlaced) = ("", false);
         NodeId? node = null;
         long incarnation = 0, firstPosition = 0;
         long? startIndex = null;
@@ -66,6 +67,7 @@ internal static class EventCodec
                 case 4: configuration = LogCodec.ReadConfiguration(from.Message()); break;
                 case 5: startIndex = from.Number(); break;
                 case 40: firstPosition = from.Number(); break;
+                case 41: isPlaced = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -75,6 +77,7 @@ internal static class EventCodec
         {
             StartIndex = startIndex,
             FirstPosition = firstPosition,
+            IsPlaced = isPlaced,
         };
     }
 

@@ -26,6 +26,9 @@ internal static class RaftCodec
     /// <summary>The version of a snapshot that needs a feature level of the library, which 0.3.0 would skip.</summary>
     public const byte LibraryVersion = 4;
 
+    /// <summary>The version of the first event and of the snapshots of a node in a placed set.</summary>
+    public const byte PlacedVersion = 5;
+
     /// <summary>
     /// The most bytes of a message without its entries or its chunk: the envelope, addresses and fields of the
     /// transport.
@@ -140,6 +143,7 @@ internal static class RaftCodec
 
     private static byte VersionOf(object record) => record switch
     {
+        NodeBootstrapped { IsPlaced: true } or LedgerSnapshot { Bootstrap.IsPlaced: true } => PlacedVersion,
         LedgerSnapshot { Snapshot.Configuration.LibraryLevel: > 0 } => LibraryVersion,
         LedgerSnapshot { ChangesSince: not null } => ChangesVersion,
         LedgerSnapshot { ImageNumber: >= ImageNumbering.FirstFile and < ImageNumbering.AfterFiles }
@@ -165,7 +169,8 @@ internal static class RaftCodec
                 manifest, $"the checksum of its {record.Length} bytes is {actual:x8}, but the record has {stored:x8}");
         }
 
-        var newest = manifest == ByType[typeof(LedgerSnapshot)].Manifest ? LibraryVersion : RecordVersion;
+        var type = ByManifest[manifest].Type;
+        var newest = type == typeof(LedgerSnapshot) || type == typeof(NodeBootstrapped) ? PlacedVersion : RecordVersion;
         if (record[0] is < RecordVersion || record[0] > newest)
         {
             throw new UnreadableMessageException(

@@ -42,6 +42,8 @@ internal static class StatusCodec
         to.Text(43, status.ListedAddress ?? "");
         FoundingCodec.WriteFacts(to, status.Founding);
         BackupReportCodec.Write(to, status.Backups);
+        if (status.Referral is { } members)
+            LogCodec.Write(to, 70, members);
     }
 
     private static NodeStatus ReadStatus(WireReader from)
@@ -54,6 +56,7 @@ internal static class StatusCodec
         Divergence? divergence = null;
         FoundingFacts? founding = null;
         BackupReport? backups = null;
+        ClusterConfiguration? referral = null;
         var hindrances = Hindrances.None;
         bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
         var areLeasesFull = false;
@@ -91,6 +94,7 @@ internal static class StatusCodec
                 case FoundingCodec.StatusField: founding = FoundingCodec.ReadFacts(from.Message()); break;
                 case 42: SymptomCodec.ReadInto(symptoms, from.Message()); break;
                 case 43: listedAddress = from.Text(); break;
+                case 70: referral = LogCodec.ReadConfiguration(from.Message()); break;
                 case 18: areMembersCommitted = from.Flag(); break;
                 case 31: isMemoryFull = from.Flag(); break;
                 case 32: areLeasesFull = from.Flag(); break;
@@ -125,6 +129,7 @@ internal static class StatusCodec
             Founding = founding,
             Symptoms = symptoms,
             ListedAddress = listedAddress,
+            Referral = referral,
             AreMembersCommitted = areMembersCommitted,
             IsMemoryFull = isMemoryFull,
             AreLeasesFull = areLeasesFull,

@@ -44,7 +44,8 @@ internal interface IShardReplica
 /// <summary>
 /// Decides what a host does with its replica of one shard on the orders of a <see cref="ShardRestoreDriver"/>. Two
 /// restores at once would each begin a history, so it obeys only the one that has stopped the node last. It keeps that
-/// in memory: a process that restarts starts its node, and so obeys none.
+/// in memory: a process that restarts starts its node, and so obeys none. Placement erases a replica through the same
+/// object, so that the two never work on one disk at once.
 /// </summary>
 internal sealed class ReplicaSteps
 {
@@ -70,6 +71,54 @@ internal sealed class ReplicaSteps
         {
             replica.LogFailure(order.Step, failure);
             return ShardReport.Failed(failure.Message);
+        }
+    }
+
+    /// <summary>
+    /// Erases a replica of a placed set that has moved away, and starts an empty node in its place. The reports that
+    /// prompt this may be outdated, so a majority has to prove the removal after the node has stopped. After a crash,
+    /// the replica is whole, or a tombstone says to finish this. Any thread may call this.
+    /// </summary>
+    /// <param name="replica">The replica.</param>
+    /// <param name="objection">Asks the shard, and returns the <see cref="Driver.RemovalProof.Objection"/>.</param>
+    /// <returns>Why the replica stays, or null if it is erased.</returns>
+    public async Task<string?> Release(IShardReplica replica, Func<Task<string?>> objection)
+    {
+        if (Interlocked.Exchange(ref _isBusy, true))
+            return "a restore is at work";
+        try
+        {
+            var hasTombstone = await replica.HasTombstone().ConfigureAwait(false);
+            if (replica.IsStopped && !hasTombstone)
+                return "its node has stopped";
+            _restore = null;
+            return await Erase(replica, hasTombstone ? () => Task.FromResult<string?>(null) : objection)
+                .ConfigureAwait(false);
+        }
+        finally
+        {
+            Volatile.Write(ref _isBusy, false);
+        }
+    }
+
+    private static async Task<string?> Erase(IShardReplica replica, Func<Task<string?>> objection)
+    {
+        try
+        {
+            // Without a limit, because nobody else would start a node that stops late.
+            await replica.Stop(Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+            await replica.AwaitEnd().ConfigureAwait(false);
+            if (await objection().ConfigureAwait(false) is { } needed)
+                return needed;
+            await replica.Delete().ConfigureAwait(false);
+            await replica.Forget().ConfigureAwait(false);
+            return null;
+        }
+        finally
+        {
+            // After a failure too: the next node finds the whole replica, or the tombstone.
+            if (replica.IsStopped)
+                await replica.Start(ClusterConfiguration.Empty).ConfigureAwait(false);
         }
     }
 

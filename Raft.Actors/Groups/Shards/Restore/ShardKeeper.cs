@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
@@ -38,6 +39,24 @@ internal sealed class ShardKeeper
             return ShardReport.Failed("only the library's own plug-ins can set the data of one shard aside");
         return await _shards.GetOrAdd(order.Group, _ => new()).Serve(order, new ShardReplica(shard, folder), first)
             .ConfigureAwait(false);
+    }
+
+    /// <summary>Erases a replica that has moved away: see <see cref="ReplicaSteps.Release"/>. It logs a failure.</summary>
+    public async Task Release(RaftGroup shard)
+    {
+        var replica = new ShardReplica(shard, StoredNodes.Of(_system.Settings.Config, shard.Settings)!, hasMoved: true);
+        try
+        {
+            var steps = _shards.GetOrAdd(shard.Name, _ => new());
+            if (await steps.Release(replica, replica.Objection).ConfigureAwait(false) is { } why)
+                _system.Log.Info("Shard {0} has moved away, but its replica stays for now: {1}", shard.Name, why);
+        }
+        catch (Exception failure) when (!_system.WhenTerminated.IsCompleted)
+        {
+            _system.Log.Warning(
+                "Shard {0} has moved away, but its replica is not erased yet. This is tried again: {1}", shard.Name,
+                failure.Message);
+        }
     }
 
     private sealed class Receiver(ShardKeeper keeper) : UntypedActor

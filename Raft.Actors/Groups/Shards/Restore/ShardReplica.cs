@@ -11,8 +11,11 @@ namespace Raft.Actors.Offline;
 /// <summary>The real node and files on which <see cref="ReplicaSteps"/> carries out one order.</summary>
 /// <param name="shard">This process's latest node of the shard. It may have stopped.</param>
 /// <param name="folder">Its data folder.</param>
-internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder) : IShardReplica
+/// <param name="hasMoved">Whether placement releases it. Otherwise an operator restores it.</param>
+internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool hasMoved = false) : IShardReplica
 {
+    private static readonly TimeSpan ProofLimit = TimeSpan.FromSeconds(10);
+
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)shard.System;
     private readonly string _id = StoredNode.IdOf(shard.Name, shard.Settings.Node);
 
@@ -70,7 +73,11 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder) : IShard
 
     public async Task Stop(TimeSpan limit)
     {
-        _system.Log.Warning("Shard {0} stops on {1}, because an operator restores it", shard.Name, shard.Settings.Node);
+        if (hasMoved)
+            shard.Link.IsReleased = true;
+        else
+            _system.Log.Warning(
+                "Shard {0} stops on {1}, because an operator restores it", shard.Name, shard.Settings.Node);
         using var late = new CancellationTokenSource(limit, shard.Time);
         try
         {
@@ -89,6 +96,16 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder) : IShard
         var moved = listed.Members.IsEmpty ? listed : Consensus.Reconfiguration.Move(listed, addresses);
         RaftGroups.Get(_system).Start(recipe with { Settings = recipe.Settings with { InitialConfiguration = moved } });
         return Task.CompletedTask;
+    }
+
+    /// <summary>Asks a majority whether the shard still counts on this replica. Returns why it may, or null.</summary>
+    public async Task<string?> Objection()
+    {
+        var known = shard.Link.History;
+        var history = known?.Epoch is { } epoch ? Consensus.HistoryIdentity.TextOf(known.Id, epoch) : null;
+        var proof = new RemovalProof(shard.Settings.Node, history, known?.Epoch);
+        return (await ReplicaDeletion.Ask(shard.Client.AnyMember, proof, ProofLimit, default).ConfigureAwait(false))
+            .Objection;
     }
 
     public Task AwaitEnd() => Deletion.AwaitEnd(shard.Link.Work, default);

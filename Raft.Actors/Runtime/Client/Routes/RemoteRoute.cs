@@ -10,6 +10,7 @@ internal sealed class RemoteRoute(RemoteNodes remote, GatewaySetup setup, IActor
     : ListedRoute(remote.Nodes, setup, actor, timers), IWaiter
 {
     private Address? _asked;
+    private bool _wasReferred;
 
     public override void Start() => AskForMembers(Setup.Clock());
 
@@ -49,9 +50,17 @@ internal sealed class RemoteRoute(RemoteNodes remote, GatewaySetup setup, IActor
         var (present, nodes) = (Nodes[Calls.Node].Path.Address, remote.Nodes.ToList());
         var place = nodes.FindIndex(node => node.Path.Address.Equals(present));
         var moves = place < 0 || (!serves && present.Equals(_asked));
-        Nodes = nodes;
-        Calls.UseNodes(nodes.Count, moves ? (place + 1) % nodes.Count : place);
-        Timers.StartSingleTimer(nameof(MembersDue), new MembersDue(), Setup.Overdue);
+        // A host of a placed set names the members, which are then the first nodes.
+        var (isReferred, wasReferred) = (told.Answer is NodeStatus { Referral: not null }, _wasReferred);
+        (Nodes, _wasReferred) = (nodes, isReferred);
+        Calls.UseNodes(nodes.Count, isReferred ? 0 : moves ? (place + 1) % nodes.Count : place);
+        if (isReferred && !wasReferred)
+        {
+            Calls.NodeChanged(Setup.Clock());
+            AskForMembers(Setup.Clock());
+        }
+        else
+            Timers.StartSingleTimer(nameof(MembersDue), new MembersDue(), Setup.Overdue);
     }
 
     private sealed record MembersDue : INoSerializationVerificationNeeded;

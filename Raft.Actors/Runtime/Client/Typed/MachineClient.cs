@@ -107,6 +107,9 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         var (route, _) = await Connect(cancel).ConfigureAwait(false);
         var client = route.Any();
         var feed = (route.HasFeed ? client.Link?.States : null) ?? throw NoFeed();
+        var link = client.Link!;
+        if (link.Sight?.Invoke().IsElsewhere == true)
+            throw Moved(client.Group);
         // While the application stops, a reader that opens the feed again gets the present state and a short life.
         // So its loop does not spin, and its view follows the writes of the last requests.
         using var late = feed.IsClosed ? new CancellationTokenSource(LateFeedLife, client.Time) : null;
@@ -115,9 +118,14 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         using var reader = feed.Open(Machine);
         while (await reader.Next<TState>(cancel).ConfigureAwait(false) is { } change)
             yield return change;
+        if (link.IsReleased)
+            throw Moved(client.Group);
         if (late is not null)
             await Task.Delay(LateFeedLife, client.Time, cancel).ConfigureAwait(false);
     }
+
+    private static InvalidOperationException Moved(string shard) =>
+        new($"This host has no replica of {shard} now. {Leadership.FollowTheLeader}");
 
     private static string? LacksName(IRaftRequest request) => TypeNames.Of(request.GetType()) is null
         ? $"{request.GetType().Name} has no name. Give it a [RaftType(\"its-name\")] and a handler"

@@ -1,0 +1,26 @@
+using Raft.Actors.Memory;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>What placement has to know of a running node, all as of one turn.</summary>
+/// <param name="Status">Its status.</param>
+/// <param name="History">The stored identity of its history, or 0.</param>
+/// <param name="MembersIndex">The index of the entry with its latest members.</param>
+/// <param name="IsUnverified">Whether it has not finished comparing its replay with its past.</param>
+/// <param name="MemoryBytes">The memory that another replica would need.</param>
+/// <param name="DiskBytes">The disk space for that one's log, a snapshot, and the next snapshot beside it.</param>
+internal sealed record ReplicaFacts(
+    NodeStatus Status, long History, long MembersIndex, bool IsUnverified, long MemoryBytes, long DiskBytes)
+{
+    public static ReplicaFacts Of(INodeState node, NodeStatus status)
+    {
+        var (account, image) = (node.Memory.Account, node.Role.Replica.Snapshot?.SizeBytes ?? 0);
+        var log = account[MemoryShare.Log];
+        // Without an estimate, the account has the latest snapshot, and the log may all have gone into the state since.
+        return new(
+            status, node.Ledger.History?.Id ?? 0, node.Ledger.ConfigurationIndex, node.Replay.IsPending,
+            account[MemoryShare.State] + account.Tolerated + (status.StateBytes is null ? log : 0),
+            (2 * Math.Max(image, status.StateBytes ?? 0)) + log);
+    }
+}

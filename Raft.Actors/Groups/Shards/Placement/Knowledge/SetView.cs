@@ -1,0 +1,141 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Placement;
+
+/// <summary>A host, as another one sees it at one moment.</summary>
+/// <param name="Entry">What is stored about it.</param>
+/// <param name="Report">Its latest report, or null if it is silent.</param>
+internal sealed record HostView(HostEntry Entry, HostReport? Report)
+{
+    public NodeId Node => Entry.Node;
+
+    public bool IsLive => Report is not null;
+
+    /// <summary>Whether no host has heard it for <c>raft.autopilot.dead-server</c>.</summary>
+    public bool IsDead { get; init; }
+
+    /// <summary>Whether no host of its zone is heard.</summary>
+    public bool IsZoneSilent { get; init; }
+
+    public bool IsRemoved => Entry.IsRemoved();
+
+    /// <summary>Whether an operator has removed it while it is silent.</summary>
+    public bool IsGivenUp => IsRemoved && !IsLive;
+
+    /// <summary>Whether nothing waits for it any more.</summary>
+    public bool IsGone => IsDead || IsGivenUp;
+}
+
+/// <summary>A shard, as a host sees it at one moment.</summary>
+/// <param name="Index">Its position, from 0.</param>
+/// <param name="Entry">Its history and its members, or null if no leader has reported them.</param>
+/// <param name="Replicas">The replicas that live hosts report, of any history.</param>
+internal sealed record ShardView(int Index, ShardEntry? Entry, IReadOnlyDictionary<NodeId, ReplicaReport> Replicas)
+{
+    public ClusterConfiguration Members => Entry?.Members ?? ClusterConfiguration.Empty;
+
+    /// <summary>The voters after the change that is in progress.</summary>
+    public IReadOnlyCollection<NodeId> NextVoters => Members.Target ?? Members.Voters;
+
+    public bool IsMoving => Members.Target is not null || Members.IsJoint;
+
+    /// <summary>The leader that has reported these members, or null.</summary>
+    public NodeId? Leader { get; } = Replicas.Where(one => Entry is not null && one.Value.History == Entry.History
+        && one.Value.IsOf(Entry) && one.Value.Lead?.Term == Entry.Term).Select(one => (NodeId?)one.Key).FirstOrDefault();
+
+    public LeaderReport? Lead => Leader is { } leader ? Replicas[leader].Lead : null;
+
+    /// <summary>Whether a replica knows a leader that accepts commands. That leader's host may not report.</summary>
+    public bool IsServed => Replicas.Values.Any(
+        one => IsCurrent(one) && one.Has(ReplicaTraits.HasLeader) && !one.Has(ReplicaTraits.AwaitsVoters));
+
+    /// <summary>Whether it has, or has had, any data.</summary>
+    public bool HasExisted => Entry is not null || Replicas.Values.Any(one => one.Has(ReplicaTraits.HasData));
+
+    /// <summary>Whether a replica may be of the history in the record.</summary>
+    public bool IsCurrent(ReplicaReport replica) => Entry is not { History: not 0 } || replica.IsOf(Entry);
+
+    /// <summary>Whether a later history has replaced that of a replica.</summary>
+    public bool IsOutdated(ReplicaReport replica) => !IsCurrent(replica) && replica.Start < Entry!.Rank;
+
+    /// <summary>Whether a host reports a node of the present history that has a role.</summary>
+    public bool RunsOn(NodeId host) => Replicas.GetValueOrDefault(host) is { } replica && IsCurrent(replica)
+        && !replica.Has(ReplicaTraits.Starting | ReplicaTraits.Stopped);
+}
+
+/// <summary>Everything that a host knows of its set at one moment. All decisions of placement follow from it.</summary>
+internal sealed class SetView
+{
+    private readonly Dictionary<NodeId, HostView> _hosts;
+
+    /// <param name="settings">The host.</param>
+    /// <param name="hosts">All hosts in the order of their names, including all members of the shards.</param>
+    /// <param name="entryOf">Returns the entry of a shard, or null.</param>
+    /// <param name="cluster">The addresses of the members of Akka.Cluster with the set's role.</param>
+    public SetView(
+        PlacementSettings settings, IReadOnlyList<HostView> hosts, Func<int, ShardEntry?> entryOf,
+        IEnumerable<string> cluster)
+    {
+        (Settings, Hosts, _hosts) = (settings, hosts, hosts.ToDictionary(host => host.Node));
+        var replicas = hosts.SelectMany(host => (host.Report?.Replicas ?? []).Select(one => (host.Node, one)))
+            .ToLookup(held => held.one.Shard);
+        Shards =
+        [
+            .. Enumerable.Range(0, settings.Shards).Select(shard => new ShardView(
+                shard, entryOf(shard), replicas[shard].DistinctBy(held => held.Node).ToDictionary())),
+        ];
+        Unnamed = [.. cluster.Except(hosts.Select(host => host.Entry.Address)).Order(StringComparer.Ordinal)];
+    }
+
+    public PlacementSettings Settings { get; }
+
+    public IReadOnlyList<HostView> Hosts { get; }
+
+    public IReadOnlyList<ShardView> Shards { get; }
+
+    /// <summary>The addresses of the members of Akka.Cluster that have never reported.</summary>
+    public IReadOnlyList<string> Unnamed { get; }
+
+    public HostView Self => this[Settings.Node];
+
+    /// <summary>Whether any shard has ever had data. Then an empty one is missing, and not new.</summary>
+    public bool IsFounded => Shards.Any(shard => shard.HasExisted);
+
+    public HostView this[NodeId host] => _hosts[host];
+
+    public HostView? Find(NodeId host) => _hosts.GetValueOrDefault(host);
+
+    public string NameOf(ShardView shard) => Settings.PlaceOf(shard.Index).Group;
+
+    /// <summary>The shards of which a host is a member.</summary>
+    public IEnumerable<ShardView> HeldBy(NodeId host) => Shards.Where(shard => shard.Members.IsMember(host));
+
+    /// <summary>Whether a host is no member of any shard, and has erased the replicas that it will erase.</summary>
+    public bool IsEmpty(NodeId host) => !Shards.Any(shard => shard.Members.IsMember(host) || IsLeftOver(shard, host));
+
+    /// <summary>Why the replicas of a shard must stay as they are, because they may be evidence; or null.</summary>
+    public string? WhyFrozen(ShardView shard)
+    {
+        foreach (var member in shard.Members.Members.Keys)
+        {
+            if (this[member] is { Entry.IsRefused: true, IsGivenUp: false })
+                return $"{member} has stopped, because its release would change the past";
+            if (shard.Replicas.GetValueOrDefault(member) is not { } replica || !shard.IsCurrent(replica))
+                continue;
+            if (replica.Has(ReplicaTraits.Differs))
+                return $"{member} reports that a replay, a release or a state differs";
+            if (replica.Has(ReplicaTraits.Unverified))
+                return $"{member} is still checking its replay";
+        }
+
+        return null;
+    }
+
+    /// <summary>The voters of a shard with a leader that do not work as they should.</summary>
+    public static IEnumerable<NodeId> Unwell(ShardView shard) =>
+        shard.Members.Voters.Where(voter => !shard.RunsOn(voter) || shard.Lead!.Unwell.Contains(voter));
+
+    /// <summary>Whether a host still runs a replica that has moved away, and has no reason to keep it.</summary>
+    public static bool IsLeftOver(ShardView shard, NodeId host) => shard.Entry is { History: not 0 }
+        && !shard.Members.IsMember(host) && shard.RunsOn(host) && !shard.Replicas[host].Has(ReplicaTraits.Differs);
+}

@@ -1,0 +1,159 @@
+using Raft.Actors.Autopilot;
+using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Placement;
+
+/// <summary>
+/// What is wrong with a placed set, apart from what its nodes say about themselves. Every host judges every shard,
+/// because a shard whose hosts are all down has nobody else to report it.
+/// </summary>
+/// <param name="set">The set.</param>
+/// <param name="plan">Its plan.</param>
+/// <param name="blocked">Why nothing moves in the whole set, as a clause; or null.</param>
+internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string? blocked)
+{
+    private readonly ILookup<int, PlacementWait> _waits = plan.Waits.ToLookup(wait => wait.Shard);
+
+    /// <summary>The symptoms of a shard. Those of the whole set go with the first one.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="isElsewhere">Whether this host has no voter, which would report its own lack of a leader.</param>
+    /// <param name="isDown">Whether it has had no leader for longer than an election takes.</param>
+    public Symptom[] Of(ShardView shard, bool isElsewhere, bool isDown) =>
+    [
+        .. isDown && Outage(shard, isElsewhere) is { } outage ? [outage] : Array.Empty<Symptom>(),
+        .. OfHistories(shard),
+        .. _waits[shard.Index].Where(wait => wait.Problem is not null).Select(
+            wait => new Symptom(wait.Problem!.Value, null, $"The shard cannot move: {wait.Reason}.")
+            {
+                Advice = wait.Problem == ProblemCode.PlacementBlocked
+                    ? "Start another host. Or end the drain with raft add."
+                    : null,
+            }),
+        .. isElsewhere && shard.Lead is { IsFull: true }
+            ? [new Symptom(ProblemCode.StateFull, null, $"Its state is full on {shard.Leader}: writes are refused.")]
+            : Array.Empty<Symptom>(),
+        .. shard.Index == 0 ? OfSet() : [],
+    ];
+
+    /// <summary>What placement does or waits for, as a sentence without a full stop.</summary>
+    public string Summary()
+    {
+        if (!set.IsFounded)
+            return "Waits for the order to found the set";
+        if (blocked is not null)
+            return $"Waits, because {blocked}";
+        if (set.Shards.Where(shard => shard.IsMoving).ToList() is [_, ..] moving)
+            return $"Moves {NamesOf(moving)}" + (plan.Steps.Any(step => step.IsQueued) ? ", and more afterwards" : "");
+        if (plan.Steps is [var step, ..])
+            return step.Reason;
+        if (plan.Waits is [var wait, ..])
+            return $"Waits with {NamesOf(plan.Waits.Where(one => one.Reason == wait.Reason).Select(ShardOf))}, because "
+                + wait.Reason;
+        return Awaited() is { } awaited ? $"Waits for {awaited}" : $"Nothing to do: each shard has {Replicas()}";
+
+        ShardView ShardOf(PlacementWait wait) => set.Shards[wait.Shard];
+        string Replicas() => set.Settings.Replicas == 1 ? "1 replica" : $"{set.Settings.Replicas} replicas";
+    }
+
+    public AutopilotState State() =>
+        blocked is not null || plan.Waits.Any(wait => wait.Problem is not null) ? AutopilotState.NeedsOperator
+        : plan.Steps.Count > 0 || set.Shards.Any(shard => shard.IsMoving) ? AutopilotState.Acts
+        : plan.Waits.Count > 0 || Awaited() is not null ? AutopilotState.Waits
+        : AutopilotState.Settled;
+
+    private string? Awaited()
+    {
+        if (set.Shards.Where(shard => shard.Leader is null).ToList() is [_, ..] unled)
+            return $"a leader of {NamesOf(unled)}";
+        if (SilentHolders().FirstOrDefault() is { } silent)
+            return silent.IsZoneSilent
+                ? $"the zone {silent.Entry.Zone}, of which no host responds"
+                : FormattableString.Invariant($"{silent.Node}, whose replicas are rebuilt elsewhere if it stays silent ")
+                    + FormattableString.Invariant($"for {set.Settings.DeadServer.TotalSeconds:0} s");
+        if (set.Shards.Where(shard => SetView.Unwell(shard).Any()).ToList() is [var first, ..] troubled)
+            return $"{SetView.Unwell(first).First()}, which does not work in {NamesOf(troubled)} yet";
+        if (set.Hosts.FirstOrDefault(host => host is { IsRemoved: false, Report.IsSteady: false }) is { } starting)
+            return $"{starting.Node}, which has just started";
+        return set.Hosts.Where(host => set.Shards.Any(shard => SetView.IsLeftOver(shard, host.Node)))
+            .Select(host => $"{host.Node} to erase the replicas that have moved").FirstOrDefault();
+    }
+
+    private Symptom? Outage(ShardView shard, bool isElsewhere)
+    {
+        var silent = shard.Members.Members.Keys.Where(member => !set[member].IsLive).ToList();
+        if (shard.Replicas.Values.Any(one => one.Has(ReplicaTraits.HasData) && shard.IsCurrent(one)))
+            return !isElsewhere ? null : new(
+                ProblemCode.NoLeader, null,
+                "The shard has no leader that serves" + (silent.Count > 0 ? $", and lacks {Names(silent)}." : "."))
+            {
+                Advice = $"Start the hosts that are down. {Remedies.NoMajority}",
+            };
+        if (shard.Entry is null && blocked is not null)
+            return null;                        // it may run on hosts that do not report yet
+        return shard.Members.Members.IsEmpty
+            ? new(ProblemCode.ShardMissing, null, "No running host has the shard, although its set is not new.")
+            {
+                Advice = "Start the hosts that are down. If an order to found was interrupted, repeat it. If the "
+                    + "shard's data is lost, or was left out of a restore, restore it:",
+            }
+            : new(
+                ProblemCode.ShardMissing, null,
+                $"No running host has the shard. Its last hosts were {Names(shard.Members.Members.Keys)}.");
+    }
+
+    private IEnumerable<Symptom> OfHistories(ShardView shard)
+    {
+        foreach (var host in HistoryRules.Candidates(shard).Take(1))
+        {
+            if (HistoryRules.WhyNotYet(set, shard, host) is { } why)
+                yield return new(
+                    ProblemCode.PlacementBlocked, host, $"{host} has restored or recovered the shard, and waits: {why}.");
+        }
+
+        foreach (var (host, replica) in shard.Replicas.OrderBy(held => held.Key))
+        {
+            var setAside = $"set that copy aside: raft remove {host} --group {set.NameOf(shard)}";
+            if (shard.IsOutdated(replica))
+                yield return new(
+                    ProblemCode.OtherHistory, host,
+                    $"The replica on {host} has stopped, because a restore or a recovery has replaced its history, or "
+                    + "was not needed.")
+                {
+                    Advice = $"It may have writes that the shard lacks, and keeps them. To use the host again, {setAside}",
+                };
+            else if (!shard.IsCurrent(replica) && !replica.Has(ReplicaTraits.AwaitsVoters | ReplicaTraits.Starting))
+                yield return new(ProblemCode.OtherHistory, host, $"{host} has a replica {NodeStatus.OfOtherHistory}")
+                {
+                    Advice = Remedies.ChooseHistory,
+                };
+            else if (shard.Entry is not null && !shard.Members.IsMember(host)
+                && replica.Has(ReplicaTraits.Stopped | ReplicaTraits.Differs) && replica.Has(ReplicaTraits.HasData))
+                yield return new(
+                    ProblemCode.PlacementBlocked, host,
+                    $"{host} is no member, but keeps its replica, because that has stopped or differs.")
+                {
+                    Advice = $"The host's log says why. When you no longer need it as evidence, {setAside}",
+                };
+        }
+    }
+
+    private IEnumerable<Symptom> OfSet()
+    {
+        if (blocked is not null && set.IsFounded)
+            yield return new(ProblemCode.PlacementBlocked, null, $"No shard moves, because {blocked}.");
+        if (SilentHolders().Where(host => host.IsZoneSilent).ToList() is [_, ..] cutOff)
+            yield return new(
+                ProblemCode.ZoneSilent, null,
+                $"No host responds in {string.Join(", ", cutOff.Select(host => host.Entry.Zone).Distinct())}, so the "
+                + $"replicas of {Names(cutOff.Select(host => host.Node))} are not rebuilt.");
+    }
+
+    private IEnumerable<HostView> SilentHolders() =>
+        set.Hosts.Where(host => !host.IsLive && !host.IsRemoved && set.HeldBy(host.Node).Any());
+
+    private static string Names(IEnumerable<NodeId> hosts) => string.Join(", ", hosts);
+
+    private string NamesOf(IEnumerable<ShardView> shards) =>
+        ShardPlace.Names(shards.Select(shard => set.Settings.PlaceOf(shard.Index)));
+}
