@@ -71,7 +71,7 @@ internal sealed record ReplicaPlaced : RaftEvent;
 internal sealed record HostReport(string ClusterId, int Shards, NodeId From, long Life, long Sequence)
 {
     /// <summary>Whether all hosts have had the setting, so that replicas may have moved.</summary>
-    public bool IsPlaced { get; init; }
+    public bool IsSetPlaced { get; init; }
 
     /// <summary>Whether it has run for long enough to get replicas.</summary>
     public bool IsSteady { get; init; }

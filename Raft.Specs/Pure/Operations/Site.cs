@@ -8,14 +8,12 @@ namespace Raft.Specs.Pure.Operations;
 /// <summary>The machines of one operator. Unlike a plain simulated cluster they can hold several histories.</summary>
 internal sealed class Site
 {
-    private const int Machines = 7;
-
     /// <summary>Many election timeouts, and many tries of everything that a node repeats after a failure.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
 
     public Site(
         int seed, IReadOnlySet<Subject> features, Action<string>? trace = null, IUserMachine? user = null,
-        bool asksFounders = true, bool needsOrder = false)
+        bool asksFounders = true, bool needsOrder = false, int machines = 7)
     {
         (Features, Random) = (features, new Random(seed));
         NeedsOrder = needsOrder;
@@ -39,7 +37,7 @@ internal sealed class Site
             Adjusts = Adjust,
             Delivers = IsAtItsAddress,
         };
-        Servers = [.. Enumerable.Range(1, Machines).Select(NewServer)];
+        Servers = [.. Enumerable.Range(1, machines).Select(NewServer)];
         Promised = Writes.Root;
     }
 

@@ -45,6 +45,9 @@ internal sealed record SimulateOptions
     /// <summary>Whether operators restore one shard while its hosts run.</summary>
     public bool ShardRestore { get; private init; }
 
+    /// <summary>Whether the seeds run a placed set of shards.</summary>
+    public bool Placement { get; private init; }
+
     public bool Trace { get; private init; }
 
     /// <summary>The file for a recording of one seed, or null.</summary>
@@ -72,6 +75,7 @@ internal sealed record SimulateOptions
         var slips = verb.Flag("--slips", "With an operator who follows a runbook of the manual, and makes one slip");
         var byOrder = verb.Flag("--by-order", "With --slips: all nodes have raft.founders = none");
         var shard = verb.Flag("--shard-restore", "With operators who restore a shard while its hosts run and crash");
+        var placement = verb.Flag("--placement", "With seven hosts in three zones that place the shards of a set");
         var trace = verb.Flag("--trace", "Print every event of one seed");
         var record = verb.Text("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it");
         var mutants = verb.Flag("--mutants", "Break the source in known ways, and show which faults are found");
@@ -92,6 +96,7 @@ internal sealed record SimulateOptions
             Slips = slips(line),
             ByOrder = byOrder(line),
             ShardRestore = shard(line),
+            Placement = placement(line),
             Trace = trace(line),
             Record = record(line),
             Mutants = mutants(line) || mutant(line) is not null,
@@ -120,6 +125,8 @@ internal sealed record SimulateOptions
             throw new UsageException("--by-order needs --slips");
         if (ShardRestore && (Operator || others != new SimulateOptions { ShardRestore = true }))
             throw new UsageException("--shard-restore takes only --seeds, --seed, --minutes and --trace");
+        if (Placement && (Operator || others != new SimulateOptions { Placement = true }))
+            throw new UsageException("--placement takes only --seeds, --seed, --minutes and --trace");
         return Operator && others != new SimulateOptions { Journal = Journal }
             ? throw new UsageException("--operator takes only --seeds, --seed, --minutes, --journal and --trace")
             : this;

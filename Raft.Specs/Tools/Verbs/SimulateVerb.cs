@@ -42,6 +42,8 @@ internal static class SimulateVerb
 
         if (options.ShardRestore)
             return ShardRestoreRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
+        if (options.Placement)
+            return PlacementRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         if (options.Operator)
             return OperatorRun.Of(options.Seed ?? 1, output.WriteLine, options.Journal).Failure is null ? 0 : 1;
         var result = SimulationRun.Run(options.Narrow(SimulationPlan.Draw(options.Seed ?? 1)), output.WriteLine);
@@ -72,6 +74,8 @@ internal static class SimulateVerb
             return SlipsTable.Run(options.Seed ?? 1, seeds, limit, Command, options.ByOrder);
         if (options.ShardRestore)
             return ShardRestoreTable.Run(options.Seed ?? 1, seeds, limit, Command);
+        if (options.Placement)
+            return PlacementTable.Run(options.Seed ?? 1, seeds, limit, Command);
         if (options.Operator)
             return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command, options.Journal);
         var live = !Console.IsOutputRedirected;

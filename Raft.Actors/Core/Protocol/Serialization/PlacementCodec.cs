@@ -17,7 +17,7 @@ internal static class PlacementCodec
         to.Node(3, report.From);
         to.Fixed64(4, report.Life);
         to.Number(5, report.Sequence);
-        to.Number(6, report.IsPlaced ? 1 : 0);
+        to.Number(6, report.IsSetPlaced ? 1 : 0);
         to.Number(7, report.IsSteady ? 1 : 0);
         to.Number(8, report.MemoryRoom);
         to.Number(9, report.DiskRoom);
@@ -44,7 +44,7 @@ internal static class PlacementCodec
                 case 3: report = report with { From = from.Node() }; break;
                 case 4: report = report with { Life = from.Fixed64() }; break;
                 case 5: report = report with { Sequence = from.Number() }; break;
-                case 6: report = report with { IsPlaced = from.Flag() }; break;
+                case 6: report = report with { IsSetPlaced = from.Flag() }; break;
                 case 7: report = report with { IsSteady = from.Flag() }; break;
                 case 8: report = report with { MemoryRoom = from.Number() }; break;
                 case 9: report = report with { DiskRoom = from.Number() }; break;

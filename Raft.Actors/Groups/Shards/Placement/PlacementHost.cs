@@ -33,7 +33,7 @@ internal sealed class PlacementHost(
         if (report.ClusterId != settings.ClusterId || report.Shards != settings.Shards || report.From == settings.Node
             || !_watch.Hear(report, now))
             return false;
-        _record.IsPlaced |= report.IsPlaced;
+        _record.IsPlaced |= report.IsSetPlaced;
         foreach (var entry in report.Entries)
             _record.Merge(entry);
         foreach (var host in report.Hosts)
@@ -134,7 +134,7 @@ internal sealed class PlacementHost(
     /// </summary>
     private HostReport Complete(HostReport report, SetView set) => report with
     {
-        IsPlaced = _record.IsPlaced,
+        IsSetPlaced = _record.IsPlaced,
         Hosts = _record.Current.Hosts,
         Dead = _watch.Overdue,
         Entries =

@@ -83,7 +83,7 @@ public sealed class AutopilotDecisionSpecs
         using var text = new MetricsText(NodeMetrics.MeterName);
         var metrics = new AutopilotMetrics("specs", new NodeId("n1"));
 
-        metrics.Show(new AutopilotDecision("") { State = AutopilotState.NeedsOperator });
+        metrics.Show(new AutopilotDecision("") { State = AutopilotState.NeedsOperator }.State);
         metrics.Ordered(AutopilotAction.Promote);
 
         Assert.Contains(

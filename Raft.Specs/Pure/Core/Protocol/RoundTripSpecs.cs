@@ -15,6 +15,7 @@ public class RoundTripSpecs
         typeof(Divergence), typeof(HashReport), typeof(LostState), typeof(BundleItem),
         typeof(HistoryClaim), typeof(JoinedHistory), typeof(Symptom), typeof(BackupReport),
         typeof(ReplayWitness), typeof(StateSample), typeof(ReplayDifference),
+        typeof(HostEntry), typeof(ShardEntry), typeof(ReplicaReport), typeof(LeaderReport),
     ];
 
     // These stay in the process: a state can be larger than a frame, and each reader derives the problems itself.

@@ -67,12 +67,27 @@ internal sealed class Samples(int seed)
         {
             StartIndex = s.Coin() ? s.Number() : null,
             FirstPosition = s.Number(),
+            IsPlaced = s.Coin(),
         },
         [typeof(ReplicaDeleted)] = s => new ReplicaDeleted(s.Configuration()),
         [typeof(AllowFounding)] = s => new AllowFounding(s.Number()),
         [typeof(ListData)] = _ => ListData.Instance,
         [typeof(HostData)] = s => new HostData([$"/{s.Text()}"], [s.Node().Value, s.Node().Value]),
         [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
+        [typeof(ReplicaPlaced)] = _ => new ReplicaPlaced(),
+        [typeof(PlacementStored)] = s => new PlacementStored(s.Number(), [s.Host(), s.Host()], [s.Shard()]),
+        [typeof(HostReport)] = s => new HostReport(s.Text(), s._random.Next(), s.Node(), s.Number(), s.Number())
+        {
+            IsSetPlaced = s.Coin(),
+            IsSteady = s.Coin(),
+            MemoryRoom = s.Number(),
+            DiskRoom = s.Number(),
+            Hosts = [s.Host()],
+            Heard = [s.Node(), s.Node()],
+            Dead = [s.Node()],
+            Entries = [s.Shard(), s.Shard()],
+            Replicas = [s.Replica(), s.Replica()],
+        },
         [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number())
         {
             Members = s.Configuration(),
@@ -327,6 +342,34 @@ internal sealed class Samples(int seed)
 
     private JoinedHistory? Joined() => Coin() ? new JoinedHistory(Number(), Number()) : null;
 
+    private HostEntry Host() => new(Node(), Text())
+    {
+        Version = Number(),
+        Zone = Text(),
+        Replicas = _random.Next(10),
+        Disk = Number(),
+        Levels = new(_random.Next(), _random.Next(3)),
+        Classes = Coin() ? [0, 1002] : null,
+        IsRefused = Coin(),
+        RemovalVersion = Number(),
+        RemovedDisk = Coin() ? Number() : null,
+    };
+
+    private ShardEntry Shard() =>
+        new(_random.Next(), Number(), Number(), Configuration()) { Term = Number(), Index = Number() };
+
+    private ReplicaReport Replica() =>
+        new(_random.Next(), (ReplicaTraits)_random.Next(128), Number(), Coin() ? Number() : null, Number())
+        {
+            Lead = Coin() ? null : new(Number(), Coin(), Number(), Number())
+            {
+                IsFull = Coin(),
+                Unwell = [Node(), Node()],
+                Silent = [Node()],
+                Emptied = [Node()],
+            },
+        };
+
     private NodeStatus Status() => new()
     {
         Node = Node(),
@@ -350,6 +393,7 @@ internal sealed class Samples(int seed)
         Founding = _random.Next(8) == 0 ? null : new(OneOf<FoundingStage>(), Number(), "shop", Coin()),
         Symptoms = Coin() ? [] : [new(OneOf<ProblemCode>(), NodeOrNull(), "Bad.") { Detail = "why", Advice = "Go." }],
         ListedAddress = Coin() ? null : "host:1",
+        Referral = _random.Next(8) == 0 ? null : Configuration(),
         Backups = _random.Next(8) == 0 ? null : new(Coin(), Coin(), Number(), Number()),
         AreMembersCommitted = Coin() || Coin(),
         History = Coin() ? $"{Number():x16}" : null,

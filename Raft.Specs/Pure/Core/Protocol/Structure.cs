@@ -40,7 +40,7 @@ internal static class Structure
         nameof(ClusterConfiguration.AwaitedVoters), nameof(PositionBase.Jump), nameof(VoteReply.Objects),
         nameof(NodeStatus.Doubt), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
         nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress), nameof(NodeStatus.Founding),
-        nameof(NodeStatus.Backups),
+        nameof(NodeStatus.Backups), nameof(NodeStatus.Referral), nameof(NodeBootstrapped.IsPlaced),
     ];
 
     /// <summary>The newer parts of a type.</summary>

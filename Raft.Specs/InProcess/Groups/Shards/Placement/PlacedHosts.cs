@@ -1,0 +1,144 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
+using Raft.Actors.Autopilot;
+using Raft.Actors.Client;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Actors.Placement;
+using Raft.Specs.Host;
+using Shop;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>Web applications n0, n1 and so on in one Akka.Cluster, with the placed set <c>bank</c>. n0 is the seed.</summary>
+internal sealed class PlacedHosts : IAsyncDisposable
+{
+    private readonly int[] _ports;
+    private readonly SortedSet<int> _running = [];
+
+    /// <param name="size">The number of hosts. None runs yet.</param>
+    /// <param name="shards">The number of shards.</param>
+    public PlacedHosts(int size, int shards = 4)
+    {
+        _ports = [.. Enumerable.Range(0, size).Select(_ => FreePort.Next())];
+        Accounts =
+        [
+            .. Enumerable.Range(0, shards).Select(shard =>
+                Enumerable.Range(0, 999).Select(n => $"a{n}").First(key => ShardedClient.ShardOf(key, shards) == shard)),
+        ];
+        Shop = new(size) { HasNodes = false, Services = AddServices };
+    }
+
+    public ShopCluster Shop { get; }
+
+    /// <summary>An account in each shard, in their order.</summary>
+    public string[] Accounts { get; }
+
+    /// <summary>Settings in place of the usual ones, such as <c>autopilot:replicas</c>, for the next starts.</summary>
+    public Dictionary<string, string> Settings { get; } = new()
+    {
+        ["founders"] = "none",
+        ["autopilot:enabled"] = "true",
+        ["autopilot:replicas"] = "3",
+        ["autopilot:interval"] = "250ms",
+        ["autopilot:stabilisation"] = "1s",
+        ["electionTimeout:min"] = "1s",
+        ["electionTimeout:max"] = "2s",
+        ["idlePause"] = "0s",
+    };
+
+    /// <summary>Returns the roles of a host, apart from <c>raft</c>.</summary>
+    public Func<int, string[]> Roles { get; init; } = _ => [];
+
+    public Action<IServiceCollection> Services { get; init; } = _ => { };
+
+    public IReadOnlyCollection<int> Running => _running;
+
+    public string AddressOf(int host) => $"127.0.0.1:{_ports[host]}";
+
+    public ActorSystem SystemOf(int host) => Shop[host].GetRequiredService<ActorSystem>();
+
+    public RaftShards ShardsOf(int host) => RaftShards.Of(Shop[host].GetRequiredService<IRequiredActor<Bank>>().ActorRef);
+
+    public PlacedSet SetOf(int host) => RaftGroups.Get(SystemOf(host)).PlacementOf("bank")!;
+
+    /// <summary>The number of shards of which a host has data.</summary>
+    public int ReplicasOn(int host) => ShardsOf(host).Groups.Count(shard => shard.Link.LastIndex > 0);
+
+    /// <summary>Starts hosts, and waits until Akka.Cluster has all running ones.</summary>
+    public async Task<PlacedHosts> Start(params int[] hosts)
+    {
+        var keys = Settings.Select(one => $"\"{one.Key}\": \"{one.Value}\"");
+        await File.WriteAllTextAsync(Shop.Settings, $$"""{ "raft": { {{string.Join(", ", keys)}} } }""");
+        await Task.WhenAll(hosts.Select(Shop.Start));
+        _running.UnionWith(hosts);
+        await Wait.Until("the hosts have joined", () => _running.All(host => _running.All(other =>
+            Akka.Cluster.Cluster.Get(SystemOf(host)).State.Members.Any(member => member.Address.Port == _ports[other]))));
+        return this;
+    }
+
+    /// <summary>Starts hosts, gives the order to found, and waits until the set has settled.</summary>
+    public async Task<PlacedHosts> Found(params int[] hosts)
+    {
+        await Start(hosts);
+        await Wait.For("the order succeeds", () => Raft("bootstrap"), result => result.Code == 0);
+        await Settled();
+        return this;
+    }
+
+    public Task Stop(params int[] hosts)
+    {
+        _running.ExceptWith(hosts);
+        return Task.WhenAll(hosts.Select(Shop.Stop));
+    }
+
+    /// <summary>Stops some hosts, and deletes their data.</summary>
+    public async Task Lose(params int[] hosts)
+    {
+        await Stop(hosts);
+        foreach (var host in hosts)
+            Directory.Delete(Shop.Data(host), recursive: true);
+    }
+
+    /// <summary>Waits until every running host hears all others, and has nothing to do.</summary>
+    public Task Settled() => Wait.Until(
+        "the set has settled",
+        () => _running.All(host => SetOf(host).Latest is { State: AutopilotState.Settled } round
+            && round.View.Hosts.Count(one => one.IsLive) == _running.Count),
+        () => string.Join("; ", _running.Select(host => SetOf(host).Latest?.Summary)));
+
+    public Task Deposit(long amount, int host = 0) =>
+        Task.WhenAll(Accounts.Select(account => BankOf(host).Send(new Deposit(account, amount))));
+
+    public Task<long[]> Balances(int host = 0) =>
+        Task.WhenAll(Accounts.Select(account => BankOf(host).Read(new BalanceOf(account))));
+
+    public IRaftClient<Bank> BankOf(int host) => Shop[host].GetRequiredService<IRaftClient<Bank>>();
+
+    /// <summary>Runs the raft command against the first running host.</summary>
+    public Task<Cli> Raft(params string[] arguments) =>
+        Cli.RunPatiently([.. arguments, "--nodes", Shop.Root(_running.Min), "--token", "admin"]);
+
+    public ValueTask DisposeAsync() => Shop.DisposeAsync();
+
+    private void AddServices(IServiceCollection services) => Services(services
+        .AddAkka("shop", (akka, provider) =>
+        {
+            var section = provider.GetRequiredService<IConfiguration>().GetSection("raft");
+            var host = int.Parse(section["node"]![1..], System.Globalization.CultureInfo.InvariantCulture);
+            akka.ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
+                .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend)
+                .WithRemoting("127.0.0.1", _ports[host], "127.0.0.1")
+                .WithRaftRemoting(section)
+                .WithClustering(new() { SeedNodes = [$"akka.tcp://shop@{AddressOf(0)}"], Roles = ["raft", .. Roles(host)] })
+                .WithRaftShards<Bank>(
+                    "bank", Accounts.Length, section,
+                    request => (request as Deposit)?.Account ?? ((BalanceOf)request).Account);
+        })
+        .AddRaftClient<Bank>("bank"));
+}

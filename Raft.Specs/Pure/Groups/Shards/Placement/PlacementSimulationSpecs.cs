@@ -1,0 +1,33 @@
+namespace Raft.Specs.Pure.Operations;
+
+[LargeData]
+public sealed class PlacementSimulationSpecs
+{
+    [Fact]
+    public void A_placed_set_keeps_its_writes_and_one_history_of_each_shard_and_comes_to_rest()
+    {
+        HashSet<string> events = [];
+        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(52, 2000)))
+        {
+            var run = PlacementRun.Of(seed);
+            if (run.Failure is { } failure)
+                Assert.Fail($"seed {seed}: {failure} (./raft simulate --placement --seed {seed} --trace)");
+            events.UnionWith(run.Events);
+        }
+
+        Assert.Empty(((string[])["Replace", "Erased", "Outdated", "Crash in a release"]).Except(events));
+    }
+
+    [Fact]
+    public void A_seed_replays_exactly()
+    {
+        Assert.Equal(TraceOf(23), TraceOf(23));
+
+        static List<string> TraceOf(int seed)
+        {
+            List<string> lines = [];
+            PlacementRun.Of(seed, lines.Add);
+            return lines;
+        }
+    }
+}
