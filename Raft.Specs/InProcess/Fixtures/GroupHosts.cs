@@ -37,9 +37,13 @@ internal sealed class GroupHosts : IAsyncDisposable, IDisposable
     /// <param name="others">The number of further hosts.</param>
     /// <param name="hasRelays">Whether a <see cref="Relay"/> stands before each host.</param>
     public GroupHosts(int voters, Func<string, string> hocon, int others = 0, bool hasRelays = false)
+        : this(voters, hocon, [.. Enumerable.Range(0, voters + others).Select(_ => FreePort.Next())], hasRelays)
     {
-        (_voters, _hocon) = (voters, hocon);
-        _ports = [.. Enumerable.Range(0, voters + others).Select(_ => FreePort.Next())];
+    }
+
+    private GroupHosts(int voters, Func<string, string> hocon, int[] ports, bool hasRelays)
+    {
+        (_voters, _hocon, _ports) = (voters, hocon, ports);
         _relays = hasRelays ? [.. _ports.Select(port => new Relay(port))] : [];
         Systems = [.. Enumerable.Range(0, _ports.Length).Select(Create)];
     }
@@ -47,6 +51,12 @@ internal sealed class GroupHosts : IAsyncDisposable, IDisposable
     public ActorSystem[] Systems { get; }
 
     public RaftGroupsExtension this[int host] => RaftGroups.Get(Systems[host]);
+
+    /// <summary>Starts one host without Akka.Remote. It takes no port.</summary>
+    /// <param name="hocon">More settings.</param>
+    /// <param name="isMember">Whether h0 is the first member. Otherwise the settings name the members.</param>
+    public static GroupHosts Local(string hocon = "", bool isMember = true) =>
+        new(isMember ? 1 : 0, _ => $"akka.actor.provider = local\n{hocon}", ports: [1], hasRelays: false);
 
     public static async Task Write(RaftClient client, int bytes = 1) =>
         Assert.IsType<CommandAnswer.Committed>(await client.Execute(BitConverter.GetBytes(bytes), MaxWait));

@@ -1,11 +1,9 @@
 using System.Net;
-using Akka.Actor;
-using Akka.Configuration;
-using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Tracing;
 using Raft.Host.Http;
+using Raft.Specs.Library.Groups;
 using Raft.Specs.Library.Node;
 
 namespace Raft.Specs.Host;
@@ -20,17 +18,8 @@ public sealed class TraceSpecs
     public async Task A_write_over_HTTP_is_one_trace_from_the_caller_to_the_machine(string source)
     {
         using var traces = new TraceListener(RequestTracing.SourceName, RaftTracing.SourceName, source);
-        var config = ConfigurationFactory.ParseString("""
-            akka.loglevel = OFF
-            raft {
-              node = "n1", members { n1 = "127.0.0.1:9101" }
-              journal.class = "Akka.Persistence.Journal.MemoryJournal, Akka.Persistence"
-              snapshots.class = "Akka.Persistence.Snapshot.MemorySnapshotStore, Akka.Persistence"
-            }
-            """).WithFallback(RaftSettings.DefaultConfig());
-        using var system = ActorSystem.Create("traced", config);
-        var group = RaftGroups.For(system).Start(
-            "kv", RaftSettings.Create(config.GetConfig("raft")), () => new KeyValueMachine());
+        await using var host = GroupHosts.Local();
+        var group = host[0].Start("kv", () => new KeyValueMachine());
         var settings = new HttpSettings(IPAddress.Loopback, 0, TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(60), 100);
         await using var server = await HttpServer.Start(
             settings, new KeyValueStore(group.Client), new FakeOperations(() => null));

@@ -1,25 +1,21 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.TestKit.Xunit2;
-using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.Library.Groups;
 using Raft.Specs.Pure.Driver;
 using static Raft.Specs.Pure.Driver.LargeAnswerWorld;
 
 namespace Raft.Specs.Library.Node;
 
 /// <summary>A leader, a follower and a client without a node, in three actor systems with Akka.Remote.</summary>
-public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
+public sealed class LargeAnswerOverRemoteSpecs : TestKit
 {
     // More than a session stores.
     private const int Size = 9 << 20;
 
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
-
-    private readonly TempFolder _folder = TempFolder.Create("large");
-    private readonly List<ActorSystem> _systems = [];
+    private static readonly TimeSpan MaxWait = GroupHosts.MaxWait;
 
     [Theory]
     [InlineData("4MiB", "32000b", "")]
@@ -27,13 +23,15 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Every_caller_gets_the_whole_answer_or_a_true_one(string nodeFrame, string frame, string secret)
     {
-        var (a, b, c) = (System(nodeFrame, secret), System(nodeFrame, secret), System(frame, secret));
-        var (leader, follower) = (Start(a, "a", a), Start(b, "b", a));
-        var members = new[] { MemberOf("a", a), MemberOf("b", b) };
+        await using var nodes = new GroupHosts(1, others: 1, Settings(nodeFrame, secret));
+        await using var caller = new GroupHosts(0, others: 1, Settings(frame, secret));
+        var (group, c) = (nodes.Start("big", () => new Sized()), caller.Systems[0]);
+        var (leader, follower) = (group[0], group[1]);
+        var members = new[] { nodes.MemberOf(0), nodes.MemberOf(1) };
         Assert.IsType<CommandAnswer.Committed>(
             await leader.Client.Order(new ChangeMembership(members, [members[0].Node]), MaxWait));
-        var remote = RaftClient.Connect(c, "big", AddressOf(b));
-        var node = ((ExtendedActorSystem)c).Provider.ResolveActorRef($"{AddressOf(b)}/user/raft-big/node");
+        var remote = RaftClient.Connect(c, "big", nodes.AddressOf(1));
+        var node = ((ExtendedActorSystem)c).Provider.ResolveActorRef($"{nodes.AddressOf(1)}/user/raft-big/node");
         var relayed = GatewaySpecs.ClientOf(c, c.ActorOf(Props.Create(() => new AsksForRelay(node))));
 
         foreach (var client in new[] { follower.Client, remote, relayed })
@@ -53,54 +51,17 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit, IAsyncLifetime
         var probe = CreateTestProbe(c);
         probe.Send(node, new ClientCall(1, Command(1), 60_000) { WantsRelay = true });
         await probe.ExpectMsgAsync<ClientReturn>(MaxWait);
-        Assert.Equal(AddressOf(b), probe.LastSender.Path.Address);
+        Assert.Equal(nodes.AddressOf(1), probe.LastSender.Path.Address);
         Assert.Contains("was applied", Assert.IsType<CommandAnswer.Unknown>(
             await node.Ask<CommandAnswer>(Command(Size), MaxWait)).Reason);
         Assert.IsType<ReadAnswer.Unavailable>(await node.Ask<ReadAnswer>(Read(Size), MaxWait));
     }
 
-    Task IAsyncLifetime.InitializeAsync() => Task.CompletedTask;
-
-    async Task IAsyncLifetime.DisposeAsync()
-    {
-        await Task.WhenAll(_systems.Select(
-            system => CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance)));
-        _folder.Dispose();
-    }
-
-    private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
-
-    private static Member MemberOf(string name, ActorSystem system) =>
-        new(new NodeId(name), $"127.0.0.1:{AddressOf(system).Port}");
-
-    private static RaftGroup Start(ActorSystem system, string name, ActorSystem first)
-    {
-        var config = ConfigurationFactory.ParseString($"node = {name}")
-            .WithFallback(system.Settings.Config.GetConfig("raft"));
-        var settings = RaftSettings.Create(config) with
-        {
-            InitialConfiguration = system == first
-                ? ClusterConfiguration.Of([MemberOf(name, system)])
-                : ClusterConfiguration.Empty,
-        };
-        return RaftGroups.For(system).Start("big", settings, () => new Sized());
-    }
-
-    private ActorSystem System(string frame, string secret)
-    {
-        var files = Path.Combine(_folder.Path, $"{_systems.Count}").Replace('\\', '/');
-        _systems.Add(ActorSystem.Create("large", ConfigurationFactory.ParseString($$"""
-            akka.actor.provider = remote
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, maximum-frame-size = {{frame}} }
-            raft {
-              journal.connection-string = "Data Source={{files}}-journal.db"
-              snapshots.connection-string = "Data Source={{files}}-snapshots.db"
-              secret.text = "{{secret}}"
-              max-command-size = 8KiB, batch.max-size = 8KiB, snapshot.chunk-size = 8KiB
-            }
-            """).WithFallback(RaftSettings.DefaultConfig())));
-        return _systems[^1];
-    }
+    private static string Settings(string frame, string secret) => $$"""
+        akka.remote.dot-netty.tcp.maximum-frame-size = {{frame}}
+        raft.secret.text = "{{secret}}"
+        raft { max-command-size = 8KiB, batch.max-size = 8KiB, snapshot.chunk-size = 8KiB }
+        """;
 
     private sealed class AsksForRelay(IActorRef node) : UntypedActor
     {

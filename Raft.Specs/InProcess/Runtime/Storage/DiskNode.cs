@@ -1,6 +1,5 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Persistence;
 using Microsoft.Data.Sqlite;
 using Raft.Actors;
@@ -9,6 +8,7 @@ using Raft.Actors.Node;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
+using Raft.Specs.Library.Groups;
 using static Raft.Actors.Hosting.HoconText;
 
 namespace Raft.Specs.Library.Storage;
@@ -20,13 +20,13 @@ namespace Raft.Specs.Library.Storage;
 internal sealed class DiskNode : IAsyncLifetime
 {
     /// <summary>The limit for a busy machine.</summary>
-    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan MaxWait = GroupHosts.MaxWait;
 
     /// <summary>The name of the node in the journal and the snapshot store.</summary>
     public const string PersistenceId = "raft-disk-n1";
 
     private readonly TempFolder _folder = TempFolder.Create("storage");
-    private ActorSystem? _system;
+    private GroupHosts? _host;
     private ActorSystem? _offline;
     private RaftGroup? _group;
     private RaftGroup? _settled;
@@ -44,7 +44,7 @@ internal sealed class DiskNode : IAsyncLifetime
             : [];
 
     /// <summary>The actor system of the running group.</summary>
-    public ActorSystem System => _system ?? throw new InvalidOperationException("the node is not started");
+    public ActorSystem System => _host?.Systems[0] ?? throw new InvalidOperationException("the node is not started");
 
     /// <summary>The running group.</summary>
     public RaftGroup Group => _group ?? throw new InvalidOperationException("the node is not started");
@@ -64,9 +64,8 @@ internal sealed class DiskNode : IAsyncLifetime
     /// <param name="more">HOCON outside of that section.</param>
     public void Start(string settings = "", string journalOptions = "", string more = "")
     {
-        var config = ConfigurationFactory.ParseString(more).WithFallback(Configure(settings, journalOptions));
-        _system = ActorSystem.Create("disk", config);
-        _group = RaftGroups.For(_system).Start("disk", RaftSettings.Create(config.GetConfig("raft")), NewMachine);
+        _host = StartHost(settings, journalOptions, more);
+        _group = _host[0].Start("disk", SettingsOf(System), NewMachine);
     }
 
     /// <summary>Skips an entry of the stopped node, as <c>raft recover --skip</c> does.</summary>
@@ -91,14 +90,15 @@ internal sealed class DiskNode : IAsyncLifetime
     /// </summary>
     public Task<JournalReport> Age() => Offline(async node =>
     {
-        var settings = RaftSettings.Create(_offline!.Settings.Config.GetConfig("raft"));
-        var store = Akka.Persistence.Persistence.Instance.Apply(_offline).SnapshotStoreFor(settings.SnapshotPluginId);
+        var system = _offline!;
+        var settings = SettingsOf(system);
+        var store = Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId);
         var latest = await store.Ask<LoadSnapshotResult>(
             new LoadSnapshot(PersistenceId, SnapshotSelectionCriteria.Latest, long.MaxValue), MaxWait);
         var snapshot = (LedgerSnapshot)latest.Snapshot.Snapshot;
-        var images = PluginImages.Of(_offline, RaftNode.NameOnDisk("disk", settings.Node), settings);
+        var images = PluginImages.Of(system, RaftNode.NameOnDisk("disk", settings.Node), settings);
         using (var image = images.Open(snapshot))
-            new PluginImages(_offline, store, PersistenceId, MaxWait).Complete(7, image);
+            new PluginImages(system, store, PersistenceId, MaxWait).Complete(7, image);
         var old = new SaveSnapshot(latest.Snapshot.Metadata, snapshot with { ImageNumber = 7 });
         Assert.IsType<SaveSnapshotSuccess>(await store.Ask<object>(old, MaxWait));
         Directory.Delete(Snapshots + "-images", recursive: true);
@@ -107,32 +107,28 @@ internal sealed class DiskNode : IAsyncLifetime
 
     private async Task<JournalReport> Offline(Func<OfflineNode, Task<JournalReport>> work)
     {
-        var config = Configure("", "");
-        using var system = _offline = ActorSystem.Create("disk", config);
-        try
-        {
-            return await work(new OfflineNode(system, "disk", RaftSettings.Create(config.GetConfig("raft"))));
-        }
-        finally
-        {
-            await system.Terminate().WaitAsync(MaxWait);
-        }
+        await using var host = StartHost();
+        _offline = host.Systems[0];
+        return await work(new OfflineNode(_offline, "disk", SettingsOf(_offline)));
     }
 
-    private Config Configure(string settings, string journalOptions) =>
-        ConfigurationFactory.ParseString($"raft {{ {settings} }}")
-            .WithFallback(ConfigurationFactory.ParseString($$"""
-                akka { loglevel = OFF, stdout-loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
-                raft {
-                  node = {{Name}}
-                  members { {{Name}} = "localhost:1" }
-                  heartbeat-interval = 20ms
-                  election-timeout { min = 50ms, max = 100ms }
-                  journal.connection-string = {{Quote($"Data Source={Journal};Pooling=False{journalOptions}")}}
-                  snapshots.connection-string = {{Quote($"Data Source={Snapshots};Pooling=False")}}
-                }
-                """))
-            .WithFallback(RaftSettings.DefaultConfig());
+    private static RaftSettings SettingsOf(ActorSystem system) =>
+        RaftSettings.Create(system.Settings.Config.GetConfig("raft"));
+
+    // The files are in the node's own folder, because they outlast each host.
+    private GroupHosts StartHost(string settings = "", string journalOptions = "", string more = "") =>
+        GroupHosts.Local(isMember: false, hocon: $$"""
+            raft {
+              node = {{Name}}
+              members { {{Name}} = "localhost:1" }
+              heartbeat-interval = 20ms
+              election-timeout { min = 50ms, max = 100ms }
+              journal.connection-string = {{Quote($"Data Source={Journal};Pooling=False{journalOptions}")}}
+              snapshots.connection-string = {{Quote($"Data Source={Snapshots};Pooling=False")}}
+              {{settings}}
+            }
+            {{more}}
+            """);
 
     /// <summary>Writes a value and waits until it is committed.</summary>
     public async Task<CommandAnswer.Committed> Set(string key, string value)
@@ -174,10 +170,10 @@ internal sealed class DiskNode : IAsyncLifetime
     /// <summary>Stops the node. The files stay.</summary>
     public async Task Stop()
     {
-        if (_system is not { } system)
+        if (_host is not { } host)
             return;
-        (_system, _group) = (null, null);
-        await system.Terminate().WaitAsync(MaxWait);
+        (_host, _group) = (null, null);
+        await host.DisposeAsync().AsTask().WaitAsync(MaxWait);
     }
 
     /// <summary>

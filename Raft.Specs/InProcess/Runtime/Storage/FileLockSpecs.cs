@@ -69,7 +69,7 @@ public sealed class FileLockSpecs : IAsyncLifetime
 
             var refused = await Assert.ThrowsAsync<RaftNodeFailedException>(
                 () => copy.Stopped.WaitAsync(DiskNode.MaxWait));
-            Assert.Contains("(raft-disk-n1 in the actor system disk of this process)", refused.Message);
+            Assert.Contains("(raft-disk-n1 in the actor system hosts of this process)", refused.Message);
             Assert.IsType<CommandAnswer.Committed>(
                 await other.Client.Execute(Node.KeyValues.Put("y", "2"), DiskNode.MaxWait));
             Assert.Contains("in use by another node", (await _node.Check()).Damage);

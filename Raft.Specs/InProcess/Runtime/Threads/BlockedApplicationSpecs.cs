@@ -1,7 +1,5 @@
-using Akka.Actor;
-using Akka.Configuration;
 using Raft.Actors;
-using Raft.Actors.Hosting;
+using Raft.Specs.Library.Groups;
 using Raft.Specs.Pure.Typed;
 
 namespace Raft.Specs.Embedding;
@@ -9,23 +7,20 @@ namespace Raft.Specs.Embedding;
 /// <summary>What a node does on its own threads, while a hook blocks the only thread of all other actors.</summary>
 public sealed class BlockedApplicationSpecs : IDisposable
 {
-    private readonly TempFolder _folder = TempFolder.Create("blocked");
     private readonly TaskCompletionSource _free = new(), _fired = new();
-    private readonly ActorSystem _system;
+    private readonly GroupHosts _host;
     private readonly RaftGroup _group;
 
     public BlockedApplicationSpecs()
     {
-        var options = new RaftGroupOptions { Node = "a", Members = { ["a"] = "127.0.0.1:9101" }, DataFolder = _folder };
-        _system = ActorSystem.Create("shop", ConfigurationFactory.ParseString("""
-            akka.loglevel = OFF
+        _host = GroupHosts.Local("""
             akka.actor.default-dispatcher {
               executor = fork-join-executor
               fork-join-executor { parallelism-min = 1, parallelism-max = 1 }
             }
             raft.use-dispatcher = raft.group-dispatcher
-            """).WithFallback(options.ToConfig()).WithFallback(RaftSettings.DefaultConfig()));
-        _group = RaftGroups.Get(_system).Start("diary", () => new Diary(text =>
+            """);
+        _group = _host[0].Start("diary", () => new Diary(text =>
         {
             if (text == "due")
                 _fired.TrySetResult();
@@ -35,8 +30,7 @@ public sealed class BlockedApplicationSpecs : IDisposable
     public void Dispose()
     {
         _free.SetResult();
-        _system.Dispose();
-        _folder.Dispose();
+        _host.Dispose();
     }
 
     [Fact]

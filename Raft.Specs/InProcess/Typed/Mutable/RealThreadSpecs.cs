@@ -1,30 +1,26 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Host;
+using Raft.Specs.Library.Groups;
 using Shop.Mutable;
 
 namespace Raft.Specs.Embedding.Typed;
 
 /// <summary>What needs Akka.Remote or a second thread: remote senders, and queries in the background.</summary>
-public sealed class RealThreadSpecs : IDisposable
+public sealed class RealThreadSpecs
 {
     private const string Secret = "raft.secret.text = 0123456789abcdef";
 
-    private static readonly TimeSpan MaxWait = Library.Groups.GroupHosts.MaxWait;
-
-    private readonly List<ActorSystem> _systems = [];
-
-    public void Dispose() => _systems.ForEach(system => system.Dispose());
+    private static readonly TimeSpan MaxWait = GroupHosts.MaxWait;
 
     [Fact]
     public async Task A_remote_actor_asks_the_group()
     {
-        var group = RaftGroups.Get(Start()).Start("bank", () => new Bank());
-        var bank = Start().ActorSelection(group.Node.Path.ToStringWithAddress(AddressOf(group)));
+        await using var hosts = Start();
+        var group = hosts[0].Start("bank", () => new Bank());
+        var bank = hosts.Systems[1].ActorSelection(group.Node.Path.ToStringWithAddress(hosts.AddressOf(0)));
 
         var written = await bank.Ask<TypedAnswer<Balance>>(new Deposit("ana", 4), MaxWait);
         var read = await bank.Ask<TypedReadAnswer<Balance>>(new BalanceOf("ana"), MaxWait);
@@ -38,8 +34,9 @@ public sealed class RealThreadSpecs : IDisposable
     [Fact]
     public async Task A_later_member_that_arrives_as_zero_from_a_remote_actor_is_refused()
     {
-        var group = RaftGroups.Get(Start()).Start("sum", () => new Sum<Times>(one => one.Factor));
-        var sum = Start().ActorSelection(group.Node.Path.ToStringWithAddress(AddressOf(group)));
+        await using var hosts = Start();
+        var group = hosts[0].Start("sum", () => new Sum<Times>(one => one.Factor));
+        var sum = hosts.Systems[1].ActorSelection(group.Node.Path.ToStringWithAddress(hosts.AddressOf(0)));
 
         var refused = await Assert.ThrowsAnyAsync<Exception>(() => sum.Ask<TypedAnswer<long>>(new Times(0), MaxWait));
 
@@ -50,11 +47,12 @@ public sealed class RealThreadSpecs : IDisposable
     [Fact]
     public async Task With_a_secret_a_remote_actor_needs_the_proxy()
     {
-        var group = RaftGroups.Get(Start(Secret)).Start("bank", () => new Bank());
-        var system = Start(Secret);
-        var client = RaftClient.Connect(system, "bank", AddressOf(group));
+        await using var hosts = Start(Secret);
+        var group = hosts[0].Start("bank", () => new Bank());
+        var system = hosts.Systems[1];
+        var client = RaftClient.Connect(system, "bank", hosts.AddressOf(0));
         var proxy = system.ActorOf(new TypedClient<Deposit, BalanceOf, Balance>(client, system).ProxyProps(MaxWait));
-        var direct = system.ActorSelection(group.Node.Path.ToStringWithAddress(AddressOf(group)));
+        var direct = system.ActorSelection(group.Node.Path.ToStringWithAddress(hosts.AddressOf(0)));
 
         var refused = await Assert.ThrowsAnyAsync<Exception>(
             () => direct.Ask<TypedAnswer<Balance>>(new Deposit("ana", 1), MaxWait));
@@ -67,8 +65,8 @@ public sealed class RealThreadSpecs : IDisposable
     public async Task A_query_in_the_background_does_not_delay_a_write_and_sees_its_own_state()
     {
         using SemaphoreSlim begun = new(0), mayEnd = new(0);
-        var client = new TypedClient<Go, string, int>(
-            RaftGroups.Get(Start()).Start("slow", () => new Slow(begun, mayEnd)));
+        await using var hosts = Start();
+        var client = new TypedClient<Go, string, int>(hosts[0].Start("slow", () => new Slow(begun, mayEnd)));
         var report = client.Read("report", ReadConsistency.Linearizable, MaxWait);
         Assert.True(await begun.WaitAsync(MaxWait));
 
@@ -78,21 +76,8 @@ public sealed class RealThreadSpecs : IDisposable
         Assert.Equal(0, (await report).Value);
     }
 
-    private static Address AddressOf(RaftGroup group) => ((ExtendedActorSystem)group.System).Provider.DefaultAddress;
-
-    private ActorSystem Start(string more = "")
-    {
-        var port = FreePort.Next();
-        _systems.Add(ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
-            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
-            raft { node = a, members.a = "127.0.0.1:{{port}}", ask-timeout = 60s }
-            raft.journal-plugin = akka.persistence.journal.inmem
-            raft.snapshot-plugin = akka.persistence.snapshot-store.inmem
-            {{more}}
-            """).WithFallback(RaftSettings.DefaultConfig())));
-        return _systems[^1];
-    }
+    /// <summary>Starts the host of a node, and a second one for the remote senders.</summary>
+    private static GroupHosts Start(string more = "") => new(1, others: 1, $"raft.ask-timeout = 60s\n{more}");
 
     [RaftType("times")]
     private sealed record Times([Since(2)] long Factor = 1);
