@@ -157,8 +157,8 @@ internal static partial class MutantList
             "            lost.Add(new VoteCast(mark.Term, vote));\n",
             "            _ = vote;\n"),
         new("forgets at the next restart that its journal lost anything", nameof(JournalLossDetector),
-            "            parts.SaveMark(mark with { Position = long.MaxValue });\n",
-            "            _ = mark;\n"),
+            "            images.SaveMark(mark with { Position = long.MaxValue });\n",
+            "            _ = mark;\n") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
         new("stands for election without what its disk lost", nameof(Replica),
             "!IsStopping && !Installing && !LacksEntries", "!Installing"),
 
