@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
