@@ -32,9 +32,11 @@ internal static class GroupHealth
 
     /// <summary>The problems, the most severe first. A placed shard on other hosts has those that they report.</summary>
     public static IReadOnlyList<GroupProblem> Problems(this RaftGroup group) =>
-        group.Own.Sight is { IsElsewhere: true } sight
-            ? group.Judge.Of(group.Link.Health.Placement, sight.Entry?.Members ?? ClusterConfiguration.Empty)
-            : group.Judge.Of(group.KnownStatus());
+        group.Own.Sight is { IsElsewhere: true } ? group.ProblemsElsewhere() : group.Judge.Of(group.KnownStatus());
+
+    /// <summary>The problems of a shard that runs on other hosts.</summary>
+    public static IReadOnlyList<GroupProblem> ProblemsElsewhere(this RaftGroup shard) =>
+        shard.Judge.Of(shard.Link.Health.Placement, shard.Own.Sight?.Entry?.Members ?? ClusterConfiguration.Empty);
 
     /// <summary>The last status that the node has shown, with what has happened since.</summary>
     public static NodeStatus KnownStatus(this RaftGroup group)
@@ -71,8 +73,9 @@ internal static class GroupHealth
 
     private static IEnumerable<Measurement<long>> Measure() =>
         from one in Groups
-        where one.Own.Sight is not null || (!(one.Link.Shard is not null && one.Own.IsElsewhere) && !one.Link.IsDeleted)
-        from problem in one.Problems()
+        let isGuest = one.Link.Shard is not null && one.Own.IsElsewhere
+        where isGuest || !one.Link.IsDeleted
+        from problem in isGuest ? one.ProblemsElsewhere() : one.Problems()
         select new Measurement<long>(
             1, new("group", one.Name), new("node", one.Settings.Node.Value), new("code", problem.Code.Name()),
             new("severity", problem.Severity), new("member", problem.Member?.Value ?? ""));

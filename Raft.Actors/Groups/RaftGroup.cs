@@ -27,7 +27,7 @@ public sealed class RaftGroup : IClientSource
         Settings = recipe.Settings;
         Client = client;
         Local = local;
-        Judge = recipe.Judge ?? new GroupProblems(Name);
+        Judge = recipe.Judge ?? new GroupProblems(Name) { PlacedSet = Link.Sight is null ? null : Link.Shard!.Name };
         Journal = recipe.Journal?.Invoke(this);
         ShutdownTransferLimit = recipe.TransferLimit ?? TimeSpan.Zero;
         Recipe = recipe.Shard is null ? null : recipe;

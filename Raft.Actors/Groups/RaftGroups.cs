@@ -50,6 +50,7 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, PlacedSet> _placed = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _watched = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TaskCompletionSource<RaftGroup>> _starts = new(StringComparer.Ordinal);
 
     internal RaftGroupsExtension(ExtendedActorSystem system)
@@ -277,6 +278,9 @@ public sealed class RaftGroupsExtension : IExtension
             _ = barrier?.Watch(group);
             if (recipe.Shard is not null)
                 _ = Keeper;                     // from now on it takes the orders of other hosts
+            if (placed is null && recipe.Shard is { Name: var set } && _system.Provider.DefaultAddress.HasGlobalScope
+                && _watched.Add(set))
+                _system.ActorOf(Props.Create(() => new GuestWatch(set)));
             if (placed is not null)
                 group.AutopilotSettings = placed.Autopilot;
             else if (autopilot is not null)

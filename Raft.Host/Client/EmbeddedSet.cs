@@ -68,7 +68,29 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
             progress(all.Count);
         }
 
-        return (SetSummary.Of(Body, all), null);
+        return (SetSummary.Of(Body, all, await Placement(client, cancel)), null);
+    }
+
+    /// <summary>What placement does, according to the first host that says so; null if the set is not placed.</summary>
+    public async Task<PlacementBody?> Placement(ClusterClient client, CancellationToken cancel)
+    {
+        foreach (var root in Roots)
+        {
+            if (await client.Ask(root, HttpMethod.Get, $"/sets/{Name}/v1/placement", cancel) is { Ok: true } answer)
+                return answer.Read(SetJson.Bodies.PlacementBody);
+        }
+
+        return null;
+    }
+
+    /// <summary>Removes or adds a host of a placed set, through the first host that responds.</summary>
+    public async Task<HttpAnswer> ChangeHost(
+        ClusterClient client, string node, SetMemberBody? wanted, CancellationToken cancel)
+    {
+        HttpAnswer answer = null!;
+        foreach (var root in Roots.TakeWhile(_ => answer is null || answer.Problem.Status >= 500))
+            answer = await AskToChange(client, root, node, wanted, "", cancel);
+        return answer;
     }
 
     /// <summary>Changes the members of all shards.</summary>
@@ -81,8 +103,6 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
     public async Task<(SetChangeBody Outcome, HttpAnswer? Refusal)> Change(
         ClusterClient client, string node, SetMemberBody? wanted, Action<int> progress, CancellationToken cancel)
     {
-        var path = $"/sets/{Name}/v1/members{(wanted is null ? "/" + Uri.EscapeDataString(node) : "")}";
-        var body = wanted is null ? [] : JsonSerializer.SerializeToUtf8Bytes(wanted, SetJson.Bodies.SetMemberBody);
         var (tried, refusal) = (0, (HttpAnswer?)null);
         var all = await SetChanges.InSteps(Shards, Step, mayGiveUp: _ => true);
         return (SetSummary.Of(Name, node, wanted, all), refusal);
@@ -90,10 +110,7 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
         async Task<ShardChangeBody[]> Step(ShardPlace[] some)
         {
             var (shards, last) = await Collect(
-                some,
-                (root, range) => client.Ask(
-                    root, wanted is null ? HttpMethod.Delete : HttpMethod.Post, path + range,
-                    new ByteArrayContent(body), cancel),
+                some, (root, range) => AskToChange(client, root, node, wanted, range, cancel),
                 answer => answer.IsForeign ? null : NodeRoutes.Read(answer.Body, SetJson.Bodies.SetChangeBody)?.Items,
                 shard => shard.Name, shard => shard.Outcome != ShardChangeBody.Failed,
                 (failed, next) => next.Outcome == ShardChangeBody.Failed ? failed : next);
@@ -103,6 +120,15 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
                 ?? [.. some.Select(one => new ShardChangeBody(one.Group, ShardChangeBody.Failed, last.Problem.Detail))];
         }
     }
+
+    private Task<HttpAnswer> AskToChange(
+        ClusterClient client, Uri root, string node, SetMemberBody? wanted, string range, CancellationToken cancel) =>
+        client.Ask(
+            root, wanted is null ? HttpMethod.Delete : HttpMethod.Post,
+            $"/sets/{Name}/v1/members{(wanted is null ? "/" + Uri.EscapeDataString(node) : "")}{range}",
+            new ByteArrayContent(
+                wanted is null ? [] : JsonSerializer.SerializeToUtf8Bytes(wanted, SetJson.Bodies.SetMemberBody)),
+            cancel);
 
     private static async Task<SetsBody?> ListAt(ClusterClient client, Uri root, CancellationToken cancel) =>
         await client.Ask(root, HttpMethod.Get, "/v1/sets", cancel) is { Ok: true } answer

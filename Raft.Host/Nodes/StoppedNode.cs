@@ -32,8 +32,11 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
     public string? RelativeFolder { get; private init; }
 
     /// <summary>What autopilot expects, or null if it is off.</summary>
-    public ExpectedVoters? Autopilot =>
-        Raft.HasAutopilot ? AutopilotSettings.VotersIn(Embedded ?? Store!.Config) : null;
+    public ExpectedVoters? VotersOf(bool isShard) =>
+        AutopilotSettings.VotersOf(Raft, Embedded ?? Store!.Config, isShard);
+
+    /// <summary>Whether its settings place the shards of a set, and its group is such a set or a shard.</summary>
+    public bool IsPlaced() => Raft.Replicas > 0 && StoredShards(ShardPlace.Of(Group)?.Name ?? Group).Count > 0;
 
     public static StoppedNode Of(NodePlan plan) => new(plan.Host.Group, plan.Host.DataFolder, plan.Raft)
     {

@@ -28,6 +28,9 @@ public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index 
     /// Absent if the leader is older than 0.5.0.
     /// </summary>
     public string? Result { get; init; }
+
+    /// <summary>After a DELETE in a placed set: the folder on that host with the replica's data, or an empty text.</summary>
+    public string? SetAside { get; init; }
 }
 
 /// <summary>

@@ -40,14 +40,14 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         AddForGroup(routes, Group, "GET", "/v1/dashboard", onlyLooks: true, Describe);
         AddForGroup(routes, Group, "GET", "/v1/activity", onlyLooks: true, ActivityApi.Serve);
         AddForGroup(routes, Group, "GET", AdminRoute.Backup.Path, onlyLooks: false, (site, context) =>
-            site.Group is { Link.Shard: not null, Own.IsElsewhere: true }
+            site.Group is { Link.Shard: not null, Placed: null, Own.IsElsewhere: true }
                 ? SetsApi.NoReplica(context, site.Group.Name)
                 : AdminRoute.Backup.Serve(site, context));
         AddForGroup(routes, Group, "POST", RestoreApi.Route, onlyLooks: false, RestoreApi.Serve);
         foreach (var route in AdminRoute.OfAnyNode.Append(AdminRoute.Events))
-            AddForGroup(routes, Group, route.Method, route.Path, route.OnlyLooks, route.Serve);
+            AddForGroup(routes, Group, route.Method, route.Path, route.OnlyLooks, ServerOf(route));
         foreach (var route in AdminRoute.OfAnyNode)
-            AddForGroup(routes, Member, route.Method, route.Path, route.OnlyLooks, route.Serve);
+            AddForGroup(routes, Member, route.Method, route.Path, route.OnlyLooks, ServerOf(route));
         var versions = new VersionApi(_groups);
         foreach (var prefix in (string[])[Group, Member])
         {
@@ -56,13 +56,24 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         }
 
         foreach (var (method, path, serve) in _contents.Routes)
-            AddForGroup(routes, Group, method, path, onlyLooks: false, serve);
+            AddForGroup(routes, Group, method, path, onlyLooks: false, OnlyWithReplica(serve));
         Add(routes, "GET", "/v1/sets", onlyLooks: true, (context, _) => _groups.All().Any()
             ? context.Response.WriteAsJsonAsync(_groups.Names(), SetJson.Bodies.SetsBody)
             : NoNode(context));
         foreach (var (method, path, onlyLooks, serve) in SetsApi.All)
             AddForSet(routes, method, path, onlyLooks, serve);
     }
+
+    private static Func<GroupSite, HttpContext, Task> ServerOf(AdminRoute route) => route != AdminRoute.Remove
+        ? route.Serve
+        : (site, context) =>
+            site.Group.Placed is null ? route.Serve(site, context) : PlacementApi.RemoveReplica(site.Group, context);
+
+    /// <summary>The empty node of a placed shard would show no state, no timers and no failures.</summary>
+    private static Func<GroupSite, HttpContext, Task> OnlyWithReplica(Func<GroupSite, HttpContext, Task> serve) =>
+        (site, context) => site.Group.Own.Sight is { IsElsewhere: true }
+            ? SetsApi.NoReplica(context, $"{site.Group.Name}, whose hosts are {string.Join(", ", site.Members)}")
+            : serve(site, context);
 
     private static Task Describe(GroupSite site, HttpContext context) => context.Response.WriteAsJsonAsync(
         new DashboardBody(site.Self.Value, site.Members.ToDictionary(name => name.Value, _ => ""), null)
@@ -79,7 +90,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         var (role, own) = (group.Link.Role.Now, NodeChecks.Ready(group));
         // This process only holds the place of such a shard, and has no member of it.
         var isGuest = group.Link.Shard is not null && group.Own.IsElsewhere;
-        var problems = isGuest ? [] : await MemberProblems.Of(group, group.KnownStatus());
+        var problems = isGuest ? group.ProblemsElsewhere() : await MemberProblems.Of(group, group.KnownStatus());
         var health = !isGuest && own.Status == HealthStatus.Unhealthy ? own
             : problems is [var first, ..] ? HealthCheckResult.Degraded(first.Text(withDetail: true))
             : HealthCheckResult.Healthy();

@@ -34,8 +34,9 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
 
     public bool IsAdmin => isAdmin;
 
-    /// <summary>The members, and this process's node.</summary>
-    public IEnumerable<NodeId> Members => MemberClients.Of(group).Members.Members.Keys.Union([Self]);
+    /// <summary>The members, and this process's node unless that only stands for a placed shard.</summary>
+    public IEnumerable<NodeId> Members => MemberClients.Of(group).Members.Members.Keys
+        .Union(group.Own.Sight is { IsElsewhere: true, Entry.History: not 0 } ? [] : [Self]);
 
     /// <summary>The <c>RaftMachine</c> of this process's node; null for other kinds, and without a state.</summary>
     public MachineCore? Machine => CoreOf(group);

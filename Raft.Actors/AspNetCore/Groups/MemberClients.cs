@@ -13,21 +13,27 @@ namespace Raft.AspNetCore;
 /// </summary>
 internal sealed class MemberClients
 {
-    private static readonly ConditionalWeakTable<RaftGroup, MemberClients> Known = [];
+    // By the client that all nodes of a group share, because each move of a placed shard starts another node.
+    private static readonly ConditionalWeakTable<RaftClient, MemberClients> Known = [];
 
     private readonly Dictionary<string, RaftClient> _byAddress = new(StringComparer.Ordinal);
-    private readonly RaftGroup _group;
+    private volatile RaftGroup _group;
 
     private MemberClients(RaftGroup group) => _group = group;
 
     /// <summary>The members as this node knows them. One without data has only those of its settings.</summary>
-    public ClusterConfiguration Members => (_group.Own.IsElsewhere ? Heard : null)
+    public ClusterConfiguration Members => (_group.Own.IsElsewhere ? _group.Own.Sight?.Entry?.Members ?? Heard : null)
         ?? (_group.Link.Members is { Members.IsEmpty: false } known ? known : _group.Settings.ListedMembers);
 
     /// <summary>For a node that is no member: the members according to one of them, or null.</summary>
     public ClusterConfiguration? Heard { get; set; }
 
-    public static MemberClients Of(RaftGroup group) => Known.GetValue(group, static one => new(one));
+    public static MemberClients Of(RaftGroup group)
+    {
+        var clients = Known.GetValue(group.Client, _ => new(group));
+        clients._group = RaftGroups.Get(group.System).Latest(group.Name) ?? group;
+        return clients;
+    }
 
     /// <summary>The client of a member or of this process's node; null for any other name.</summary>
     public RaftClient? Find(NodeId node)

@@ -18,6 +18,10 @@ internal sealed record AdminRoute(
     public static readonly AdminRoute Backup =
         new("GET", "/v1/backup", (site, context) => new InspectionApi(site).Backup(context));
 
+    /// <summary>The removal of a member.</summary>
+    public static readonly AdminRoute Remove =
+        new("DELETE", "/v1/members/{node}", (site, context) => new MembersApi(site).Remove(context));
+
     /// <summary>The routes that also work through a client of a node in another process.</summary>
     public static readonly IReadOnlyList<AdminRoute> OfAnyNode =
     [
@@ -25,7 +29,7 @@ internal sealed record AdminRoute(
         new("GET", "/v1/members", (site, context) => new MembersApi(site).Get(context), OnlyLooks: true),
         new("POST", "/v1/members", (site, context) => new MembersApi(site).Add(context)),
         new("PUT", "/v1/members", (site, context) => new MembersApi(site).Replace(context)),
-        new("DELETE", "/v1/members/{node}", (site, context) => new MembersApi(site).Remove(context)),
+        Remove,
         new("POST", "/v1/leader/transfer", (site, context) => new MembersApi(site).Transfer(context)),
         new("GET", "/v1/log", (site, context) => new InspectionApi(site).Log(context)),
         new("GET", "/v1/hash", (site, context) => new InspectionApi(site).Hash(context), OnlyLooks: true),

@@ -109,7 +109,9 @@ internal sealed class InspectionApi(AdminSite site)
     /// <summary>Waits until the node is as fresh as asked, and takes its backup.</summary>
     /// <exception cref="TimeoutException">It is not, or it makes no progress.</exception>
     public async Task<Backup> FreshBackup(Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
-        await site.Node.CatchUp(freshness, timeout, cancel) is { } behind
+        site.Node.Group is { Placed: not null, Own.IsElsewhere: true } shard
+            ? await Actors.Placement.ShardBackups.Fetch(shard, freshness.Consistency == ReadConsistency.Stale, cancel)
+        : await site.Node.CatchUp(freshness, timeout, cancel) is { } behind
             ? throw new TimeoutException(behind)
             : await TakeBackup(timeout, cancel);
 

@@ -31,7 +31,7 @@ internal static class RestoreApi
             await Problems.BadRequest(context, "dryRun and again must be true or false, and without a list of nodes.");
         else if (context.Request.ContentLength is not (> 0 and <= MostBytes))
             await Problems.BadRequest(context, "The body must be a backup of at most 1 TiB, with a Content-Length.");
-        else if (shard.Link.Members is { Members.IsEmpty: false } known && !known.IsVoter(site.Self))
+        else if (shard is { Placed: null, Link.Members: { Members.IsEmpty: false } known } && !known.IsVoter(site.Self))
             await SetsApi.NoReplica(context, $"{shard.Name} with a vote");
         else
             await Restore(shard, context, new(shard, [.. without.Select(name => new NodeId(name))], again), timeout);
@@ -93,11 +93,9 @@ internal static class RestoreApi
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
             limit.MaxRequestBodySize = MostBytes;
         var folder = StoredNodes.Of(shard.System.Settings.Config, shard.Settings)?.Folder ?? Path.GetTempPath();
-        var path = Path.Combine(folder, Path.GetRandomFileName());
-        var file = OwnFile.Open(path, FileMode.CreateNew, FileShare.ReadWrite | FileShare.Delete);
+        var file = OwnFile.Nameless(folder);
         try
         {
-            File.Delete(path);                  // it exists until it is closed, so a crash leaves nothing
             await context.Request.Body.CopyToAsync(file, context.RequestAborted);
             return file;
         }

@@ -19,7 +19,43 @@ internal sealed record ShardBody(
 {
     /// <inheritdoc cref="StatusBody.Hint"/>
     public string? Hint { get; init; }
+
+    /// <summary>The size of its state. Absent if neither its state machine nor placement has an estimate.</summary>
+    public long? Bytes { get; init; }
 }
+
+/// <summary>What placement knows and does, according to one host.</summary>
+/// <param name="Replicas">The number of hosts that hold each shard.</param>
+/// <param name="State"><c>settled</c>, <c>moving</c>, <c>waiting</c>, or <c>blocked</c> until an operator acts.</param>
+/// <param name="Summary">What it does or waits for.</param>
+/// <param name="Hosts">All hosts, apart from those that are given up and have no shard.</param>
+/// <param name="Moves">The moves in progress.</param>
+internal sealed record PlacementBody(
+    int Replicas, string State, string Summary, IReadOnlyList<PlacedHostBody> Hosts, IReadOnlyList<MoveBody> Moves)
+{
+    public const string Blocked = "blocked";
+}
+
+/// <summary>A host of a placed set.</summary>
+/// <param name="Node">Its name.</param>
+/// <param name="Address">Its address for the other hosts.</param>
+/// <param name="Zone">Its zone, or an empty text.</param>
+/// <param name="State">
+/// <c>up</c>, <c>starting</c>, <c>silent</c>, <c>dead</c>, <c>refused</c> (its release), or one of the constants.
+/// </param>
+/// <param name="Replicas">The shards of which it is a member.</param>
+/// <param name="MemoryBytes">The memory that these need.</param>
+/// <param name="MemoryRoom">The memory that further replicas may take; absent while it is silent.</param>
+/// <param name="DiskRoom">The same for its disk.</param>
+internal sealed record PlacedHostBody(
+    string Node, string Address, string Zone, string State, int Replicas, long MemoryBytes, long? MemoryRoom,
+    long? DiskRoom)
+{
+    public const string Draining = "draining", Drained = "drained", GivenUp = "given-up";
+}
+
+/// <summary>A move of a shard. It has no source if the shard only gains a replica, and no target if it loses one.</summary>
+internal sealed record MoveBody(string Shard, IReadOnlyList<string> From, IReadOnlyList<string> To);
 
 /// <summary>A host, with the numbers of the shards in which it has each role.</summary>
 /// <param name="Node">The name of its nodes.</param>
@@ -29,7 +65,11 @@ internal sealed record ShardBody(
 /// <param name="Leader">The shards that it leads.</param>
 /// <param name="Silent">The shards in which it has not answered.</param>
 /// <param name="Lag">The committed entries that it has not applied, in all shards that have answered.</param>
-internal sealed record HostBody(string Node, string Address, int Voter, int Learner, int Leader, int Silent, long Lag);
+internal sealed record HostBody(string Node, string Address, int Voter, int Learner, int Leader, int Silent, long Lag)
+{
+    /// <summary>The sizes of its shards, as far as they are known.</summary>
+    public long Bytes { get; init; }
+}
 
 /// <summary>A problem that one member has in several shards. Its texts are those of the first of them.</summary>
 internal sealed record SetProblemBody(
@@ -42,6 +82,9 @@ internal sealed record SetStatusBody(
 {
     /// <summary>For the page: whether its user may give orders.</summary>
     public bool? IsAdmin { get; init; }
+
+    /// <summary>Absent unless the set is placed.</summary>
+    public PlacementBody? Placement { get; init; }
 }
 
 /// <summary>A member for the shards of a set.</summary>
@@ -105,6 +148,7 @@ internal sealed record RestoredShardBody(
 [JsonSerializable(typeof(SetBody))]
 [JsonSerializable(typeof(SetsBody))]
 [JsonSerializable(typeof(SetStatusBody))]
+[JsonSerializable(typeof(PlacementBody))]
 [JsonSerializable(typeof(SetMemberBody))]
 [JsonSerializable(typeof(SetChangeBody))]
 [JsonSerializable(typeof(RestoredShardBody))]

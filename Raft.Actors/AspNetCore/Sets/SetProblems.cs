@@ -14,8 +14,10 @@ internal static class SetProblems
     /// <param name="set">The set.</param>
     /// <param name="shards">The status of its shards, or of a range of them.</param>
     /// <param name="same">The problem in each shard that has it.</param>
+    /// <param name="isPlaced">Whether the set is placed. The cures of its shards then fit it already.</param>
     public static SetProblemBody Of(
-        SetBody set, IReadOnlyList<ShardBody> shards, List<(string Shard, GroupProblemBody Problem)> same)
+        SetBody set, IReadOnlyList<ShardBody> shards, List<(string Shard, GroupProblemBody Problem)> same,
+        bool isPlaced = false)
     {
         var (shard, first) = same[0];
         var places = shards.SelectMany(one => one.Members).Where(member => member.Node == first.Member).ToList();
@@ -25,6 +27,10 @@ internal static class SetProblems
             + $"raft restore FILE --group {shard}, with the same --nodes.";
         var (remedy, command) = (ProblemCodes.Find(first.Code), places) switch
         {
+            (ProblemCode.MemberSilent, _) when isPlaced && places.Exists(member => member.AppliedIndex is not null) => (
+                "Its host answers for other shards, so this node is starting or has stopped. The host's log says why. "
+                + "If only this copy is damaged, set it aside:", $"raft remove {first.Member} --group {shard}"),
+            _ when isPlaced => (first.Remedy, first.Command),
             (ProblemCode.MemberSilent, _) when places.Exists(member => member.AppliedIndex is not null) => (
                 "Its host answers for other shards, so this node has probably stopped. The host's log and its ready "
                 + $"check say why. Remove the cause, and restart the host. {restore}", null),

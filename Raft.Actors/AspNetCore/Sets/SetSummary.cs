@@ -12,16 +12,17 @@ internal static class SetSummary
     private const int SafeVoters = 3;
 
     /// <summary>The status of a set.</summary>
-    public static SetStatusBody Of(SetBody set, IReadOnlyList<ShardBody> shards)
+    public static SetStatusBody Of(SetBody set, IReadOnlyList<ShardBody> shards, PlacementBody? placement = null)
     {
         var hosts = from shard in shards
                     from member in shard.Members
                     group (Shard: shard, Member: member) by member.Node into places
                     select HostOf([.. places]);
+        var empty = (placement?.Hosts ?? []).Select(host => new HostBody(host.Node, host.Address, 0, 0, 0, 0, 0));
         var problems = from shard in shards
                        from problem in shard.Problems
                        group (Shard: shard.Name, Problem: problem) by (problem.Code, problem.Member) into same
-                       select SetProblems.Of(set, shards, [.. same]);
+                       select SetProblems.Of(set, shards, [.. same], placement is not null);
         var led = shards.Count(one => one.Leader is not null);
         var troubled = shards.Count(one => one.Problems.Count > 0);
         // A set of one or two hosts has no spare voter by design.
@@ -31,9 +32,12 @@ internal static class SetSummary
             set.Name, set.Shards,
             $"{set.Name}: {led} of {shards.Count} shards have a leader, and "
                 + (troubled > 1 ? $"{troubled} have problems" : $"{(troubled == 0 ? "none" : "1")} has a problem")
-                + (byVoters.Count > 1 ? $". {TooFewVoters(byVoters[false])}" : ""),
-            [.. hosts.OrderBy(host => host.Node, StringComparer.Ordinal)],
-            [.. problems.OrderBy(problem => problem.Severity != "critical")], shards);
+                + (byVoters.Count > 1 && placement is null ? $". {TooFewVoters(byVoters[false])}" : ""),
+            [.. hosts.UnionBy(empty, host => host.Node).OrderBy(host => host.Node, StringComparer.Ordinal)],
+            [.. problems.OrderBy(problem => problem.Severity != "critical")], shards)
+        {
+            Placement = placement,
+        };
     }
 
     /// <summary>The outcome of a membership change.</summary>
@@ -78,5 +82,8 @@ internal static class SetSummary
         places[0].Member.Node, places[0].Member.Address,
         places.Count(one => one.Member.Role != "learner"), places.Count(one => one.Member.Role == "learner"),
         places.Count(one => one.Shard.Leader == one.Member.Node), places.Count(one => one.Member.AppliedIndex is null),
-        places.Sum(one => Math.Max(0, one.Shard.CommitIndex - one.Member.AppliedIndex ?? 0)));
+        places.Sum(one => Math.Max(0, one.Shard.CommitIndex - one.Member.AppliedIndex ?? 0)))
+    {
+        Bytes = places.Sum(one => one.Shard.Bytes ?? 0),
+    };
 }

@@ -21,6 +21,7 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
     public static readonly (string Method, string Path, bool OnlyLooks, Func<SetsApi, HttpContext, Task> Serve)[] All =
     [
         ("GET", "/v1/status", true, (api, context) => api.Status(context)),
+        ("GET", "/v1/placement", true, (api, context) => api.Placement(context)),
         ("GET", AdminRoute.Backup.Path, false, (api, context) => api.Backup(context)),
         ("POST", "/v1/members", false, (api, context) => api.Add(context)),
         ("DELETE", "/v1/members/{node}", false,
@@ -28,6 +29,11 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
     ];
 
     private IEnumerable<ShardPlace> Shards => ShardPlace.All(set.Name, set.Shards);
+
+    private Actors.Placement.PlacedSet? Placed =>
+        Shards.Select(shard => groups.Find(shard.Group)).FirstOrDefault(group => group is not null)?.Placed;
+
+    private PlacementBody? Described => Placed is { } placed ? PlacementApi.Describe(placed) : null;
 
     /// <summary>Refuses a request that needs a replica of some shards in this process.</summary>
     public static Task NoReplica(HttpContext context, string shards)
@@ -55,7 +61,16 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
             all.AddRange(await Task.WhenAll(some.Select(
                 one => ShardStatus.Of(one.Group, groups.Find(one.Group), isAdmin, context.RequestAborted))));
         await context.Response.WriteAsJsonAsync(
-            SetSummary.Of(set, all) with { IsAdmin = isAdmin }, SetJson.Bodies.SetStatusBody);
+            SetSummary.Of(set, all, Described) with { IsAdmin = isAdmin }, SetJson.Bodies.SetStatusBody);
+    }
+
+    private async Task Placement(HttpContext context)
+    {
+        if (await GroupSite.Reader.Timeout(context) is null)
+            return;
+        await (Described is { } body ? context.Response.WriteAsJsonAsync(body, SetJson.Bodies.PlacementBody)
+            : Placed is null ? Problems.NotFound(context, $"The set {set.Name} has no raft.autopilot.replicas.")
+            : Problems.NoAnswer(context, "This host is still starting."));
     }
 
     private async Task Add(HttpContext context)
@@ -75,6 +90,12 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
     {
         if (await Range(context) is not var (shards, timeout))
             return;
+        if (Placed is { } placed)
+        {
+            await PlacementApi.Change(context, placed, node, wanted, shards, timeout);
+            return;
+        }
+
         var id = new NodeId(node);
         var spreads = wanted is null or { Priority: null, Replaces: null }
             && ShardPlace.All(set.Name, set.Shards).All(shard =>
@@ -99,7 +120,8 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
         if (await GroupSite.Reader.Timeout(context, "consistency", "maxStaleness") is not { } timeout
             || await RequestReader.Freshness(context) is not { } freshness)
             return;
-        if (Shards.Where(one => groups.Find(one.Group) is not { Own.IsElsewhere: false }).ToList() is [_, ..] others)
+        if (Shards.Where(one => groups.Find(one.Group) is not ({ Own.IsElsewhere: false } or { Placed: not null }))
+            .ToList() is [_, ..] others)
         {
             await NoReplica(context, ShardPlace.Names(others));
             return;

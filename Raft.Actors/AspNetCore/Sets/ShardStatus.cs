@@ -19,14 +19,18 @@ internal static class ShardStatus
     {
         if (group is null)
             return Unreached(name);
-        if (group.Own.IsElsewhere || group.Own.IsEmptyShard)
+        if (group.Own.Sight is null && (group.Own.IsElsewhere || group.Own.IsEmptyShard))
             await FindMembers(group, cancel);
         var answers = await MemberProblems.Answers(group);
         // The node of a guest only holds the shard's place, and knows nothing about it.
         if (!group.Own.IsElsewhere)
             answers.Add(await new GroupNode(group, group.Client).Status(cancel) ?? group.KnownStatus());
+        // A placed host answers for every shard, also for one whose data it has lost, or no longer has.
+        if (group.Own.Sight is not null)
+            answers.RemoveAll(one => one.Referral is not null && !one.Configuration.IsMember(one.Node));
+        var heard = GroupProblemBody.Of(group.Placed is null ? [] : group.ProblemsElsewhere(), isAdmin);
         if (answers.Count == 0)
-            return Unreached(name);
+            return heard.Count == 0 ? Unreached(name) : Unreached(name) with { Problems = heard };
         // A restored node that nobody follows has a later term than any leader, so the terms alone would mislead.
         var best = answers.MaxBy(one => (one.Leader is not null, one.Term, one.Leader == one.Node, one.LastIndex))!;
         if (best.LastIndex > 0)
@@ -40,8 +44,9 @@ internal static class ShardStatus
                     member.Node, member.Address, member.Role!, member.Priority,
                     running.Find(one => one.Node.Value == member.Node)?.AppliedIndex)),
             ],
-            GroupProblemBody.Of(group.Judge.Of(answers), isAdmin))
+            [.. GroupProblemBody.Of(group.Judge.Of(answers), isAdmin).UnionBy(heard, one => (one.Code, one.Member))])
         {
+            Bytes = best.StateBytes ?? group.Placed?.Latest?.View.Shards[group.Link.Shard!.Index].Lead?.MemoryBytes,
             Hint = answers.Select(one => one.Founding?.Hint()).OfType<string>().FirstOrDefault(),
         };
     }

@@ -161,3 +161,20 @@ internal sealed record LeaderReport(long Term, bool IsCommitted, long MemoryByte
     /// <summary>Those of them that have lost their disk.</summary>
     public IReadOnlyList<NodeId> Emptied { get; init; } = [];
 }
+
+/// <summary>Asks a host of a placed set for a part of a shard's backup. The first request makes it take one.</summary>
+/// <param name="ClusterId">The id of the cluster.</param>
+/// <param name="Shard">The shard's position, from 0.</param>
+/// <param name="Id">A random number that tells the backups apart.</param>
+/// <param name="Offset">The position of the part in the image.</param>
+internal sealed record FetchBackup(string ClusterId, int Shard, long Id, long Offset)
+{
+    /// <summary>Whether the replica may be behind, because the shard has no leader.</summary>
+    public bool MayBeStale { get; init; }
+}
+
+/// <summary>The answer to <see cref="FetchBackup"/>. With neither a record nor a problem, it is still being taken.</summary>
+/// <param name="Record">What the backup covers, or null.</param>
+/// <param name="Data">The bytes from the offset on, or the first of them.</param>
+/// <param name="Problem">Why there is no backup, or an empty text.</param>
+internal sealed record BackupPart(LedgerSnapshot? Record, ReadOnlyMemory<byte> Data, string Problem = "");

@@ -113,9 +113,16 @@ internal sealed record AutopilotSettings
         return settings;
     }
 
-    /// <summary>What a tool without Akka.Cluster can read from the configuration of an actor system.</summary>
-    public static ExpectedVoters VotersIn(Config config)
+    /// <summary>What a tool without Akka.Cluster can read from a node's configuration; null without autopilot.</summary>
+    /// <param name="node">The node's settings.</param>
+    /// <param name="config">The configuration of its actor system.</param>
+    /// <param name="isShard">Whether its group is a shard.</param>
+    public static ExpectedVoters? VotersOf(RaftSettings node, Config config, bool isShard)
     {
+        if (isShard && node.Replicas > 0)
+            return new(node.Replicas, node.Replicas, Founder: null) { IsPlaced = true };
+        if (!node.HasAutopilot)
+            return null;
         var read = new SettingsReader(config.WithFallback(SettingsReader.Defaults()).GetConfig("raft"), "raft");
         return new(
             read.Count("autopilot.bootstrap-expect", 1, 99), read.Count("autopilot.max-voters", 1, 99),

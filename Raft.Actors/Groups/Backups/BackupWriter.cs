@@ -27,8 +27,10 @@ internal sealed class BackupWriter(RaftGroup group, ILoggingAdapter log)
 
     private IEnumerable<string> Shards => ShardPlace.All(Name, _set?.Count ?? 0).Select(shard => shard.Group);
 
-    /// <summary>The shards of the set that do not run in this process, or of which it is no member.</summary>
-    public List<string> Missing() =>
+    /// <summary>
+    /// The shards of the set that do not run in this process, or of which it is no member. A placed set fetches those.
+    /// </summary>
+    public List<string> Missing() => group.Placed is not null ? [] :
         [.. Shards.Where(shard => RaftGroups.Get(group.System).Find(shard) is not { Own.IsElsewhere: false })];
 
     /// <summary>Warns of a folder on the data's disk. Returns the time of its last backup of this history.</summary>
@@ -96,6 +98,8 @@ internal sealed class BackupWriter(RaftGroup group, ILoggingAdapter log)
     /// <summary>The barrier keeps a node that is cut off from passing its old state for a new backup.</summary>
     private async Task<Backup> Take(RaftGroup node, CancellationToken cancel)
     {
+        if (node.Placed is not null && node.Own.IsOut)
+            return await Placement.ShardBackups.Fetch(node, mayBeStale: false, cancel).ConfigureAwait(false);
         var fresh = new Freshness(ReadConsistency.Linearizable);
         if (await node.Client.CatchUp(fresh, node.Settings.AskTimeout, cancel).ConfigureAwait(false) is { } behind)
             throw new TimeoutException($"{node.Name} is not up to date here: {behind}");

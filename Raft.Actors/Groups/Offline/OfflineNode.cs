@@ -39,9 +39,6 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     private readonly IImageStore _images = PluginImages.Of(
         system, RaftNode.NameOnDisk(group, settings.Node), settings);
 
-    internal ExpectedVoters? Autopilot =>
-        settings.HasAutopilot ? AutopilotSettings.VotersIn(system.Settings.Config) : null;
-
     /// <summary>Reads the whole journal and the image of the snapshot, and checks all checksums.</summary>
     /// <param name="each">Called for each record, in order.</param>
     public async Task<JournalReport> Read(Action<JournalRecord> each)
@@ -103,7 +100,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The journal is damaged or empty, or the settings do not say which members to expect.
     /// </exception>
     public Task<JournalReport> Recover(string note, bool alone = false) =>
-        Recover(ledger => NewMembers.Of(settings, Autopilot, ledger.Configuration, alone).AsLearners(), note);
+        Recover(
+            ledger => NewMembers.Of(settings, VotersOf(ledger.Bootstrap?.IsPlaced == true), ledger.Configuration, alone)
+                .AsLearners(),
+            note);
 
     /// <summary>
     /// Continues the group from this node's data, with the given members. This node is the only voter and serves at
@@ -150,7 +150,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The folder is not empty or cannot be read, or the settings do not say which members to expect.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, bool alone = false) =>
-        Restore(backup, NewMembers.Of(settings, Autopilot, backup.Configuration, alone), null);
+        Restore(backup, NewMembers.Of(settings, VotersFor(backup), backup.Configuration, alone), null);
 
     /// <summary>Restores a backup with the given members, in place of those that the settings expect.</summary>
     /// <param name="backup">The backup.</param>
@@ -160,7 +160,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// autopilot, and is not its founder.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
-        Restore(backup, NewMembers.Named(members, Autopilot), null);
+        Restore(backup, NewMembers.Named(members, VotersFor(backup)), null);
 
     /// <summary>
     /// Restores a backup with the given members and a time. Prefer the overload without a time, which reads the clock
@@ -175,11 +175,14 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// </exception>
     [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members, DateTimeOffset time) =>
-        Restore(backup, NewMembers.Named(members, Autopilot), time);
+        Restore(backup, NewMembers.Named(members, VotersFor(backup)), time);
 
     /// <summary>The record of a new disk for a node, without members.</summary>
     internal static NodeBootstrapped NewDisk(NodeSettings node) =>
         new(node.ClusterId, node.Node, Random.Shared.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
+
+    /// <summary>What autopilot expects of the group, or null if it is off.</summary>
+    internal ExpectedVoters? VotersOf(bool isShard) => AutopilotSettings.VotersOf(settings, system.Settings.Config, isShard);
 
     /// <summary>The index at which a majority has outvoted the node, or 0. This method blocks.</summary>
     internal long OutvotedAt(Ledger ledger) =>
@@ -217,6 +220,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         return report;
     }
 
+    /// <summary>What the disk has stored of a placed set.</summary>
+    internal Placement.StoredPlacement PlacementOf(string set) => new(system, settings, set);
+
     /// <summary>The number of shards that the disk has stored for a set, or 0.</summary>
     internal async Task<int> CountOf(string set) =>
         await new StoredShardCount(system, settings, set).Read().ConfigureAwait(false) ?? 0;
@@ -233,6 +239,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             plan.Snapshot.Snapshot.Configuration, Numbering.TextOf(plan.Now), plan.Snapshot.Bootstrap.FirstPosition);
         return report;
     }
+
+    private ExpectedVoters? VotersFor(Backup backup) => VotersOf(backup.Snapshot.Shards > 0);
 
     /// <summary>A program cannot override a refusal, so a wrong clock only gets a warning here.</summary>
     private void WarnOfClock(string problem) => system.Log.Warning(
@@ -290,9 +298,11 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             shard = shard with { Count = await CountOf(shard.Name).ConfigureAwait(false) };
         }
 
-        return await Change(ledger =>
+        var isDrill = false;
+        var report = await Change(ledger =>
         {
             var (now, next) = (DateTimeOffset.UtcNow, members(ledger).Spread(shard, ledger.Configuration));
+            isDrill = ledger.Bootstrap?.IsPlaced == true && next is { Members.Count: 1, AwaitedVoters: 0 };
             if (numbering.ClockProblem(ledger.Configuration, now) is { } problem)
                 WarnOfClock(problem);
             if (RecoveryEvents.RemovalOf(ledger.Configuration, settings.Node) is { } removal)
@@ -300,6 +310,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
                     "Group {0} is recovered, but {1}. Start this node only if they are all lost", group, removal);
             return RecoveryEvents.Of(ledger, settings.Node, next, note, now, Random.Shared.NextInt64(), numbering);
         }).ConfigureAwait(false);
+        if (isDrill)
+            await PlacementOf(shard!.Name).ForgetOthers().ConfigureAwait(false);
+        return report;
     }
 
     /// <summary>Writes to a journal that is readable to its end.</summary>

@@ -62,6 +62,15 @@ public sealed class Backup : IDisposable
     /// <summary>Whether the first format can have the image: it needs all of it in memory.</summary>
     internal bool FitsFirstFormat => Image.Length <= MostImageBytesOfFirstFormat;
 
+    /// <summary>Returns this backup, if its image is whole.</summary>
+    /// <exception cref="InvalidDataException">It is not.</exception>
+    internal Backup Checked()
+    {
+        Image.Position = 0;
+        Check(Image, Snapshot.Snapshot);
+        return this;
+    }
+
     /// <summary>Writes the whole image. The same backup may be restored on several nodes.</summary>
     internal void CopyImageTo(Stream target)
     {

@@ -17,6 +17,15 @@ internal static class OwnFile
         return new FileStream(path, options);
     }
 
+    /// <summary>Opens a new file in a folder that exists only until it is closed. So a crash leaves nothing.</summary>
+    public static FileStream Nameless(string folder)
+    {
+        var path = Path.Combine(folder, Path.GetRandomFileName());
+        var file = Open(path, FileMode.CreateNew, FileShare.ReadWrite | FileShare.Delete);
+        File.Delete(path);
+        return file;
+    }
+
     /// <summary>Creates a folder for its owner only. An existing one does not change.</summary>
     public static void MakeFolder(string path)
     {

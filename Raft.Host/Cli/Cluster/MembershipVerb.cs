@@ -35,6 +35,12 @@ internal abstract class MembershipVerb(string name, string description, params s
         ParseResult line, EmbeddedSet set, string node, SetMemberBody? wanted, CancellationToken cancel)
     {
         using var cluster = Cluster(line);
+        if (await set.Placement(cluster, cancel) is not null)
+        {
+            var answer = await PlacedChange.Run(line, cluster, set, node, wanted, cancel);
+            return Report(line, answer, output => output.WriteLine(answer.Read(SetJson.Bodies.SetChangeBody).Summary));
+        }
+
         var progress = new ShardProgress(line, "worked on", set.Count);
         var (outcome, refusal) = await set.Change(cluster, node, wanted, progress.Report, cancel);
         if (refusal is not null)

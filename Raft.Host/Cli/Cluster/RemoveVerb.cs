@@ -10,7 +10,8 @@ internal sealed class RemoveVerb : MembershipVerb
     public RemoveVerb()
         : base(
             "remove",
-            "Remove a member. Its process runs on until you stop it.",
+            "Remove a member. Its process runs on until you stop it. In a placed set, this drains a host and ends when "
+                + "it is empty, or gives up a silent one.",
             "raft remove node-4",
             "raft remove node-1                         # a leader transfers leadership first") => Add(_node);
 
@@ -22,6 +23,10 @@ internal sealed class RemoveVerb : MembershipVerb
         if (Set is { } set)
             return await ChangeSet(line, set, node, null, cancel);
         using var cluster = Cluster(line);
-        return Report(line, await RemoveMember(cluster, node, cancel), output => output.WriteLine($"{node} removed"));
+        var answer = await RemoveMember(cluster, node, cancel);
+        return Report(line, answer, output => output.WriteLine(
+            answer.Read(Api.ApiJson.Bodies.MembersBody).SetAside is [_, ..] folder
+                ? $"{node} removed. Its former data is in {folder}: delete that when you no longer need it"
+                : $"{node} removed"));
     }
 }

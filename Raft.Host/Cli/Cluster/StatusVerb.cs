@@ -14,6 +14,12 @@ internal sealed class StatusVerb : ClientVerb
 {
     private const int WideEnough = 110;
 
+    private readonly Option<string?> _key = new("--key")
+    {
+        Description = "For a set of shards: print only the shard that owns this key, its leader and its hosts",
+        HelpName = "KEY",
+    };
+
     public StatusVerb()
         : base(
             "status",
@@ -22,9 +28,8 @@ internal sealed class StatusVerb : ClientVerb
             "raft status",
             "raft status --json",
             "raft status --nodes https://shop/raft --group bank   # a group of an application, or its shards",
-            "until raft status; do sleep 1; done   # wait for a leader")
-    {
-    }
+            "raft status --nodes https://shop/raft --group bank --key ana   # the shard of a key",
+            "until raft status; do sleep 1; done   # wait for a leader") => Add(_key);
 
     protected override bool IsForAnyGroup => true;
 
@@ -35,6 +40,8 @@ internal sealed class StatusVerb : ClientVerb
         using var cluster = Cluster(line);
         if (Set is { } set)
             return await ShowSet(line, set, cluster, cancel);
+        if (line.GetValue(_key) is not null)
+            throw new Configuration.UsageException("--key is for a set of shards: name one with --group");
         var view = await cluster.GetProblems(cancel);
         if (WantsJson(line))
             line.InvocationConfiguration.Output.WriteLine(Json(view.Nodes, view.Problems));
@@ -68,15 +75,27 @@ internal sealed class StatusVerb : ClientVerb
         var (status, refusal) = await set.Status(cluster, new ShardProgress(line, "asked", set.Count).Report, cancel);
         if (status is null)
             return Fail(line, refusal!);
+        if (line.GetValue(_key) is { } key)
+            return ShowShard(line, status.Items[Actors.Client.ShardedClient.ShardOf(key, set.Count)]);
         if (WantsJson(line))
             line.InvocationConfiguration.Output.WriteLine(
                 JsonSerializer.Serialize(status, SetJson.Bodies.SetStatusBody));
         else
-            SetLines.Print(line, status, [], _ => []);
+            SetLines.PrintWithSizes(line, status);
+        if (status.Placement is { } placement)
+            WriteError(line, $"placement: {placement.Summary}");
         WriteHints(line, status.Items.Select(shard => shard.Hint));
         foreach (var text in SetLines.Problems(status, GivenNodes(line), GivenAccess(line)))
             WriteError(line, text);
         return SetLines.CodeOf(status);
+    }
+
+    private int ShowShard(ParseResult line, ShardBody shard)
+    {
+        line.InvocationConfiguration.Output.WriteLine(WantsJson(line)
+            ? JsonSerializer.Serialize(shard, SetJson.Bodies.ShardBody)
+            : $"{shard.Name}\t{shard.Leader ?? "-"}\t{string.Join(',', shard.Members.Select(member => member.Node))}");
+        return shard.Leader is null ? ExitCode.NotFound : ExitCode.Done;
     }
 
     private static void WriteHints(ParseResult line, IEnumerable<string?> hints)

@@ -165,6 +165,13 @@ internal sealed class OfflineOptions
                 + "start first. Before RaftAkka 0.6.0, which has that setting, only a founder with data is safe");
         if (next is { Members.Count: 1, AwaitedVoters: 0 })
             return;
+        if (plan.IsPlaced())
+        {
+            Verb.WriteError(line, $"start {plan.Name}, and the other hosts. Placement adds the other replicas, once "
+                + "every host has reported or is given up. Follow it with raft status");
+            return;
+        }
+
         var join = plan.Store is null ? " and join = true" : " and --join";
         Verb.WriteError(line, $"start {plan.Name}, and then the others with empty data folders"
             + (hasAutopilot || founders != Founders.Majority ? "" : join));

@@ -41,6 +41,12 @@ internal sealed class RecoverVerb : Verb
         HelpName = "NUMBERS",
     };
 
+    private readonly Option<string?> _without = new("--without")
+    {
+        Description = "For a placed set: the hosts that are gone. Only shards that lose their majority are recovered",
+        HelpName = "NODE,…",
+    };
+
     private readonly Option<bool> _alone = OfflineOptions.Alone();
     private readonly Option<bool> _yes = new("--yes") { Description = "Do not ask for confirmation" };
 
@@ -54,10 +60,11 @@ internal sealed class RecoverVerb : Verb
             "raft recover --config hocon/node-3.conf --data data           # then start the others with empty folders",
             "raft recover --config hocon/node-3.conf --data data --alone   # a cluster of one",
             "raft recover --config appsettings.json --group bank   # a group, or the shards of a set that you confirm",
+            "raft recover --config appsettings.json --group bank --without h4,h5   # on each host of a placed set",
             "raft recover --config hocon/node-3.conf --skip 4711   # on every node, while none of them runs")
     {
         _offline.AddTo(this);
-        foreach (var option in new Option[] { _alone, _members, _skip, _shards, _note, _yes, _json })
+        foreach (var option in new Option[] { _alone, _members, _skip, _shards, _without, _note, _yes, _json })
             Add(option);
         _numbering.AddTo(this);
     }
@@ -80,8 +87,8 @@ internal sealed class RecoverVerb : Verb
         var named = OfflineOptions.Named(line.GetValue(_members), alone, plan);
         if (plan.NamesSet())
             return await RecoverSet(line, plan, named);
-        if (line.GetValue(_shards) is not null)
-            throw new UsageException($"--shards is for a set, and {plan.Folder} has none with the name {plan.Group}");
+        if ((line.GetValue(_shards) is not null ? _shards : line.GetValue(_without) is not null ? _without : null) is { } option)
+            throw new UsageException($"{option.Name} is for a set, and {plan.Folder} has none with the name {plan.Group}");
         if (line.GetValue(_skip) is { } index)
         {
             return named is null && !alone
@@ -123,7 +130,10 @@ internal sealed class RecoverVerb : Verb
             throw new UsageException($"--skip is for one shard: name it, as in --group {plan.Group}-1");
         await using var offline = OfflineSystem.Open(plan);
         var hasMembers = named is not null || line.GetValue(_alone);
-        var recovery = new SetRecovery(line, offline, ledger => Next(line, plan, named, ledger), hasMembers);
+        var recovery = new SetRecovery(line, offline, ledger => Next(line, plan, named, ledger), hasMembers)
+        {
+            Lost = await LostHosts.Of(offline, line.GetValue(_without), hasMembers || line.GetValue(_shards) is not null),
+        };
         return await recovery.Run(
             line.GetValue(_shards), line.GetValue(_yes), OfflineOptions.Note("recover", line.GetValue(_note)),
             line.GetValue(_json));
@@ -131,8 +141,9 @@ internal sealed class RecoverVerb : Verb
 
     private (NewMembers, Numbering) Next(ParseResult line, StoppedNode plan, IReadOnlyList<Member>? named, Ledger data)
     {
+        var expected = plan.VotersOf(isShard: data.Bootstrap?.IsPlaced == true);
         var members = named is not null ? new NewMembers(named)
-            : NewMembers.Of(plan.Raft, plan.Autopilot, data.Configuration, line.GetValue(_alone)).AsLearners();
+            : NewMembers.Of(plan.Raft, expected, data.Configuration, line.GetValue(_alone)).AsLearners();
         var numbering = _numbering.Of(line, plan);
         _numbering.RefuseClock(line, numbering.ClockProblem(data.Configuration, DateTimeOffset.UtcNow));
         return (members, numbering);

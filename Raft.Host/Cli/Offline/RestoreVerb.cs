@@ -39,6 +39,12 @@ internal sealed class RestoreVerb : Verb
         Description = "Check the file, and print what the restore would do. Change nothing",
     };
 
+    private readonly Option<string?> _shards = new("--shards")
+    {
+        Description = "If --group is a set: only these of its shards, such as 1-4,7. Other hosts get the rest",
+        HelpName = "NUMBERS",
+    };
+
     private readonly Option<bool> _alone = OfflineOptions.Alone();
     private readonly Option<bool> _json = new("--json") { Description = "Print the result in JSON" };
 
@@ -51,12 +57,13 @@ internal sealed class RestoreVerb : Verb
             "raft restore monday.raft --config hocon/node-1.conf --data data --dry-run   # only says what it would do",
             "raft restore monday.raft --config hocon/node-1.conf --data data --alone   # a cluster of one",
             "raft restore bank.raft --config appsettings.json --group bank   # a group, or all shards of a set",
+            "raft restore bank.raft --config appsettings.json --group bank --shards 1-6   # this host's part of a set",
             "raft restore bank.raft --nodes shop:8101/raft --group bank-5   # one shard, while the others serve",
             "raft restore etcd.db --config hocon/node-1.conf --data data   # a file of etcdctl snapshot save")
     {
         _backup.AddTo(this);
         _offline.AddTo(this);
-        foreach (var option in new Option[] { _json, _dryRun, _alone, _members, _at })
+        foreach (var option in new Option[] { _json, _dryRun, _alone, _members, _shards, _at })
             Add(option);
         _numbering.AddTo(this);
         _online.AddTo(this);
@@ -64,10 +71,10 @@ internal sealed class RestoreVerb : Verb
 
     protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
         _online.IsAsked(line) && (_offline.AreGiven(line) || _numbering.AreGiven(line) || line.GetValue(_alone)
-            || line.GetValue(_members) is not null)
+            || line.GetValue(_members) is not null || line.GetValue(_shards) is not null)
             ? throw new UsageException(
                 "--nodes is for running hosts. Only a restore on a stopped host has --config, --data, --members, "
-                + "--alone, --least-revision and --force")
+                + "--shards, --alone, --least-revision and --force")
             : _backup.With(
                 line, (backup, progress) => Restore(line, backup, progress),
                 (set, progress) => Restore(line, set, progress), snapshot => Restore(line, snapshot));
@@ -86,24 +93,29 @@ internal sealed class RestoreVerb : Verb
                 $"it is a backup of the {set.Parts.Count} shards of {set.Name}. Use --group {set.Name}, or name one");
         if (_online.IsAsked(line))
             throw new UsageException(OnlineRestore.NeedsShard(set.Name));
-        var node = _offline.Plan(line);
+        var (node, count, only) = (_offline.Plan(line), set.Parts.Count, line.GetValue(_shards));
+        var chosen = SetRecovery.Parse(only ?? $"1-{count}", count)
+            ?? throw new UsageException($"--shards {only}: must be numbers from 1 to {count}, such as 1-4,7");
+        var parts = set.Parts.Where(one => chosen.Contains(one.Shard.Index)).ToList();
         BackupOptions.Check(line, set);
         using (var first = set.Read(set.Parts[0]))
             RefuseMisfit(line, node with { Group = set.Parts[0].Shard.Group }, first, progress);
         var report = await Write(
-            line, node, set.Parts.Select(one => (one.Shard.Group, one.Record)), needsTokens: false, (plan, image) =>
+            line, node, parts.Select(one => (one.Shard.Group, one.Record)), needsTokens: false, (plan, image) =>
             {
                 using var backup = set.Read(set.Find(plan.Group)!);
                 backup.CopyImageTo(image);
             });
         WarnOfOtherMembers(line, report, set.Parts.SelectMany(one => one.Record.Snapshot.Configuration.Members.Keys));
         return Report(
-            line, report, new() { ["group"] = set.Name, ["shards"] = set.Parts.Count },
-            $"all {set.Parts.Count} shards of {set.Name}");
+            line, report, new() { ["group"] = set.Name, ["shards"] = parts.Count },
+            parts.Count == count ? $"all {count} shards of {set.Name}" : ShardPlace.Names(parts.Select(one => one.Shard)));
     }
 
     private async Task<int> Restore(ParseResult line, Backup backup, StepProgress progress)
     {
+        if (line.GetValue(_shards) is not null)
+            throw new UsageException("--shards needs the backup of a set, and the set's name in --group");
         if (_online.IsAsked(line))
             return await _online.Run(
                 line, _offline.GroupOf(line), backup, line.GetValue(_dryRun), line.GetValue(_json));
@@ -119,7 +131,7 @@ internal sealed class RestoreVerb : Verb
             (_, image) => backup.CopyImageTo(image));
         WarnOfUsers(line, users?.Count ?? 0);
         WarnOfOtherMembers(line, report, backup.Configuration.Members.Keys);
-        if (report.Plan.Shard is var (set, _, count)
+        if (report.Plan.Shard is var (set, _, count) && node.Raft.Replicas == 0
             && ShardDoubt.Missing(set, count, node.Raft.Node, node.StoredShards(set))
                 .FindAll(group => group != node.Group) is [_, ..] missing)
             WriteError(line, $"{node.Group} is one of {count} shards, and the folder still lacks "
@@ -182,7 +194,11 @@ internal sealed class RestoreVerb : Verb
             if (node.Store is not null)
                 DataFolder.RefuseIfInUse(node.Folder);
             var isSet = plans[0].Group != node.Group;
-            var remaining = RestorePlan.Remaining(plans, isSet ? node.StoredShards(node.Group) : node.Own());
+            var found = isSet ? node.StoredShards(node.Group) : node.Own();
+            // With --shards, the host keeps the other shards that it has.
+            if (line.GetValue(_shards) is not null)
+                found.RemoveAll(one => one.Node == node.Name && !plans.Exists(plan => plan.Id == one.Id));
+            var remaining = RestorePlan.Remaining(plans, found);
             var report = new RestoreReport(node, plans[0]);
             Print(line, report);
             if (remaining.Count < plans.Count)
@@ -212,9 +228,10 @@ internal sealed class RestoreVerb : Verb
 
     private RestorePlan PlanOf(ParseResult line, StoppedNode node, string group, LedgerSnapshot record)
     {
+        var expected = node.VotersOf(isShard: record.Shards > 0);
         var members = OfflineOptions.Named(line.GetValue(_members), line.GetValue(_alone), node) is { } named
-            ? NewMembers.Named(named, node.Autopilot)
-            : NewMembers.Of(node.Raft, node.Autopilot, record.Snapshot.Configuration, line.GetValue(_alone));
+            ? NewMembers.Named(named, expected)
+            : NewMembers.Of(node.Raft, expected, record.Snapshot.Configuration, line.GetValue(_alone));
         return RestorePlan.Of(
             group, record, OfflineNode.NewDisk(node.Raft), members, DateTimeOffset.UtcNow,
             clock => _numbering.RefuseClock(line, clock), line.GetValue(_at), _numbering.Of(line, node));

@@ -47,6 +47,25 @@ internal static class SetLines
             output.WriteLine(string.Join('\t', Cells(host).Concat(more(host))));
     }
 
+    /// <summary>
+    /// Prints the rows of <c>raft status</c>. Scripts read the columns of a set without placement, so there only a
+    /// terminal gets the sizes.
+    /// </summary>
+    public static void PrintWithSizes(ParseResult line, SetStatusBody status)
+    {
+        var isTerminal = line.InvocationConfiguration.Output is TerminalWriter;
+        if (status.Placement?.Hosts.ToLookup(host => host.Node) is { } placed)
+            Print(line, status, ["size", "zone", "state"], host => placed[host.Node].FirstOrDefault() is { } known
+                ? [Size(host), known.Zone.Length > 0 ? known.Zone : "-", known.State]
+                : [Size(host), "-", "-"]);
+        else
+            Print(line, status, isTerminal ? ["size"] : [], host => isTerminal ? [Size(host)] : []);
+
+        string Size(HostBody host) => isTerminal
+            ? FormattableString.Invariant($"{host.Bytes / (double)(1 << 20):0.0} MiB")
+            : FormattableString.Invariant($"{host.Bytes}");
+    }
+
     /// <summary>The lines of the problems, each with the shards that have it, and then the summary.</summary>
     /// <param name="status">The status.</param>
     /// <param name="nodes">The value of <c>--nodes</c>, which the commands need too; or null.</param>

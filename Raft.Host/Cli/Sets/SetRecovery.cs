@@ -25,6 +25,11 @@ internal sealed class SetRecovery(
 {
     private const string Recovered = "recovered", Recoverable = "can be recovered", Removed = "was removed";
 
+    private const string Intact = "keeps its majority", Elsewhere = "has no data here";
+
+    /// <summary>For a placed set: the hosts that are gone, or null if the operator has named none.</summary>
+    public LostHosts? Lost { get; init; }
+
     private StoppedNode Plan => offline.Plan;
 
     private TextWriter Error => line.InvocationConfiguration.Error;
@@ -69,10 +74,18 @@ internal sealed class SetRecovery(
             typed = isSure ? null : Confirm(count);
             chosen.IntersectWith(typed ?? chosen);
             await Recover(all.FindAll(shard => shard.Next is not null && chosen.Contains(shard.Place.Index)), note);
+            await (Lost?.GiveUp() ?? Task.CompletedTask);
             OfflineOptions.AfterRecovery(line, Plan, members);
         }
 
         Report(all, isJson);
+        // Other hosts recover the shards that they have.
+        if (Lost is not null)
+        {
+            Lost.ReportOrphans(line);
+            chosen.RemoveWhere(index => all[index].State is Intact or Elsewhere or Removed);
+        }
+
         // A shard that has moved to other hosts is no failure, unless the operator has asked for it.
         if (typed is null && all.Exists(shard => shard.State == Recovered))
             chosen.RemoveWhere(index => all[index].State == Removed);
@@ -108,7 +121,9 @@ internal sealed class SetRecovery(
         if (report.Damage is { } damage)
             return $"cannot be read: {damage}";
         if (ledger.Log.LastIndex == 0)
-            return "has no data here";
+            return Elsewhere;
+        if (Lost?.LeaveMajority(ledger.Configuration) == true && !RecoveryEvents.EndsWithRecovery(ledger))
+            return Intact;
         if (node.OutvotedAt(ledger) is > 0 and var index)
             return $"differs from the majority at index {index}. If it is right, use --group {place.Group}";
         if (node.LostEntries(ledger) is { } lost)

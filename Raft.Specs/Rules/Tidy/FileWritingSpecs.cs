@@ -32,7 +32,7 @@ public sealed class FileWritingSpecs
     private static readonly (string Path, string[] Members)[] Allowed =
     [
         // The one way
-        ("/DurableFile.cs", Changes), ("/NativeFiles.cs", Changes), ("/OwnFile.cs", [.. Opens, .. Folders]),
+        ("/DurableFile.cs", Changes), ("/NativeFiles.cs", Changes), ("/OwnFile.cs", [.. Opens, .. Folders, .. Deletes]),
         ("/SqliteFile.cs", Sqlite), ("/CheckedFiles.cs", Sqlite),
         ("/RecordTable.cs", Sqlite),            // only reads
         // These only read.
@@ -48,7 +48,6 @@ public sealed class FileWritingSpecs
         // These files end with their process.
         ("/FileLock.cs", [.. Opens, "NativeFiles::TryLock"]), ("/PluginImages.cs", [.. Opens, .. Deletes]),
         ("/OfflineNode.cs", [.. Folders, .. Deletes, "File::Copy"]), ("/LatestRecords.cs", Sqlite),
-        ("/RestoreApi.cs", [.. Opens, .. Deletes]),
         ("/SpoolFolder.cs", [.. Opens, .. Deletes]), ("Raft.Host/Bench/", Changes), ("Raft.Host/Demo/", Changes),
         // The logs of exercises
         ("Raft.Host/Course/Lab/", Changes),

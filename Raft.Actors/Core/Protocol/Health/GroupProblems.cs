@@ -17,10 +17,13 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     // Longer than the pause of an idle leader's heartbeats.
     private const long SilentMs = 5000;
 
+    /// <summary>The name of its set if the group is a placed shard; otherwise null.</summary>
+    public string? PlacedSet { get; init; }
+
     /// <summary>The problems that one node knows of, the most severe first.</summary>
     public IReadOnlyList<GroupProblem> Of(NodeStatus status)
     {
-        var remedies = new Remedies(Group, status.Configuration)
+        var remedies = RemediesFor(status.Configuration) with
         {
             Own = status.ListedAddress is { } address ? new Member(status.Node, address) : null,
         };
@@ -29,7 +32,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
 
     /// <summary>The problems that a host without a node of the group has heard of.</summary>
     public IReadOnlyList<GroupProblem> Of(IEnumerable<Symptom> symptoms, ClusterConfiguration members) =>
-        Sorted(symptoms.Select(new Remedies(Group, members).For));
+        Sorted(symptoms.Select(RemediesFor(members).For));
 
     /// <summary>The problems of the whole group, the most severe first.</summary>
     /// <param name="answers">The status of each node that has answered. There is at least one.</param>
@@ -41,7 +44,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         var leader = judges.Find(one => one.Role == NodeRole.Leader);
         var best = leader ?? judges.MaxBy(one => one.LastIndex)!;
         var members = best.Configuration;
-        var remedies = new Remedies(Group, members);
+        var remedies = RemediesFor(members);
         // Nodes with different secrets cannot ask each other, although both run.
         var mismatched = all.Where(problem => problem.Code.IsMismatch()).Select(problem => problem.Member).ToHashSet();
         var canAsk = answers.Any(one => !mismatched.Contains(one.Node));
@@ -64,7 +67,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         }
 
         all.AddRange(answers.Where(one => HasMissedItsRemoval(one, best)).Select(
-            one => new Remedies(Group, one.Configuration).For(new Symptom(
+            one => RemediesFor(one.Configuration).For(new Symptom(
                 ProblemCode.MemberRemoved, one.Node, "The node was removed while it was down or cut off."))));
         // A leader before 0.5.0 reports no symptoms, but says when it has last heard each member.
         all.AddRange(unanswered.Where(symptom => !all.Exists(one => one.Member == symptom.Member)
@@ -131,6 +134,8 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         .. problems.DistinctBy(problem => (problem.Code, problem.Member))
             .OrderBy(problem => !problem.Code.IsCritical()).ThenBy(problem => problem.Code),
     ];
+
+    private Remedies RemediesFor(ClusterConfiguration members) => new(Group, members) { PlacedSet = PlacedSet };
 
     private List<Symptom> SymptomsOf(NodeStatus status)
     {

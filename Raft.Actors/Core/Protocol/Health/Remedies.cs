@@ -30,11 +30,17 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
     /// <summary>The node whose own address <see cref="Members"/> may lack, and that address; or null.</summary>
     public Member? Own { get; init; }
 
+    /// <inheritdoc cref="GroupProblems.PlacedSet"/>
+    public string? PlacedSet { get; init; }
+
     private string InCode => Group is null ? "" : " (or with Members.AddVoter)";
 
     /// <summary>Adds the cure to a symptom.</summary>
     public GroupProblem For(Symptom symptom)
     {
+        if (PlacedSet is not null && symptom.Advice is null or [.., ':']
+            && InPlacedSet(symptom.Code, symptom.Member) is var (advice, order))
+            return new(symptom, advice, order);
         var (remedy, command) = Of(symptom.Code, symptom.Member);
         return new GroupProblem(
             symptom, symptom.Advice ?? remedy,
@@ -42,6 +48,24 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             : Group is null || command == Bootstrap ? $"raft {command}"
             : $"raft {command} --group {Group}");
     }
+
+    /// <summary>The cures that differ where placement manages the members; otherwise null.</summary>
+    private (string Remedy, string? Command)? InPlacedSet(ProblemCode code, NodeId? node) => code switch
+    {
+        ProblemCode.MemberSilent or ProblemCode.MemberTooOld => (
+            "Start it with the release of the others, or check its log, its machine and the network. Placement "
+            + "replaces a host that stays silent. To give it up now:", $"raft remove {node} --group {PlacedSet}"),
+        ProblemCode.NodeStopped => (
+            "Remove the cause, and restart its host. If only this copy is damaged, set it aside, and it is rebuilt:",
+            $"raft remove {node} --group {Group}"),
+        ProblemCode.OtherHistory => (
+            "Each side may hold writes that the other lacks. To keep the side without this host, set its copy aside:",
+            $"raft remove {node} --group {Group}"),
+        ProblemCode.DiskLost => ("Placement rebuilds it, as soon as the shard has a leader and a host has room.", null),
+        ProblemCode.MemberRemoved or ProblemCode.MemberNotAdded => ("Placement is moving this replica.", null),
+        ProblemCode.AwaitsVoters => ("Placement adds them, or says what it waits for.", null),
+        _ => null,
+    };
 
     private (string Remedy, string? Command) Of(ProblemCode code, NodeId? node) => code switch
     {

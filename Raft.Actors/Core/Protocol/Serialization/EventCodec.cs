@@ -196,7 +196,7 @@ internal static class EventCodec
         return new EntrySkipped(index, note);
     }
 
-    private static void Write(WireWriter to, LedgerSnapshot ledger)
+    public static void Write(WireWriter to, LedgerSnapshot ledger)
     {
         var start = to.Open(1);
         Write(to, ledger.Bootstrap);
@@ -303,7 +303,7 @@ internal static class EventCodec
         return new ImagePart(header, offset, checksum, data);
     }
 
-    private static LedgerSnapshot ReadLedgerSnapshot(WireReader from)
+    public static LedgerSnapshot ReadLedgerSnapshot(WireReader from)
     {
         NodeBootstrapped? bootstrap = null;
         long term = 0;

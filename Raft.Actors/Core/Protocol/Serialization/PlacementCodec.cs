@@ -8,7 +8,58 @@ internal static class PlacementCodec
         Format.Message<HostReport>("XH", Write, ReadReport),
         Format.Record<PlacementStored>("XP", Write, ReadStored),
         Format.Record<ReplicaPlaced>("XM", (_, _) => { }, ReadPlaced),
+        Format.Message<FetchBackup>("XF", Write, ReadFetch),
+        Format.Message<BackupPart>("XB", Write, ReadPart),
     ];
+
+    private static void Write(WireWriter to, FetchBackup request)
+    {
+        to.Numbers(request.Shard, request.Id, request.Offset, request.MayBeStale ? 1 : 0);
+        to.Text(5, request.ClusterId);
+    }
+
+    private static FetchBackup ReadFetch(WireReader from)
+    {
+        var request = new FetchBackup("", 0, 0, 0);
+        while (from.Next())
+        {
+            switch (from.Field)
+            {
+                case 1: request = request with { Shard = from.SmallNumber() }; break;
+                case 2: request = request with { Id = from.Number() }; break;
+                case 3: request = request with { Offset = from.Number() }; break;
+                case 4: request = request with { MayBeStale = from.Flag() }; break;
+                case 5: request = request with { ClusterId = from.Text() }; break;
+                default: from.Skip(); break;
+            }
+        }
+
+        return request;
+    }
+
+    private static void Write(WireWriter to, BackupPart part)
+    {
+        WriteAll<LedgerSnapshot>(to, 1, part.Record is { } record ? [record] : [], EventCodec.Write);
+        to.Bytes(2, part.Data);
+        to.Text(3, part.Problem);
+    }
+
+    private static BackupPart ReadPart(WireReader from)
+    {
+        var part = new BackupPart(null, default);
+        while (from.Next())
+        {
+            switch (from.Field)
+            {
+                case 1: part = part with { Record = EventCodec.ReadLedgerSnapshot(from.Message()) }; break;
+                case 2: part = part with { Data = from.Bytes() }; break;
+                case 3: part = part with { Problem = from.Text() }; break;
+                default: from.Skip(); break;
+            }
+        }
+
+        return part;
+    }
 
     private static void Write(WireWriter to, HostReport report)
     {

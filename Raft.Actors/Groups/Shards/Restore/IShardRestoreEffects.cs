@@ -14,6 +14,9 @@ internal interface IShardRestoreEffects
     /// <summary>What autopilot expects, or null if it is off.</summary>
     ExpectedVoters? Autopilot { get; }
 
+    /// <summary>What the host knows of its set now, if that is placed; otherwise null.</summary>
+    Placement.SetView? Placed => null;
+
     /// <summary>Why this host's latest node of the shard has stopped; null while it runs.</summary>
     string? EndedBecause { get; }
 

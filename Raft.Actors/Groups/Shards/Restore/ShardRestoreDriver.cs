@@ -44,11 +44,15 @@ internal sealed class ShardRestoreDriver(
         if (backup.Bootstrap.ClusterId != disk.ClusterId)
             throw new InvalidDataException(
                 $"the backup has the cluster id {backup.Bootstrap.ClusterId}, and the shard has {disk.ClusterId}");
-        var reports = await AskAllHosts().ConfigureAwait(false);
+        var set = effects.Placed;
+        var reports = await (set is null ? AskAllHosts() : Ask(LiveHostsOf(set), ShardStep.Check)).ConfigureAwait(false);
         if (WhyNotAgain(reports.Values) is { } repeated)
             throw new InvalidDataException(repeated);
-        var plan = ShardRestorePlan.Of(Self, reports, without);
-        plan.CheckAddress(Self, reports, effects.IsHere);
+        var plan = set is null
+            ? ShardRestorePlan.Of(Self, reports, without)
+            : ShardRestorePlan.OfPlaced(set, set.Shards[shard.Index], reports, without);
+        if (set is null)
+            plan.CheckAddress(Self, reports, effects.IsHere);
         OwnPlan(plan, onWrongClock: clock => throw new InvalidDataException(
             $"on {Self}, {clock}. Correct the clock. If it is right, stop the hosts and restore the whole set"));
         return plan;
@@ -72,17 +76,29 @@ internal sealed class ShardRestoreDriver(
 
         _addresses = ClusterConfiguration.Of(plan.Members);
         var emptied = await Require(plan.Members, ShardStep.SetAside).ConfigureAwait(false);
-        var own = await effects.Serve(
-            OrderFor(Self, ShardStep.Start), first: () => effects.Restore(OwnPlan(plan, WarnOfClock)))
+        var restored = OwnPlan(plan, WarnOfClock);
+        var own = await effects.Serve(OrderFor(Self, ShardStep.Start), first: () => effects.Restore(restored))
             .ConfigureAwait(false);
         ThrowIfFailed(Self, own, ShardStep.Start);
         // A host that has restarted meanwhile refuses the order, and has started its empty node by itself.
         await Ask(plan.Members.Where(member => member.Node != Self), ShardStep.Start).ConfigureAwait(false);
-        await AwaitMembers(plan, timeout).ConfigureAwait(false);
+        await (effects.Placed is null ? AwaitMembers(plan, timeout) : AwaitPlacement(restored, timeout))
+            .ConfigureAwait(false);
         // A marker that stays does no harm: the data of its node takes precedence.
-        await Ask(plan.Voters, ShardStep.Finish).ConfigureAwait(false);
+        await Ask(effects.Placed is null ? plan.Voters : plan.Members, ShardStep.Finish).ConfigureAwait(false);
         return emptied.Where(one => one.Value.Folder.Length > 0).ToDictionary(one => one.Key, one => one.Value.Folder);
     }
+
+    /// <summary>The time limit for a host's answer to an order.</summary>
+    public static TimeSpan LimitOf(ShardStep step) => step switch
+    {
+        ShardStep.Stop => ReplicaSteps.StopLimit + AnswerLimit,
+        ShardStep.SetAside => CopyLimit,
+        _ => AnswerLimit,
+    };
+
+    private static IEnumerable<Member> LiveHostsOf(Placement.SetView set) =>
+        set.Hosts.Where(host => host.IsLive).Select(host => new Member(host.Node, host.Entry.Address));
 
     /// <summary>The new positions come from the clock, so the plan that is written is made after the stop.</summary>
     private RestorePlan OwnPlan(ShardRestorePlan plan, Action<string> onWrongClock) => RestorePlan.Of(
@@ -98,8 +114,9 @@ internal sealed class ShardRestoreDriver(
             + "acknowledged writes since. If a restore seemed to fail, check its members with raft status. To go "
             + "back to the backup and lose those writes, add --again";
 
+    // In a placed set, a replica that has arrived meanwhile stops by itself when the new history outranks it.
     private string? WhyNotAsPlanned(ShardRestorePlan plan, IEnumerable<ShardReport> stopped) =>
-        plan.StillFits(stopped, without) ? null
+        effects.Placed is not null || plan.StillFits(stopped, without) ? null
         : $"the members of {shard.Group} have changed since the restore was planned, so repeat it";
 
     /// <summary>Each report can name more hosts, or a more recent address of one that was asked before.</summary>
@@ -143,6 +160,22 @@ internal sealed class ShardRestoreDriver(
         TimeSpan Left() => end - effects.Now is var left && left > Pause ? left : Pause;
     }
 
+    private async Task AwaitPlacement(RestorePlan restored, TimeSpan timeout)
+    {
+        for (var end = effects.Now + timeout; ; await effects.Delay(Pause).ConfigureAwait(false))
+        {
+            if (effects.Placed!.Shards[shard.Index] is { IsServed: true, Entry: { } entry }
+                && entry.Rank > restored.Snapshot.Bootstrap.FirstPosition)
+                return;
+            if (effects.EndedBecause is { } reason)
+                throw new IOException($"the backup is restored on {Self}, but {reason}");
+            if (effects.Now >= end)
+                throw new IOException(
+                    $"the backup is restored on {Self}, but has no majority yet. A large state takes longer. Follow it "
+                    + "with raft status");
+        }
+    }
+
     private void ThrowIfFailed(NodeId node, ShardReport report, ShardStep step)
     {
         if (report.Problem.Length > 0)
@@ -174,12 +207,7 @@ internal sealed class ShardRestoreDriver(
     {
         if (member.Node == Self)
             return await effects.Serve(OrderFor(Self, step)).ConfigureAwait(false);
-        var answer = effects.Send(member, OrderFor(member.Node, step), step switch
-        {
-            ShardStep.Stop => ReplicaSteps.StopLimit + AnswerLimit,
-            ShardStep.SetAside => CopyLimit,
-            _ => AnswerLimit,
-        });
+        var answer = effects.Send(member, OrderFor(member.Node, step), LimitOf(step));
         // A copy may take long, but only while its host says that it is at work.
         while (step == ShardStep.SetAside && !await Arrives(answer).ConfigureAwait(false))
         {

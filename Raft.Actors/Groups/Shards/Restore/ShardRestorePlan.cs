@@ -81,6 +81,34 @@ internal sealed record ShardRestorePlan(IReadOnlyList<Member> Voters, IReadOnlyL
     }
 
     /// <summary>
+    /// Makes the plan for a placed set. The shard begins on this host alone, and placement adds the others. Every host
+    /// with a replica of any history sets that aside, and stands among the <see cref="Learners"/> for this.
+    /// </summary>
+    /// <param name="set">The set.</param>
+    /// <param name="shard">The shard.</param>
+    /// <param name="reports">The reports of all live hosts.</param>
+    /// <param name="without">The hosts that the operator gives up.</param>
+    /// <exception cref="InvalidDataException">The restore must not begin.</exception>
+    public static ShardRestorePlan OfPlaced(
+        Placement.SetView set, Placement.ShardView shard, IReadOnlyDictionary<NodeId, ShardReport> reports,
+        IReadOnlyCollection<NodeId> without)
+    {
+        var self = set.Settings.Node;
+        if (without.FirstOrDefault(node => set.Find(node) is not { IsLive: false }) is { Value: not null } wrong)
+            throw new InvalidDataException($"{wrong} is no silent host of {set.Settings.Set}");
+        foreach (var host in set.Hosts.Where(one => !one.IsGivenUp && !without.Contains(one.Node)))
+            CheckHost(
+                host.Node, reports.GetValueOrDefault(host.Node) ?? ShardReport.Unreached("it does not respond"),
+                isMember: shard.Replicas.ContainsKey(host.Node), isGivenUp: false);
+        if (set.Hosts.Count(host => host is { IsLive: true, IsRemoved: false }) <= set.Settings.Replicas / 2)
+            throw new InvalidDataException($"too few hosts run for a majority of {set.Settings.Replicas} replicas");
+        var others = shard.Replicas.Keys.Where(node => node != self).Order();
+        return new([MemberOf(self)], [.. others.Select(MemberOf)]) { Latest = LatestWithHistory(reports.Values) };
+
+        Member MemberOf(NodeId node) => new(node, set[node].Entry.Address);
+    }
+
+    /// <summary>
     /// Refuses a host that only has the name of a member, such as the machine of a drill. Its restore would empty the
     /// real members, so each of them must know this node at the address of this process.
     /// </summary>

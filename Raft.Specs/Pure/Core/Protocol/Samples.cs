@@ -74,6 +74,9 @@ internal sealed class Samples(int seed)
         [typeof(ListData)] = _ => ListData.Instance,
         [typeof(HostData)] = s => new HostData([$"/{s.Text()}"], [s.Node().Value, s.Node().Value]),
         [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
+        [typeof(FetchBackup)] = s =>
+            new FetchBackup(s.Text(), s._random.Next(), s.Number(), s.Number()) { MayBeStale = s.Coin() },
+        [typeof(BackupPart)] = s => new BackupPart(s.Coin() ? s.Draw<LedgerSnapshot>() : null, s.Bytes(), s.Text()),
         [typeof(ReplicaPlaced)] = _ => new ReplicaPlaced(),
         [typeof(PlacementStored)] = s => new PlacementStored(s.Number(), [s.Host(), s.Host()], [s.Shard()]),
         [typeof(HostReport)] = s => new HostReport(s.Text(), s._random.Next(), s.Node(), s.Number(), s.Number())

@@ -65,6 +65,23 @@ internal static class HistoryRules
         ?? shard.Replicas.Where(held => held.Value.History != 0 || held.Value.Has(ReplicaTraits.HasData))
             .Select(held => $"{held.Key} has data of it").FirstOrDefault();
 
+    /// <summary>Why an operator must not set a host's replica aside and what to do instead; or null.</summary>
+    public static string? WhyNotSetAside(SetView set, ShardView shard, NodeId host)
+    {
+        var remove = $"raft remove {host} --group {set.Settings.Set}";
+        if (set.Find(host) is not { } found)
+            return $"{set.Settings.Set} has no host {host}";
+        if (!shard.Replicas.TryGetValue(host, out var replica))
+            return found.IsLive ? $"{host} has no replica of it" : $"{host} does not respond. To give it up: {remove}";
+        if (!shard.IsCurrent(replica) || Candidates(shard).Contains(host))
+            return null;
+        if (!shard.IsServed)
+            return $"the shard has no leader, so it may need the replica on {host}";
+        return !shard.Members.IsMember(host) || replica.Has(ReplicaTraits.Stopped)
+            ? null
+            : $"the replica on {host} works, and placement decides where it runs. To drain that host: {remove}";
+    }
+
     /// <summary>
     /// A history that is accepted has a higher rank than <see cref="RankOverRivals"/> could give its predecessor, which
     /// may act on a report from just before that.

@@ -84,8 +84,12 @@ internal sealed class SetRecord
     {
         host = _hosts.GetValueOrDefault(host.Node, host);
         if (host.IsRemoved() != isRemoved)
-            Set(host with { RemovalVersion = host.RemovalVersion + 1, RemovedDisk = isRemoved ? host.Disk : null });
+            Set(Removed(host, isRemoved));
     }
+
+    /// <summary>A host with the next version of its removal.</summary>
+    public static HostEntry Removed(HostEntry host, bool isRemoved) =>
+        host with { RemovalVersion = host.RemovalVersion + 1, RemovedDisk = isRemoved ? host.Disk : null };
 
     private static ShardEntry Later(ShardEntry known, ShardEntry heard)
     {

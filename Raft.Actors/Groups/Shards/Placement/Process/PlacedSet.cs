@@ -49,6 +49,8 @@ internal sealed class PlacedSet
         };
         (Node, Autopilot, _time) = (node, autopilot with { BootstrapExpect = node.Replicas }, SystemTime.Of(system));
         _actor = system.ActorOf(PlacementActor.Props(this, system), PlacementActor.NameOf(any.Name));
+        var set = this;
+        system.ActorOf(Props.Create(() => new BackupSource(set)), BackupSource.NameOf(any.Name));
     }
 
     public PlacementSettings Settings { get; }

@@ -34,6 +34,24 @@ internal sealed class StoredPlacement(ActorSystem system, NodeSettings settings,
             await _records.DeleteEvents(highest).ConfigureAwait(false);
     }
 
+    /// <summary>Gives up hosts, as <c>raft remove</c> would on a running one.</summary>
+    public async Task GiveUp(IReadOnlyCollection<NodeId> hosts)
+    {
+        var record = await Read().ConfigureAwait(false) ?? throw new InvalidDataException($"{set} is not placed");
+        var changed = record.Hosts.Select(host => hosts.Contains(host.Node) ? SetRecord.Removed(host, true) : host);
+        await Write(record with { Hosts = [.. changed] }).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Forgets the other hosts. A copied folder that is recovered to run alone must not report to them, because they
+    /// would take its history for the latest, and stop their replicas.
+    /// </summary>
+    public async Task ForgetOthers()
+    {
+        if (await Read().ConfigureAwait(false) is { Hosts.Count: > 0 } record)
+            await Write(record with { Hosts = [], Shards = [] }).ConfigureAwait(false);
+    }
+
     /// <summary>Refuses settings without placement for a placed folder. Its empty nodes would pass for new shards.</summary>
     /// <exception cref="RaftConfigException">The set is placed on this disk.</exception>
     public async Task RequireUnplaced()

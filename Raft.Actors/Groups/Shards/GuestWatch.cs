@@ -1,0 +1,85 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Client;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors;
+
+/// <summary>
+/// In a set that an operator places by hand: looks after the shards that run on other hosts. If these are all down,
+/// nobody else is left to report it. A host with all shards sends no message for this.
+/// </summary>
+/// <param name="set">The name of the set.</param>
+internal sealed class GuestWatch(string set) : UntypedActor, IWithTimers
+{
+    /// <summary>The first question only finds a member, and an election may fall on the second.</summary>
+    private const int MostFailures = 3;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    private readonly RaftGroupsExtension _groups = RaftGroups.Get(Context.System);
+    private readonly Dictionary<string, int> _failures = [];
+    private bool _hasExisted;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override void PreStart() => Timers.StartSingleTimer(nameof(Due), new Due(), Interval);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Due: Ask(); break;
+            case Answered answered: Judge(answered.IsServed); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    /// <summary>A status, unlike a read, leaves an idle leader idle.</summary>
+    private static async Task<(RaftGroup, bool)> IsServed(RaftGroup shard)
+    {
+        try
+        {
+            var status = await shard.Client.AnyMember.Submit(RemoteNodes.AnyStatus, Interval, default)
+                .ConfigureAwait(false);
+            return (shard, status.Leader is not null);
+        }
+        catch (Exception silent) when (silent is TimeoutException or InvalidOperationException)
+        {
+            return (shard, false);
+        }
+    }
+
+    private static Symptom Missing(RaftGroup shard) => new(
+        ProblemCode.ShardMissing, null,
+        "This host has no replica of the shard, and reaches none that has a leader."
+        + (shard.Link.Members?.Members.Keys.Where(one => one != shard.Settings.Node).ToList() is [_, ..] last
+            ? $" The last hosts that it knows of are {string.Join(", ", last)}."
+            : ""));
+
+    private void Ask()
+    {
+        var shards = _groups.ShardsOf(set);
+        _hasExisted |= shards.Exists(shard => shard.Link.History is not null || shard.Link.IsDeleted);
+        foreach (var shard in shards.Where(one => !one.Own.IsElsewhere && _failures.Remove(one.Name)))
+            shard.Link.Health.Placement = [];
+        Task.WhenAll(shards.Where(shard => shard.Own.IsElsewhere).Select(IsServed))
+            .PipeTo(Self, success: all => new Answered(all), failure: _ => new Answered([]));
+    }
+
+    private void Judge((RaftGroup Shard, bool IsServed)[] answers)
+    {
+        Timers.StartSingleTimer(nameof(Due), new Due(), Interval);
+        _hasExisted |= answers.Any(answer => answer.IsServed);
+        foreach (var (shard, isServed) in answers)
+        {
+            var failures = _failures[shard.Name] = isServed ? 0 : _failures.GetValueOrDefault(shard.Name) + 1;
+            shard.Link.Health.Placement = failures >= MostFailures && _hasExisted ? [Missing(shard)] : [];
+        }
+    }
+
+    private sealed record Due : INoSerializationVerificationNeeded;
+
+    private sealed record Answered((RaftGroup, bool)[] IsServed)
+        : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}
